@@ -143,7 +143,7 @@ class ArchitectureTest {
     private final JavaClasses product = new ClassFileImporter().importPath("target/classes");
 
     @Test
-    void tableListsExactlyThePackagesOfTheProduct() {
+    void layerTableListsExactlyTheProductPackages() {
         Set<String> packages = new TreeSet<>();
         product.forEach(type -> packages.add(type.getPackageName()));
 
@@ -151,7 +151,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesUseOnlyWhatTheTablesAllow() {
+    void packageDependenciesFollowTheLayerTable() {
         assertAll(layers.packages().stream().map(name -> () -> checkDependencies(name)));
     }
 

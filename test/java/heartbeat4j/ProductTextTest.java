@@ -26,7 +26,7 @@ import javax.tools.ToolProvider;
 class ProductTextTest {
     @ParameterizedTest
     @EnumSource(ProductText.class)
-    void productStillHasTheText(ProductText text) throws IOException {
+    void textUsedByTestsStillOccursInTheProduct(ProductText text) throws IOException {
         List<String> matches =
                 strings(find(text.fileName())).stream()
                         .filter(it -> it.contains(text.template()))
@@ -40,7 +40,7 @@ class ProductTextTest {
     }
 
     @Test
-    void oldWordingInCommentsAndNamesDoesNotCount(@TempDir Path directory) throws IOException {
+    void stringScanIgnoresCommentsAndIdentifiers(@TempDir Path directory) throws IOException {
         String source = "class A { /* \"dead\" */ String dead = \"is \" + \"down\"; }";
         Path javaFile = Files.writeString(directory.resolve("A.java"), source);
         Path script = Files.writeString(directory.resolve("a.sh"), " # dead\necho down\n");

@@ -143,7 +143,7 @@ class TidyTest {
      * syntax, and Heartbeat3Jobs a script's output.
      */
     @Test
-    void theSimulatorMatchesNoWording() {
+    void simulatorChecksDoNotMatchMessageText() {
         // String literals have been removed from the lines, which leaves empty parentheses.
         Pattern match =
                 Pattern.compile(
@@ -171,7 +171,7 @@ class TidyTest {
     }
 
     @Test
-    void methodsAndLinesKeepTheirSize() {
+    void methodsAndLinesStayWithinTheLengthLimits() {
         List<String> wrong = new ArrayList<>();
         for (Source source : SOURCES) {
             for (int i = 0; i < source.lines().size(); i++) {

@@ -81,13 +81,13 @@ class KeyringTest {
         Keyring unsafe =
                 Keyring.of(1, List.of(Key.of(1, Method.CRC, ""), Key.of(2, Method.MD5, "Secret")));
         // An HMAC with an empty secret, which no authkeys line can ask for.
-        String token = Signer.of(Method.MD5, new byte[0]).token(TEXT);
+        String token = Signer.of(Method.MD5, new byte[0]).computeToken(TEXT);
 
         assertFalse(isValid(unsafe.verify(2, token, TEXT, Form.NETSTRING)));
     }
 
     @Test
-    void everyChangedBitOfTextAndTokenIsFound() {
+    void tamperedTextOrTokenIsRejected() {
         String token = RING.sign(TEXT).substring(2);
         for (int i = 0; i < TEXT.length * 8; i++) {
             byte[] changed = TEXT.clone();
@@ -106,7 +106,7 @@ class KeyringTest {
     }
 
     @Test
-    void anUnknownNumberIsNamedAndRejected() {
+    void unknownKeyNumberIsRejectedAndReported() {
         for (int number : List.of(-1, 0, 15, 16, Integer.MAX_VALUE)) {
             Verdict verdict = RING.verify(number, "00", TEXT, Form.NETSTRING);
             var invalid = assertInstanceOf(Verdict.Invalid.class, verdict);
@@ -115,7 +115,7 @@ class KeyringTest {
     }
 
     @Test
-    void neitherTextNorReasonShowsASecret() {
+    void toStringAndRejectionReasonsRevealNoSecret() {
         String all =
                 RING
                         + RING.keys().toString()
@@ -126,7 +126,7 @@ class KeyringTest {
     }
 
     @Test
-    void ofTwoKeysWithOneNumberTheLaterCounts() {
+    void laterKeyWithTheSameNumberWins() {
         Keyring ring =
                 Keyring.of(
                         1, List.of(Key.of(1, Method.SHA1, "old"), Key.of(1, Method.SHA1, "new")));
@@ -136,7 +136,7 @@ class KeyringTest {
     }
 
     @Test
-    void aRingOrKeyThatCannotSignDoesNotExist() {
+    void invalidKeyOrMissingSigningKeyThrows() {
         Key key = Key.of(1, Method.SHA1, "k");
         assertThrows(IllegalStateException.class, () -> Keyring.of(2, List.of(key)));
         assertThrows(IllegalStateException.class, () -> Key.of(1, Method.SHA1, ""));
@@ -145,7 +145,7 @@ class KeyringTest {
     }
 
     @Test
-    void everyMethodIsFoundByItsWordAndVerifiesItself() {
+    void everyMethodIsParsedByNameAndVerifiesItsOwnSignature() {
         for (Method method : Method.values()) {
             assertEquals(method, Method.parse(method.word()).orElseThrow());
             Keyring ring =

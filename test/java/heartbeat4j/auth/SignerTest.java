@@ -40,7 +40,7 @@ class SignerTest {
     void matchesTheTestVectorsOfRfc2202(Method method, int number, int keyLength, String token) {
         Key key = Key.of(1, method, key(number, keyLength));
 
-        assertEquals(token, key.signer().token(data(number, LONG_KEY_AND_DATA_TEXT)));
+        assertEquals(token, key.signer().computeToken(data(number, LONG_KEY_AND_DATA_TEXT)));
     }
 
     @ParameterizedTest
@@ -67,7 +67,7 @@ class SignerTest {
     void matchesTheTestVectorsOfRfc4231(Method method, int number, int keyLength, String token) {
         Key key = Key.of(1, method, key(number, keyLength));
 
-        assertEquals(token, key.signer().token(data(number, SHA2_LONG_TEXT)));
+        assertEquals(token, key.signer().computeToken(data(number, SHA2_LONG_TEXT)));
     }
 
     private static byte[] key(int number, int length) {
@@ -103,23 +103,23 @@ class SignerTest {
         Signer crc = Signer.of(Method.CRC, new byte[0]);
 
         // "123456789" under CRC-32/POSIX without its appended length.
-        assertEquals("765e7680", crc.token("123456789".getBytes(StandardCharsets.US_ASCII)));
-        assertEquals("ffffffff", crc.token(new byte[0]));
+        assertEquals("765e7680", crc.computeToken("123456789".getBytes(StandardCharsets.US_ASCII)));
+        assertEquals("ffffffff", crc.computeToken(new byte[0]));
         int shortest =
                 IntStream.range(0, 256)
-                        .map(i -> crc.token(new byte[] {(byte) i, 7, 7, 7}).length())
+                        .map(i -> crc.computeToken(new byte[] {(byte) i, 7, 7, 7}).length())
                         .min()
                         .orElseThrow();
         assertEquals(true, shortest < 8);
     }
 
     @Test
-    void signingLeavesTheKeyAsItWas() {
+    void signingTheSameTextTwiceGivesTheSameToken() {
         Signer signer = Signer.of(Method.SHA1, "key".getBytes(StandardCharsets.US_ASCII));
         byte[] text = filled('x', 1000);
 
-        String first = signer.token(text);
+        String first = signer.computeToken(text);
 
-        assertEquals(first, signer.token(text));
+        assertEquals(first, signer.computeToken(text));
     }
 }

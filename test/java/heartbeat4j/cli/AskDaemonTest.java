@@ -62,7 +62,7 @@ class AskDaemonTest extends LauncherLayout {
                 "ha fence bob --yes, 0, under way, fence bob yes",
                 "ha fence-confirm bob, 0, ``, fence-confirm bob"
             })
-    void runningDaemonDoesTheWorkWithoutJava(
+    void runningDaemonExecutesTheCommandWithoutANewJvm(
             String call, int code, String text, String expectedRequest) throws Exception {
         Path socket = prepareControlSocket();
         List<String> words = List.of(call.split(" "));
@@ -78,7 +78,7 @@ class AskDaemonTest extends LauncherLayout {
             assertFalse(outcome.output().contains("java\n"), outcome.output());
             assertEquals(
                     expectedRequest == null ? List.of() : List.of(expectedRequest),
-                    daemon.requests.stream().map(ControlRequest::line).toList());
+                    daemon.requests.stream().map(ControlRequest::toLine).toList());
         }
     }
 
@@ -119,7 +119,7 @@ class AskDaemonTest extends LauncherLayout {
             PrintWriter out = new PrintWriter(expected);
             ExitCode code =
                     StatusQuery.show(
-                            ControlClient.at(prepareControlSocket()),
+                            ControlClient.endpointAt(prepareControlSocket()),
                             out,
                             out,
                             new StatusOptions(StatusOptions.Format.SHORT, Optional.empty(), true));
@@ -146,7 +146,7 @@ class AskDaemonTest extends LauncherLayout {
     }
 
     @Test
-    void daemonThatRunsNoCommandsLeavesThemToJava() throws Exception {
+    void launcherFallsBackToAJvmIfTheDaemonCannotRunCommands() throws Exception {
         ControlHandler old = (_, reply) -> reply.accept(ControlAnswer.Ok.of("done"));
         try (ControlServer _ = FakeDaemon.open(prepareControlSocket(), old)) {
             assertEquals(new Outcome(0, "java\n"), run("hb_standby"));

@@ -143,7 +143,7 @@ class ClStatusTest {
     }
 
     @Test
-    void verboseStatusShowsAllNodesFromTheLast() throws IOException {
+    void verboseStatusListsNodesInReverseOrder() throws IOException {
         assertEquals(0, run(StatusFixture.healthy(), "hbstatus -v"));
 
         String head = "version:~4.0.0 (heartbeat4j)|managed by:~\"haresources\"|";
@@ -151,7 +151,7 @@ class ClStatusTest {
     }
 
     @Test
-    void verboseSentencesIntroduceTheLinks() throws IOException {
+    void verboseHumanReadableStatusHasAHeadingForTheLinks() throws IOException {
         assertEquals(0, run(StatusFixture.healthy(), "hbstatus -m -v"));
 
         String head =
@@ -162,7 +162,7 @@ class ClStatusTest {
     }
 
     @Test
-    void verboseListShowsTheBlocks() throws IOException {
+    void verboseListnodesShowsTheDetailsOfEachNode() throws IOException {
         assertEquals(0, run(StatusFixture.healthy(), "listnodes -v"));
 
         assertEquals(BLOCKS, escapeWhitespace(out.text()));
@@ -176,7 +176,8 @@ class ClStatusTest {
         "nodetype secondary, 0, normal|",
         "rscstatus, 0, all|"
     })
-    void deadPeerIsAFailure(String command, int code, String printed) throws IOException {
+    void statusOfADeadNodeOrLinkExitsWith1(String command, int code, String printed)
+            throws IOException {
         assertEquals(code, run(StatusFixture.peerDead(), command));
         assertEquals(printed, escapeWhitespace(out.text()));
     }
@@ -186,7 +187,8 @@ class ClStatusTest {
         "rscstatus, transition|",
         "rscstatus -m, This node is holding transition resources.|"
     })
-    void movingGroupsAreATransition(String command, String printed) throws IOException {
+    void rscstatusPrintsTransitionDuringAHandover(String command, String printed)
+            throws IOException {
         assertEquals(0, run(StatusFixture.handOver(), command));
         assertEquals(printed, escapeWhitespace(out.text()));
     }
@@ -203,7 +205,7 @@ class ClStatusTest {
                         + " heartbeat|cl_status: [pid]: ERROR: REASON: hb_api_signon: Can't"
                         + " initiate connection to heartbeat|",
             })
-    void stoppedDaemonIsAFailure(String command, String printed, String expectedError) {
+    void exitsWith1WhenTheDaemonIsStopped(String command, String printed, String expectedError) {
         assertEquals(1, run(command));
         assertEquals(nullToEmpty(printed), escapeWhitespace(out.text()));
         assertEquals(nullToEmpty(expectedError), escapeWhitespace(err.withoutDates()));
@@ -276,13 +278,13 @@ class ClStatusTest {
     }
 
     @Test
-    void otherNodeThatDoesNotAnswerIsNotWaitedFor() throws IOException {
+    void remoteClientStatusTimeoutExitsWith13() throws IOException {
         assertEquals(13, run(StatusFixture.healthy(), "clientstatus secondary ipfail 20"));
         assertTrue(err.text().contains("REASON: No timely response."), err.text());
     }
 
     @Test
-    void resourcesOfPacemakerAreNotShown() throws IOException {
+    void rscstatusFailsWhenPacemakerManagesTheResources() throws IOException {
         try (FakeClientDaemon daemon =
                 FakeClientDaemon.showing(directory.resolve("register"), StatusFixture.healthy())) {
             daemon.pacemaker = "on";

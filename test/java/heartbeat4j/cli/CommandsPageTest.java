@@ -75,7 +75,8 @@ class CommandsPageTest {
 
     @Test
     void helpOfHeartbeatListsEveryOption() {
-        String names = CommandSpecs.heartbeat().getCommandSpec().optionsMap().keySet().toString();
+        String names =
+                CommandSpecs.heartbeatCommand().getCommandSpec().optionsMap().keySet().toString();
 
         Heartbeat.OPTIONS
                 .replace(":", "")

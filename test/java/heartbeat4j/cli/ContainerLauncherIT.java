@@ -34,7 +34,7 @@ class ContainerLauncherIT extends LauncherLayout {
 
     @Test
     void orphansAreReapedAndSignalsAndTheExitCodeArePassedOn() throws Exception {
-        ScriptCall.assumeAvailable(Libc.userId() == 0, "root, to create a PID namespace,");
+        ScriptCall.assumeAvailable(Libc.effectiveUserId() == 0, "root, to create a PID namespace,");
         installJava("jvm/new", "25", DAEMON);
         String launcher = directory.resolve("home/bin/heartbeat").toString();
 

@@ -39,7 +39,7 @@ public final class FakeDaemon implements AutoCloseable {
                     }
 
                     @Override
-                    public Optional<List<String>> run(
+                    public Optional<List<String>> runCommandInProcess(
                             CommandInvocation call, SocketChannel client, DaemonEndpoint daemon) {
                         return commands.run(call, new Caller(daemon));
                     }

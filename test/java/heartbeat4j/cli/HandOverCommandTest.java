@@ -31,14 +31,14 @@ class HandOverCommandTest {
     private int standby(String... arguments) {
         HandOverCommand command =
                 new HandOverCommand(
-                        "hb_standby", ControlClient.at(socket()), out.stream, err.stream);
+                        "hb_standby", ControlClient.endpointAt(socket()), out.stream, err.stream);
         return HbStandby.run(command, List.of(arguments), "").number();
     }
 
     private int takeover(String... arguments) {
         HandOverCommand command =
                 new HandOverCommand(
-                        "hb_takeover", ControlClient.at(socket()), out.stream, err.stream);
+                        "hb_takeover", ControlClient.endpointAt(socket()), out.stream, err.stream);
         return HbTakeover.run(command, List.of(arguments)).number();
     }
 
@@ -63,7 +63,7 @@ class HandOverCommandTest {
     }
 
     @Test
-    void takeoverIsSilentWhenItIsUnderWay() throws IOException {
+    void acceptedTakeoverPrintsNothing() throws IOException {
         try (FakeDaemon daemon = FakeDaemon.answering(socket(), ControlAnswer.Ok.of("taking"))) {
             assertEquals(0, takeover("foreign"));
 
@@ -129,7 +129,7 @@ class HandOverCommandTest {
     }
 
     @Test
-    void twoArgumentsAreTooMany() {
+    void secondArgumentIsAUsageError() {
         assertEquals(1, takeover("all", "local"));
         assertEquals("hb_takeover: too many arguments\nusage:\n", out.text());
     }

@@ -139,7 +139,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void reloadAsksTheDaemon() throws IOException {
+    void reloadOptionSendsAReloadRequest() throws IOException {
         long pid = startDaemon();
         try (FakeDaemon fake = FakeDaemon.answering(paths.controlSocket(), ControlAnswer.Ok.of())) {
             assertEquals(0, run("-r"));

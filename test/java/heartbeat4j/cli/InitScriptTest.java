@@ -100,7 +100,7 @@ class InitScriptTest {
 
     @ParameterizedTest
     @CsvSource({"1", "3"})
-    void statusOfADaemonThatDoesNotRunIsPassedOn(String code) throws Exception {
+    void stoppedDaemonKeepsItsStatusCodeAndTryRestartStartsNothing(String code) throws Exception {
         Files.writeString(directory.resolve("state"), code);
 
         assertEquals(Integer.parseInt(code), run("status").code());
@@ -128,7 +128,7 @@ class InitScriptTest {
     }
 
     @Test
-    void aRemovedPackageRunsNothing() throws Exception {
+    void startAndStopSucceedAfterThePackageIsRemoved() throws Exception {
         Files.delete(directory.resolve("heartbeat"));
 
         assertEquals(3, run("status").code());

@@ -38,7 +38,7 @@ class LauncherTest extends LauncherLayout {
     }
 
     @Test
-    void javaHomeComesBeforeTheBundledRuntimeAndThatBeforeOthers() throws Exception {
+    void javaLookupPrefersJavaHomeThenTheBundledRuntime() throws Exception {
         Path chosen = installPrintingJava("chosen", "26");
         Path bundled = installPrintingJava("home/runtime", "25");
         installPrintingJava("jvm/other", "25.0.1");
@@ -80,7 +80,7 @@ class LauncherTest extends LauncherLayout {
     }
 
     @Test
-    void tooOldJavaHomeIsPassedOver() throws Exception {
+    void outdatedJavaHomeIsSkipped() throws Exception {
         environment.put("JAVA_HOME", installPrintingJava("old", "21.0.2").toString());
         Path other = installPrintingJava("jvm/other", "25-ea");
 
@@ -168,7 +168,7 @@ class LauncherTest extends LauncherLayout {
     }
 
     @Test
-    void daemonGetsMemoryForTheServersOfALoadBalancer() throws Exception {
+    void daemonHeapGrowsWithTheNumberOfRealServers() throws Exception {
         installPrintingJava("jvm/new", "25");
         Path files = Files.createDirectories(directory.resolve("ha.d/conf"));
         environment.put("HA_DIR", files.getParent().toString());

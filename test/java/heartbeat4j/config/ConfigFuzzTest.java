@@ -30,7 +30,7 @@ class ConfigFuzzTest {
             "\0\t\n\r\f \u000b#\\,:=%\"'/.0123456789-+aAsxz\u00e9\u00ff";
 
     @Property(tries = 3000, seed = "-2236720775297000972", shrinking = ShrinkingMode.BOUNDED)
-    void mutatedFilesEndWithAVerdictAndShowNoKey(@ForAll Random random) {
+    void validatingMutatedFilesNeverThrowsOrRevealsTheSecret(@ForAll Random random) {
         Corpus.Case c = CASES.get(random.nextInt(CASES.size()));
         ConfigFiles files =
                 new ConfigFiles(
@@ -42,7 +42,7 @@ class ConfigFuzzTest {
     }
 
     @Property(tries = 1000, seed = "1", shrinking = ShrinkingMode.BOUNDED)
-    void arbitraryTextEndsWithAVerdict(
+    void validatingArbitraryTextNeverThrows(
             @ForAll("texts") String haCf,
             @ForAll("texts") String authkeys,
             @ForAll("texts") String haresources) {
@@ -52,7 +52,7 @@ class ConfigFuzzTest {
     }
 
     @Property(tries = 1000, seed = "1", shrinking = ShrinkingMode.BOUNDED)
-    void arbitraryDirectiveArgumentsEndWithAVerdict(@ForAll("lines") List<String> lines) {
+    void validatingArbitraryDirectiveArgumentsNeverThrows(@ForAll("lines") List<String> lines) {
         ConfigResult result = TestConfig.haCfWith(String.join("\n", lines));
 
         assertNotNull(result.toString());

@@ -21,7 +21,7 @@ class CorpusTest {
     private static final Map<String, Boolean> DIFFERENCES = Corpus.differences();
 
     @TestFactory
-    Stream<DynamicTest> verdictIsThatOfHeartbeatOrAListedDifference() {
+    Stream<DynamicTest> verdictMatchesHeartbeat3ExceptForKnownDifferences() {
         return Corpus.cases().stream()
                 .map(c -> DynamicTest.dynamicTest(c.name(), () -> assertVerdict(c)));
     }
@@ -35,7 +35,7 @@ class CorpusTest {
     }
 
     @Test
-    void listedDifferencesAreCasesThatReallyDiffer() {
+    void everyKnownDifferenceStillDiffersFromHeartbeat3() {
         Map<String, Boolean> verdicts = new TreeMap<>();
         Corpus.cases().forEach(c -> verdicts.put(c.name(), c.accepted()));
 
@@ -48,7 +48,7 @@ class CorpusTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> parametersAreThoseThatHeartbeatPrints() {
+    Stream<DynamicTest> effectiveParametersMatchHeartbeat3() {
         return Corpus.cases().stream()
                 .filter(c -> c.text("effective.txt").isPresent())
                 .filter(c -> !DIFFERENCES.containsKey(c.name()))

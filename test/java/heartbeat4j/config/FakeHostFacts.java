@@ -134,7 +134,7 @@ public final class FakeHostFacts implements HostFacts {
     }
 
     @Override
-    public Optional<Inet4Address> resolve(String host) {
+    public Optional<Inet4Address> resolveHostName(String host) {
         return Optional.ofNullable(hosts.get(host));
     }
 
@@ -157,7 +157,7 @@ public final class FakeHostFacts implements HostFacts {
 
     /** Returns the configured entry, or by default one owned by root with the usual mode. */
     @Override
-    public Optional<Entry> entry(String path) {
+    public Optional<Entry> directoryEntry(String path) {
         if (entries.containsKey(path)) {
             return Optional.of(entries.get(path));
         }
@@ -193,7 +193,7 @@ public final class FakeHostFacts implements HostFacts {
     }
 
     @Override
-    public Optional<String> resourceScript(String name) {
+    public Optional<String> readResourceScript(String name) {
         if (fileContents.containsKey(SCRIPTS + name)) {
             return Optional.of(fileContents.get(SCRIPTS + name));
         }
@@ -204,7 +204,7 @@ public final class FakeHostFacts implements HostFacts {
     }
 
     @Override
-    public Optional<AgentInterface> agentInterface(String agent, List<String> arguments) {
+    public Optional<AgentInterface> queryAgentMetadata(String agent, List<String> arguments) {
         return Optional.ofNullable(metadata.get(agent));
     }
 
@@ -214,17 +214,17 @@ public final class FakeHostFacts implements HostFacts {
     }
 
     @Override
-    public Optional<String> serviceOf(int port) {
+    public Optional<String> serviceOnPort(int port) {
         return port == 53 ? Optional.of("domain") : Optional.empty();
     }
 
     @Override
-    public Optional<Entry> authkeys() {
+    public Optional<Entry> authkeysEntry() {
         return authkeys;
     }
 
     @Override
-    public boolean lacks(Capability capability) {
+    public boolean lacksCapability(Capability capability) {
         return missingCapabilities.contains(capability);
     }
 

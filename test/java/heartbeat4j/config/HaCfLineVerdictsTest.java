@@ -18,7 +18,7 @@ class HaCfLineVerdictsTest {
     private static final int DIFFERENCES = 11;
 
     @Test
-    void verdictOnEachLineIsTheListedOne() throws IOException {
+    void eachSampleLineIsAcceptedOrRejectedAsExpected() throws IOException {
         List<String[]> rows =
                 Files.readAllLines(LINES).stream()
                         .filter(line -> !line.startsWith("#"))

@@ -47,7 +47,7 @@ class HostSetupWarningsTest {
     }
 
     @Test
-    void maskedServiceDoesNotStart() {
+    void maskedServiceCausesNoStartAtBootWarning() {
         host.fileContents.put(WANTS + "/httpd.service", "");
         host.entries.put(
                 "/etc/systemd/system/httpd.service", FakeHostFacts.link("root", "/dev/null"));
@@ -56,7 +56,7 @@ class HostSetupWarningsTest {
     }
 
     @Test
-    void filesThatOthersMayWriteAreNamed() {
+    void filesWritableByNonRootUsersCauseAWarning() {
         host.entries.put("/etc/ha.d/ha.cf", FakeHostFacts.entry(0100666, "root", "root"));
         host.entries.put("/etc/ha.d/haresources", FakeHostFacts.entry(0100664, "root", "staff"));
         host.entries.put("/etc/ha.d/resource.d/httpd", FakeHostFacts.entry(0100755, "joe", "root"));

@@ -28,7 +28,7 @@ class ManualTest {
     private static final String END = "<!-- End of what is written. -->\n";
 
     @Test
-    void compatibilityListsAreThoseOfTheDaemon() throws IOException {
+    void compatibilityListsAreUpToDate() throws IOException {
         String page = Files.readString(PAGE);
         int begin = page.indexOf(BEGIN) + BEGIN.length();
         int end = page.indexOf(END);

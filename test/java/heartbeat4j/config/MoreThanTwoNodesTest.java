@@ -24,7 +24,9 @@ class MoreThanTwoNodesTest {
     }
 
     private static List<String> candidates(Policy policy, int group) {
-        return policy.candidates(policy.groups().get(group)).stream().map(NodeName::text).toList();
+        return policy.allowedOwners(policy.groups().get(group)).stream()
+                .map(NodeName::text)
+                .toList();
     }
 
     @Test
@@ -38,7 +40,7 @@ class MoreThanTwoNodesTest {
 
         assertEquals(List.of("third", "primary"), candidates(policy, 0));
         assertEquals(List.of("secondary", "third", "primary"), candidates(policy, 1));
-        assertFalse(policy.isPair());
+        assertFalse(policy.movesWholeResourceSets());
         assertTrue(policy.quorum().required());
     }
 

@@ -39,7 +39,7 @@ class ControlAccessTest {
         "nobody, nogroup, false"
     })
     void rootAndMembersOfHaclientMayReload(String user, String group, boolean expected) {
-        assertEquals(expected, access.mayChange(new ControlRequest.Reload(), user, group));
+        assertEquals(expected, access.maySendCommand(new ControlRequest.Reload(), user, group));
     }
 
     @ParameterizedTest
@@ -56,13 +56,13 @@ class ControlAccessTest {
         "weigh web1 0 0, false",
         "debug +1, false"
     })
-    void membersMayOnlyMoveGroupsAndReload(String line, boolean allowed) {
+    void haclientMembersMayOnlyMoveGroupsAndReload(String line, boolean allowed) {
         var request = ((ControlRequest.Parsed.Valid) ControlRequest.parse(line)).request();
 
-        assertEquals(allowed, access.mayChange(request, "alice", "users"));
-        assertEquals(allowed, access.mayChange(request, "carol", "haclient"));
-        assertEquals(allowed, access.refusal(request).contains("haclient"));
-        assertTrue(access.mayChange(request, "root", "root"));
+        assertEquals(allowed, access.maySendCommand(request, "alice", "users"));
+        assertEquals(allowed, access.maySendCommand(request, "carol", "haclient"));
+        assertEquals(allowed, access.permissionDeniedMessage(request).contains("haclient"));
+        assertTrue(access.maySendCommand(request, "root", "root"));
     }
 
     @Test
@@ -70,6 +70,6 @@ class ControlAccessTest {
         ControlAccess withoutGroupFile =
                 new ControlAccess(List.of("root"), "haclient", directory.resolve("none"));
 
-        assertFalse(withoutGroupFile.mayChange(new ControlRequest.Reload(), "alice", "users"));
+        assertFalse(withoutGroupFile.maySendCommand(new ControlRequest.Reload(), "alice", "users"));
     }
 }

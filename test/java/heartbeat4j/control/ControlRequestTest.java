@@ -40,10 +40,11 @@ class ControlRequestTest {
     }
 
     @Test
-    void everyRequestIsReadFromItsLine() {
+    void everyRequestSurvivesFormattingAndParsing() {
         for (ControlRequest request : allRequests()) {
             assertEquals(
-                    new ControlRequest.Parsed.Valid(request), ControlRequest.parse(request.line()));
+                    new ControlRequest.Parsed.Valid(request),
+                    ControlRequest.parse(request.toLine()));
         }
     }
 
@@ -73,7 +74,7 @@ class ControlRequestTest {
                 "stop now",
                 "rm -rf /"
             })
-    void anyOtherLineIsRefusedWithAReason(String line) {
+    void malformedRequestIsRejectedWithAReason(String line) {
         var parsed =
                 assertInstanceOf(ControlRequest.Parsed.Invalid.class, ControlRequest.parse(line));
 
@@ -81,7 +82,7 @@ class ControlRequestTest {
     }
 
     @Test
-    void reasonsRepeatNoControlCharacters() {
+    void controlCharactersAreReplacedInTheRejectionReason() {
         var parsed = (ControlRequest.Parsed.Invalid) ControlRequest.parse("\033[2Jx");
 
         assertTrue(parsed.reason().startsWith("unknown command \"?[2Jx\""), parsed.reason());
@@ -89,8 +90,8 @@ class ControlRequestTest {
 
     @ParameterizedTest
     @CsvSource({"ALL,ALL", "LOCAL,LOCAL", "FOREIGN,FOREIGN", "FAILBACK,FOREIGN"})
-    void failbackMeansTheForeignGroups(ResourceScope scope, Holdings holdings) {
-        assertEquals(holdings, scope.holdings());
+    void failbackScopeMapsToForeignHoldings(ResourceScope scope, Holdings holdings) {
+        assertEquals(holdings, scope.toHoldings());
     }
 
     @Test
@@ -98,7 +99,7 @@ class ControlRequestTest {
         List<String> reading =
                 allRequests().stream()
                         .filter(ControlRequest::isReadOnly)
-                        .map(ControlRequest::line)
+                        .map(ControlRequest::toLine)
                         .toList();
 
         assertEquals(

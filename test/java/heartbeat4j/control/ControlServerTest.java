@@ -148,7 +148,7 @@ class ControlServerTest {
     }
 
     @Test
-    void requestIsHandedOnAndAnswered() {
+    void requestReachesTheHandlerAndItsAnswerReachesTheClient() {
         start(ControlLimits.DEFAULT, EVERYBODY);
 
         ControlResult result =
@@ -193,11 +193,11 @@ class ControlServerTest {
                     }
 
                     @Override
-                    public Optional<List<String>> run(
+                    public Optional<List<String>> runCommandInProcess(
                             CommandInvocation call, SocketChannel client, DaemonEndpoint endpoint)
                             throws IOException {
                         ControlResult result = endpoint.send(new ControlRequest.Stop());
-                        UnixListener.pause(Duration.ofMillis(100));
+                        UnixListener.sleep(Duration.ofMillis(100));
                         return Optional.of(List.of(result.toString()));
                     }
                 };
@@ -230,7 +230,7 @@ class ControlServerTest {
     }
 
     @Test
-    void unknownCommandOfAnEarlierReleaseHasItsOwnResult() {
+    void unknownCommandErrorOfAnOlderDaemonIsRecognized() {
         String reason = "unknown command \"snapshot\"; known: status standby takeover";
         start(
                 ControlLimits.DEFAULT,
@@ -243,7 +243,7 @@ class ControlServerTest {
     }
 
     @Test
-    void aLaterAnswerFromAnotherThreadArrives() {
+    void asynchronousAnswerReachesTheClient() {
         List<Consumer<ControlAnswer>> waiting = new CopyOnWriteArrayList<>();
         start(
                 ControlLimits.DEFAULT,
@@ -260,7 +260,7 @@ class ControlServerTest {
     }
 
     @Test
-    void oneClientMaySendSeveralLines() throws IOException {
+    void oneConnectionServesSeveralRequests() throws IOException {
         start(ControlLimits.DEFAULT, EVERYBODY);
         SocketChannel client = connect();
 
@@ -287,7 +287,7 @@ class ControlServerTest {
     }
 
     @Test
-    void everybodyMayReachTheSocket() throws IOException {
+    void socketIsWorldAccessible() throws IOException {
         start(ControlLimits.DEFAULT, EVERYBODY);
 
         assertEquals(
@@ -387,7 +387,7 @@ class ControlServerTest {
     }
 
     @Test
-    void missingAnswerIsAnErrorForTheClient() throws IOException {
+    void handlerTimeoutIsReportedToTheClient() throws IOException {
         start(limits(4, GENEROUS, Duration.ofMillis(50)), EVERYBODY, (_, _) -> {});
         SocketChannel client = connect();
 
@@ -452,7 +452,7 @@ class ControlServerTest {
     }
 
     @Test
-    void secondDaemonIsRefusedAndTheFirstGoesOn() {
+    void secondServerFailsToOpenAndTheFirstKeepsServing() {
         start(ControlLimits.DEFAULT, EVERYBODY);
 
         OpenResult<ControlServer> second = ControlServer.open(socket(), (_, _) -> {}, _ -> ROOT);
@@ -465,7 +465,7 @@ class ControlServerTest {
     }
 
     @Test
-    void directoryThatCannotBeMadeIsNamed() throws IOException {
+    void openFailsIfTheSocketDirectoryCannotBeCreated() throws IOException {
         Files.writeString(directory.resolve("run"), "a file");
 
         var failed =

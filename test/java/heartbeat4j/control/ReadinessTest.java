@@ -21,7 +21,7 @@ class ReadinessTest {
 
         public static void main(String[] arguments) throws Exception {
             System.out.println("starting");
-            Readiness.report();
+            Readiness.notifyLauncherAndDetach();
             System.out.println("nobody reads this");
             while (System.in.read() >= 0) {
                 // Wait for the end of the input.

@@ -13,7 +13,7 @@ import java.time.Duration;
 class DurationsTest {
     @ParameterizedTest
     @ValueSource(strings = {"PT0S", "PT0.000000001S", "PT0.2S", "PT7.999999999S", "P999999DT0.5S"})
-    void resultsEqualThoseOfTheJdk(Duration time) {
+    void multiplyAndDivideMatchTheJdk(Duration time) {
         for (long number : new long[] {1, 2, 3, 7, 40_000}) {
             assertEquals(time.multipliedBy(number), Durations.multiply(time, number));
             assertEquals(time.dividedBy(number), Durations.divide(time, number));

@@ -13,6 +13,6 @@ class FormatsTest {
     void onlyThousandthsKeepTrailingZeros(long millis, String trimmed, String padded) {
         assertEquals(trimmed, Formats.secondsWithoutUnit(millis));
         assertEquals(trimmed + " s", Formats.seconds(Duration.ofMillis(millis)));
-        assertEquals(padded + " s", Formats.thousandths(millis));
+        assertEquals(padded + " s", Formats.secondsWithMillis(millis));
     }
 }

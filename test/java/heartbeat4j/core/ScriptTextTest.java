@@ -18,7 +18,7 @@ class ScriptTextTest {
     }
 
     @Test
-    void outputCannotEndItsOwnMark() {
+    void nestedMarkersCannotExposeConcealedOutput() {
         String message = "failed: " + ScriptText.mark(ScriptText.mark("a") + " \"b\"") + "; retry";
 
         assertEquals("failed: a \"b\"; retry", ScriptText.reveal(message));
@@ -35,7 +35,7 @@ class ScriptTextTest {
     }
 
     @Test
-    void anUnclosedMarkEndsWithItsJsonString() {
+    void unterminatedOutputIsConcealedToTheEndOfItsJsonString() {
         String cut = ScriptText.mark("a \\\"secret").substring(0, 8);
         String json = "{\"a\":\"X\",\"b\":1}";
 

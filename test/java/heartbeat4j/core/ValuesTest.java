@@ -34,7 +34,7 @@ class ValuesTest {
     }
 
     @Test
-    void nodeNamesAreBoundedAndHoldNothingThatBreaksAPacket() {
+    void emptyOverlongOrDelimiterContainingNodeNameIsInvalid() {
         assertTrue(NodeName.isValid("a".repeat(NodeName.LENGTH_MAX)));
         assertFalse(NodeName.isValid("a".repeat(NodeName.LENGTH_MAX + 1)));
         assertFalse(NodeName.isValid(""));
@@ -59,14 +59,14 @@ class ValuesTest {
     }
 
     @Test
-    void aResourceNeedsAScript() {
+    void resourceWithoutAScriptNameIsRejected() {
         assertThrows(IllegalStateException.class, () -> Resource.parse("::"));
     }
 
     @Test
     void localGroupsAreThePeersForeignGroups() {
-        assertEquals(Holdings.FOREIGN, Holdings.LOCAL.swapped());
-        assertEquals(Holdings.ALL, Holdings.ALL.swapped());
+        assertEquals(Holdings.FOREIGN, Holdings.LOCAL.fromOtherViewpoint());
+        assertEquals(Holdings.ALL, Holdings.ALL.fromOtherViewpoint());
     }
 
     @Test
@@ -79,7 +79,7 @@ class ValuesTest {
     }
 
     @Test
-    void holdingsAreReadAsTheyAreWritten() {
+    void holdingsSurviveFormattingAndParsing() {
         for (Holdings holdings : Holdings.values()) {
             assertEquals(Optional.of(holdings), Holdings.parse(holdings.word()));
         }

@@ -42,8 +42,8 @@ class DaemonProcessTest {
                     DaemonProcess.run(
                             options,
                             process -> {
-                                process.logTo(journal(log));
-                                process.closeAtEnd(() -> closed.set(true));
+                                process.replaceJournal(journal(log));
+                                process.closeOnExit(() -> closed.set(true));
                                 throw new NoSuchMethodError("missing");
                             });
 

@@ -19,7 +19,7 @@ class ProblemsTest {
 
         assertEquals(
                 List.of("a.conf:1: warning: c", "a.conf:2:9: b", "a.conf:2:10: a"),
-                problems.sorted().stream().map(Problem::toString).toList());
+                problems.toSortedList().stream().map(Problem::toString).toList());
     }
 
     @Test
@@ -30,9 +30,11 @@ class ProblemsTest {
         problems.at(4).error("d");
 
         assertTrue(problems.hasErrors());
-        assertEquals(List.of("a", "d"), problems.retained().stream().map(Problem::text).toList());
+        assertEquals(
+                List.of("a", "d"),
+                problems.sortedWithinLimits().stream().map(Problem::text).toList());
         assertEquals(
                 "a.conf: note: 2 more problems are not shown; fix these first",
-                problems.sorted().getLast().toString());
+                problems.toSortedList().getLast().toString());
     }
 }

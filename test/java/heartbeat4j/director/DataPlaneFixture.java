@@ -46,7 +46,7 @@ public final class DataPlaneFixture {
     }
 
     public static DirectorFile file(String text) {
-        return switch (DirectorFileParser.read(text, new FakeHostResolver())) {
+        return switch (DirectorFileParser.parse(text, new FakeHostResolver())) {
             case DirectorFile.Read.Accepted accepted -> accepted.file();
             case DirectorFile.Read.Refused refused -> throw new AssertionError(refused.problems());
         };

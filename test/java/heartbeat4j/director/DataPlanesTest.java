@@ -41,15 +41,15 @@ class DataPlanesTest {
             files.put("" + number, DataPlaneFixture.file(text));
         }
         planes.configure(files);
-        planes.apply(DataPlaneFixture.distributions(files));
+        planes.applyDistributions(DataPlaneFixture.distributions(files));
     }
 
     @Test
-    void eachPlaneGetsItsFilesAndSharesAndAllErrorsAreReported() {
+    void callsAreRoutedToEachFilesDataPlaneAndErrorsAreMerged() {
         DataPlanes planes = newDataPlanes();
 
         configureAndApply(planes, "ipvs", "nftables");
-        planes.activate("2");
+        planes.activateFile("2");
 
         assertEquals(
                 List.of(
@@ -67,7 +67,7 @@ class DataPlanesTest {
         DataPlanes planes = newDataPlanes();
 
         configureAndApply(planes, "ipvs");
-        planes.remove();
+        planes.removeKernelState();
         planes.close();
 
         assertEquals(List.of(), calls.stream().filter(it -> it.startsWith("nft")).toList());
@@ -77,7 +77,7 @@ class DataPlanesTest {
     void activeFileStaysActiveOnItsNewPlane() {
         DataPlanes planes = newDataPlanes();
         configureAndApply(planes, "nftables");
-        planes.adopt("1");
+        planes.adoptActiveFile("1");
         calls.clear();
 
         configureAndApply(planes, "ipvs");
@@ -118,7 +118,7 @@ class DataPlanesTest {
         }
 
         @Override
-        public void apply(List<TrafficDistribution> shares) {
+        public void applyDistributions(List<TrafficDistribution> shares) {
             calls.add(
                     name + " apply " + shares.stream().map(it -> it.service().virtual()).toList());
         }
@@ -129,17 +129,17 @@ class DataPlanesTest {
         }
 
         @Override
-        public void adopt(String file) {
+        public void adoptActiveFile(String file) {
             calls.add(name + " adopt " + file);
         }
 
         @Override
-        public void activate(String file) {
+        public void activateFile(String file) {
             calls.add(name + " activate " + file);
         }
 
         @Override
-        public void deactivate(String file) {
+        public void deactivateFile(String file) {
             calls.add(name + " deactivate " + file);
         }
 
@@ -149,7 +149,7 @@ class DataPlanesTest {
         }
 
         @Override
-        public void remove() {
+        public void removeKernelState() {
             calls.add(name + " remove");
         }
 

@@ -61,7 +61,7 @@ class DirectorTest {
         public void deleteUnmarkedUdpFlows(Set<Endpoint> destinations, int mark, int mask) {}
 
         @Override
-        public Monitor monitor(String table) throws IOException {
+        public Monitor openTransactionMonitor(String table) throws IOException {
             throw new IOException("no kernel");
         }
 
@@ -71,13 +71,14 @@ class DirectorTest {
         }
 
         @Override
-        public Optional<Runnable> listen(int mark, int mask, Listener listener, Runnable round) {
+        public Optional<Runnable> listenForConntrackEvents(
+                int mark, int mask, Listener listener, Runnable round) {
             return Optional.empty();
         }
     }
 
     private static int weight(Director director) throws Exception {
-        return director.view()
+        return director.requestView()
                 .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                 .services()
                 .getFirst()
@@ -100,12 +101,12 @@ class DirectorTest {
                         context(),
                         new NftProcess(List.of("sh", "-c", silent)));
         try {
-            var activation = director.activate(NAME);
+            var activation = director.activateFile(NAME);
             for (int weight : List.of(0, 7)) {
                 WeightOverride override = new WeightOverride(weight, Moment.NEVER);
 
                 List<String> matched =
-                        director.setOverride("192.0.2.11", Optional.of(override))
+                        director.setWeightOverride("192.0.2.11", Optional.of(override))
                                 .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
 
                 assertEquals(List.of("192.0.2.11:80"), matched);
@@ -130,13 +131,13 @@ class DirectorTest {
 
         Thread reload = Thread.ofPlatform().start(director::close);
         while (reload.isAlive()) {
-            assertEquals(Optional.empty(), director.deactivate(NAME).get(1, TimeUnit.MINUTES));
+            assertEquals(Optional.empty(), director.deactivateFile(NAME).get(1, TimeUnit.MINUTES));
         }
 
-        assertEquals(Optional.empty(), director.deactivate(NAME).get(1, TimeUnit.MINUTES));
-        assertEquals(false, director.owns(NAME).get(1, TimeUnit.MINUTES));
+        assertEquals(Optional.empty(), director.deactivateFile(NAME).get(1, TimeUnit.MINUTES));
+        assertEquals(false, director.queryFileActive(NAME).get(1, TimeUnit.MINUTES));
         assertEquals(
                 Optional.of("the load balancer has shut down"),
-                director.activate(NAME).get(1, TimeUnit.MINUTES));
+                director.activateFile(NAME).get(1, TimeUnit.MINUTES));
     }
 }

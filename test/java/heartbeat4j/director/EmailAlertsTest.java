@@ -106,10 +106,10 @@ class EmailAlertsTest {
                         _ -> true,
                         (_, l) -> log.add(l));
         ServerCheck first = file.services().getFirst().servers().getFirst().healthCheck();
-        sender.report(State.STARTING, tracker.onResult(START, first, GOOD));
+        sender.queueServerAlerts(State.STARTING, tracker.onCheckResult(START, first, GOOD));
         sender.sendDueAlerts(START, tracker);
 
-        sender.report(State.RUNNING, tracker.onResult(START, first, BAD));
+        sender.queueServerAlerts(State.RUNNING, tracker.onCheckResult(START, first, BAD));
         sender.sendDueAlerts(START, tracker);
 
         Mail one = nextMail();
@@ -140,7 +140,7 @@ class EmailAlertsTest {
                                 .replace("ops@example.org, ", ""));
         Mailer mailer = new Mailer(server.getPortAllocated(), AlertSettings.SENDMAIL);
         try (EmailAlerts sender = new EmailAlerts(mailer, _ -> true, (_, l) -> log.add(l))) {
-            sender.reportStopped("alice", file.services());
+            sender.queueStopAlerts("alice", file.services());
         }
 
         assertTrue(

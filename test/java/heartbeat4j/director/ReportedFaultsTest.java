@@ -98,14 +98,14 @@ class ReportedFaultsTest {
 
     @Test
     void failedServerComesBackAfterAReloadWithItsWeight() {
-        tracker.onResult(START, check, GOOD);
-        tracker.onResult(START, check, BAD);
+        tracker.onCheckResult(START, check, GOOD);
+        tracker.onCheckResult(START, check, BAD);
 
         tracker.reconfigure(ServerHealthTrackerTest.file(SERVICE + "    scheduler = rr\n"));
         assertEquals(List.of(), weights());
         assertTrue(tracker.distributions().getFirst().fallback().isPresent());
 
-        tracker.onResult(START, check, GOOD);
+        tracker.onCheckResult(START, check, GOOD);
         assertEquals(List.of(5), weights());
         assertFalse(tracker.distributions().getFirst().fallback().isPresent());
     }
@@ -113,10 +113,10 @@ class ReportedFaultsTest {
     @Test
     void serverRecoversAfterAnyNumberOfFailures() {
         for (int i = 0; i < 2_000_000; i++) {
-            tracker.onResult(START, check, BAD);
+            tracker.onCheckResult(START, check, BAD);
         }
 
-        tracker.onResult(START, check, GOOD);
+        tracker.onCheckResult(START, check, GOOD);
 
         assertEquals(List.of(5), weights());
     }
@@ -166,7 +166,7 @@ class ReportedFaultsTest {
     }
 
     @Test
-    void certificateOfAnotherNameIsNoFailure(@TempDir Path directory) throws Exception {
+    void httpsCheckAcceptsACertificateForAnotherHostName(@TempDir Path directory) throws Exception {
         HttpsServer server = HttpsServer.create(new InetSocketAddress(LOCAL, 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(context(directory.resolve("keys"))));
         serve(server);

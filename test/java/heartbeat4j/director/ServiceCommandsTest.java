@@ -47,7 +47,7 @@ class ServiceCommandsTest {
                     (_, _) -> {});
 
     private void recordResult(CheckResult result) {
-        tracker.onResult(START, check, result).stream()
+        tracker.onCheckResult(START, check, result).stream()
                 .filter(event -> event.kind() == ServiceEvent.Kind.SERVICE)
                 .forEach(commands::onServiceEvent);
     }
@@ -79,13 +79,13 @@ class ServiceCommandsTest {
 
     @Test
     void serviceThatWasNeverUpStartsItsFallbackOnceAfterTheFirstResults() {
-        commands.startFallbacks(tracker.downServices());
+        commands.startPendingFallbackCommands(tracker.downServices());
         commands.close();
         assertEquals(List.of(), List.copyOf(executed));
 
         recordResult(BAD);
-        commands.startFallbacks(tracker.downServices());
-        commands.startFallbacks(tracker.downServices());
+        commands.startPendingFallbackCommands(tracker.downServices());
+        commands.startPendingFallbackCommands(tracker.downServices());
         commands.close();
 
         assertEquals(List.of("/bin/sorry now start 192.0.2.100:80 tcp"), List.copyOf(executed));

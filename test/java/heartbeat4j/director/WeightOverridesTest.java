@@ -43,11 +43,11 @@ class WeightOverridesTest {
         WeightOverride halfAnHour = new WeightOverride(0, BEFORE.plus(Duration.ofMinutes(30)));
         overrides.set(SERVER, Optional.of(halfAnHour));
         overrides.set("[2001:db8::1]:80", Optional.of(HEAVY));
-        overrides.write(overrides.stateLines(BEFORE));
+        overrides.writeStateFile(overrides.pruneAndEncodeState(BEFORE));
 
         wallClock.addAndGet(600_000);
         WeightOverrides next = alice();
-        next.read(AFTER);
+        next.loadStateFile(AFTER);
         WeightOverride left = new WeightOverride(0, AFTER.plus(Duration.ofMinutes(20)));
         assertEquals(Map.of(SERVER, left, "[2001:db8::1]:80", HEAVY), next.activeAt(AFTER));
         assertEquals(
@@ -56,19 +56,19 @@ class WeightOverridesTest {
 
         wallClock.addAndGet(1_200_000);
         WeightOverrides last = alice();
-        last.read(AFTER);
+        last.loadStateFile(AFTER);
         assertEquals(Map.of("[2001:db8::1]:80", HEAVY), last.activeAt(AFTER));
     }
 
     @Test
     void invalidLinesAreIgnored() throws IOException {
         WeightOverrides overrides = alice();
-        overrides.read(AFTER);
+        overrides.loadStateFile(AFTER);
         assertEquals(Map.of(), overrides.activeAt(AFTER));
 
         Files.writeString(
                 directory.resolve("alice"), SERVER + " 70000 0 1\nx\n\n198.51.100.12:80 -1 0 1\n");
-        overrides.read(AFTER);
+        overrides.loadStateFile(AFTER);
         assertEquals(Map.of(), overrides.activeAt(AFTER));
     }
 
@@ -77,7 +77,7 @@ class WeightOverridesTest {
         Files.writeString(directory.resolve("alice"), SERVER + " 9 0\n");
         WeightOverrides overrides = alice();
 
-        overrides.read(AFTER);
+        overrides.loadStateFile(AFTER);
 
         assertEquals(Map.of(SERVER, HEAVY), overrides.activeAt(AFTER));
     }
@@ -107,10 +107,10 @@ class WeightOverridesTest {
         List<String> old = alice.encode(BEFORE);
         bob.merge(AFTER, old);
         bob.set(SERVER, Optional.empty());
-        bob.write(bob.stateLines(AFTER));
+        bob.writeStateFile(bob.pruneAndEncodeState(AFTER));
 
         WeightOverrides returned = bob();
-        returned.read(BEFORE);
+        returned.loadStateFile(BEFORE);
         returned.merge(BEFORE, old);
         assertEquals(Map.of(), returned.activeAt(BEFORE));
 

@@ -63,7 +63,7 @@ class EngineTest {
 
     @BeforeEach
     void startEngine() {
-        engine = Engine.begin(START, engineConfig(), new Generation(7), List.of(), effects);
+        engine = Engine.create(START, engineConfig(), new Generation(7), List.of(), effects);
         engine.onTimePassed(START);
     }
 
@@ -178,9 +178,9 @@ class EngineTest {
                         Optional.of(ALICE),
                         NodeUuid.UNKNOWN);
         SignedMessageCodec codec = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
-        if (codec.encode(new Message(header, body, List.of()))
+        if (codec.encodeBody(new Message(header, body, List.of()))
                 instanceof Encoded.Body(byte[] text)) {
-            engine.onPacket(START, codec.seal(text), LINK, "192.0.2.2");
+            engine.onPacket(START, codec.signPacket(text), LINK, "192.0.2.2");
         }
     }
 
@@ -192,7 +192,7 @@ class EngineTest {
         private List<Message> messages() {
             SignedMessageCodec codec = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
             return packets.stream()
-                    .map(codec::open)
+                    .map(codec::verifyAndDecodePacket)
                     .map(result -> ((SignedMessageCodec.Result.Accepted) result).message())
                     .toList();
         }
@@ -206,7 +206,7 @@ class EngineTest {
         public void ping(NodeName node, byte[] packet) {}
 
         @Override
-        public void run(Action.RunScript job) {}
+        public void runScript(Action.RunScript job) {}
 
         @Override
         public void fence(Action.Fence attempt) {}
@@ -221,12 +221,12 @@ class EngineTest {
         public void onHeartbeatSent(OptionalInt lease) {}
 
         @Override
-        public AddressEffects addresses() {
+        public AddressEffects addressEffects() {
             return new FakeHost();
         }
 
         @Override
-        public void leaveRunning(Moment until) {}
+        public void exitLeavingResourcesRunning(Moment until) {}
 
         @Override
         public void onJoined() {}
@@ -238,7 +238,7 @@ class EngineTest {
         public void runHandler(String type, List<Message.Text> fields, String ownState) {}
 
         @Override
-        public void reply(RequestId request, boolean accepted, String text) {}
+        public void replyToOperator(RequestId request, boolean accepted, String text) {}
 
         @Override
         public void log(Notice notice) {
@@ -251,7 +251,7 @@ class EngineTest {
         }
 
         @Override
-        public Optional<Generation> nextGeneration(Generation floor) {
+        public Optional<Generation> allocateNextGeneration(Generation floor) {
             return Optional.empty();
         }
 

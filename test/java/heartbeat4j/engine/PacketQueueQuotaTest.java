@@ -22,7 +22,7 @@ class PacketQueueQuotaTest {
 
     private void fill(InetAddress sender) {
         for (int i = 0; i < PacketQueueQuota.PACKETS_MAX; i++) {
-            assertTrue(quota.admit(sender, 100));
+            assertTrue(quota.tryAcquire(sender, 100));
         }
     }
 
@@ -30,17 +30,17 @@ class PacketQueueQuotaTest {
     void floodingSenderDoesNotUseAnotherSendersQuota() {
         fill(sender(1));
 
-        assertFalse(quota.admit(sender(1), 100));
-        assertTrue(quota.admit(sender(2), 100));
+        assertFalse(quota.tryAcquire(sender(1), 100));
+        assertTrue(quota.tryAcquire(sender(2), 100));
     }
 
     @Test
     void largePacketsExhaustTheByteQuota() {
         int length = PacketQueueQuota.BYTES_MAX / 2;
-        assertTrue(quota.admit(sender(1), length));
-        assertTrue(quota.admit(sender(1), length));
+        assertTrue(quota.tryAcquire(sender(1), length));
+        assertTrue(quota.tryAcquire(sender(1), length));
 
-        assertFalse(quota.admit(sender(1), 1));
+        assertFalse(quota.tryAcquire(sender(1), 1));
     }
 
     @Test
@@ -49,19 +49,19 @@ class PacketQueueQuotaTest {
 
         quota.release(sender(1), 100);
 
-        assertTrue(quota.admit(sender(1), 100));
-        assertFalse(quota.admit(sender(1), 100));
+        assertTrue(quota.tryAcquire(sender(1), 100));
+        assertFalse(quota.tryAcquire(sender(1), 100));
     }
 
     @Test
     void numberOfSendersWithQueuedPacketsIsBounded() {
         for (int i = 0; i < PacketQueueQuota.SENDERS_MAX; i++) {
-            assertTrue(quota.admit(sender(i), 100));
+            assertTrue(quota.tryAcquire(sender(i), 100));
         }
-        assertFalse(quota.admit(sender(100), 100));
+        assertFalse(quota.tryAcquire(sender(100), 100));
 
         quota.release(sender(0), 100);
 
-        assertTrue(quota.admit(sender(100), 100));
+        assertTrue(quota.tryAcquire(sender(100), 100));
     }
 }

@@ -31,7 +31,7 @@ class SignedMessageCodecTest {
 
     private SignedMessageCodec.Result openSigned(String fields) {
         byte[] body = ("###\n" + fields).getBytes(StandardCharsets.ISO_8859_1);
-        return codec.open(codec.seal(body));
+        return codec.verifyAndDecodePacket(codec.signPacket(body));
     }
 
     private static DropReason reason(SignedMessageCodec.Result result) {
@@ -48,7 +48,7 @@ class SignedMessageCodecTest {
     void unsignedInputIsMalformed(String text) {
         byte[] packet = text.getBytes(StandardCharsets.ISO_8859_1);
 
-        assertEquals(DropReason.MALFORMED, reason(codec.open(packet)));
+        assertEquals(DropReason.MALFORMED, reason(codec.verifyAndDecodePacket(packet)));
     }
 
     @Test
@@ -57,13 +57,13 @@ class SignedMessageCodecTest {
 
         assertEquals(
                 DropReason.BAD_SIGNATURE,
-                reason(codec.open(packet.getBytes(StandardCharsets.ISO_8859_1))));
+                reason(codec.verifyAndDecodePacket(packet.getBytes(StandardCharsets.ISO_8859_1))));
     }
 
     /** The larger one exceeds the largest UDP packet unless it is compressed. */
     @ParameterizedTest
     @ValueSource(ints = {100, 2000})
-    void largeHeartbeatSurvivesALostSegmentAndGoesWholeOnlyForOlderPeers(int groups) {
+    void largeHeartbeatSurvivesALostSegmentAndIsSentUnsplitToOlderPeers(int groups) {
         Message small = ((SignedMessageCodec.Result.Accepted) openSigned(HEAD + TAIL)).message();
         String text =
                 new Random(1)
@@ -73,15 +73,20 @@ class SignedMessageCodecTest {
         Message large =
                 new Message(
                         small.header(), small.body(), List.of(new Message.Text("groups", text)));
-        byte[] body = assertInstanceOf(Encoded.Body.class, codec.encode(large)).bytes();
+        byte[] body = assertInstanceOf(Encoded.Body.class, codec.encodeBody(large)).bytes();
         var expected = new SignedMessageCodec.Result.Accepted(large);
 
-        List<byte[]> segments = codec.datagrams(large.header(), body, true, true);
+        List<byte[]> segments = codec.heartbeatDatagrams(large.header(), body, true, true);
 
         assertTrue(segments.stream().allMatch(payload -> 40 + 8 + payload.length <= 1200));
-        assertTrue(segments.stream().skip(1).map(codec::open).anyMatch(expected::equals));
+        assertTrue(
+                segments.stream()
+                        .skip(1)
+                        .map(codec::verifyAndDecodePacket)
+                        .anyMatch(expected::equals));
         assertArrayEquals(
-                codec.seal(body), codec.datagrams(large.header(), body, false, true).getFirst());
+                codec.signPacket(body),
+                codec.heartbeatDatagrams(large.header(), body, false, true).getFirst());
     }
 
     /** Each of these fields crashes the master process of Heartbeat 3.0.6. */

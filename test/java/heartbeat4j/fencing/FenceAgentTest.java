@@ -67,7 +67,7 @@ class FenceAgentTest {
         if (fence) {
             agent().fence(ATTEMPT, request(script, options, LIMIT), result::complete);
         } else {
-            agent().test(request(script, options, LIMIT), result::complete);
+            agent().testDevice(request(script, options, LIMIT), result::complete);
         }
         return result.get(1, TimeUnit.MINUTES);
     }
@@ -120,7 +120,7 @@ class FenceAgentTest {
         "nodename, 0, plug, plug=7",
         "nodename, 0, nodename, nodename=7"
     })
-    void statusGetsTheNodeNameWhereItOverridesNoOption(
+    void statusActionGetsTheNodeNameAsPlugOrPortUnlessConfigured(
             String parameter, int required, String option, String expected) throws Exception {
         declare(
                 "<parameter name=\"%s\" required=\"%d\"/><action name=\"status\"/>"
@@ -132,7 +132,7 @@ class FenceAgentTest {
     }
 
     @Test
-    void exitCodeTwoPassesATestButConfirmsNoFencing() throws Exception {
+    void exitCodeTwoPassesADeviceTestButFailsAFenceAttempt() throws Exception {
         assertEquals(
                 new FenceResult(Verdict.OK, "reports bob as off"), run("exit 2", Map.of(), false));
         assertEquals(Verdict.BAD, run("exit 2", Map.of(), true).verdict());
@@ -156,7 +156,7 @@ class FenceAgentTest {
 
     @ParameterizedTest
     @CsvSource({"fence_scsi, 1, BAD", "fence_brocade, 1, OK", "fence_ipmilan, 0, OK"})
-    void anAgentThatDependsOnUnfencingNeverConfirms(String agent, int automatic, Verdict expected)
+    void agentThatRequiresUnfencingAlwaysFails(String agent, int automatic, Verdict expected)
             throws Exception {
         name = agent;
         declare("<action name=\"on\" automatic=\"%d\"/>".formatted(automatic));
@@ -166,7 +166,7 @@ class FenceAgentTest {
     }
 
     @Test
-    void anAgentWhoseMetadataTimesOutDoesNotConfirm() throws Exception {
+    void metadataTimeoutFailsTheFenceAttempt() throws Exception {
         onMetadata = "sleep 600";
 
         agent().fence(

@@ -122,12 +122,12 @@ class FenceScriptTest {
 
     @Test
     void scriptIsValidatedWithoutRunningIt() throws Exception {
-        assertTrue(FenceScript.check(script).reason().endsWith("does not exist"));
+        assertTrue(FenceScript.checkPermissions(script).reason().endsWith("does not exist"));
         install("exit 0", "rw-r--r--");
-        assertTrue(FenceScript.check(script).reason().endsWith("is not executable"));
+        assertTrue(FenceScript.checkPermissions(script).reason().endsWith("is not executable"));
         install("exit 0", "rwxr-xrwx");
-        assertTrue(FenceScript.check(script).reason().endsWith("is world-writable"));
+        assertTrue(FenceScript.checkPermissions(script).reason().endsWith("is world-writable"));
         install("exit 0", "rwxr-xr-x");
-        assertEquals(Verdict.OK, FenceScript.check(script).verdict());
+        assertEquals(Verdict.OK, FenceScript.checkPermissions(script).verdict());
     }
 }

@@ -71,7 +71,7 @@ class WatchdogTest {
     }
 
     @Test
-    void aMissingDeviceIsExplained() {
+    void missingDeviceErrorSuggestsLoadingSoftdog() {
         var failed =
                 assertInstanceOf(
                         Watchdog.Opened.Failed.class, Watchdog.open(directory + "/no-such-device"));

@@ -31,7 +31,7 @@ class AddressInterfacesTest {
     private static final Group FILES = group("198.51.100.20", "10.0.0.20/24/eth1", "nfs");
     private static final Group BATCH = group("cron");
     private static final List<AddressResource> WITHOUT_INTERFACE =
-            AddressInterfaces.withoutInterface(List.of(FILES));
+            AddressInterfaces.addressesWithoutInterface(List.of(FILES));
     private static final HealthProbe.Result BAD = new HealthProbe.Result(false, "it is dead");
 
     private final KnownInterfaces known = new KnownInterfaces();
@@ -73,7 +73,7 @@ class AddressInterfacesTest {
     }
 
     private List<Watch> watches(Group... groups) {
-        return interfaces.implicitChecks(List.of(groups), HealthConfig.NONE);
+        return interfaces.implicitInterfaceChecks(List.of(groups), HealthConfig.NONE);
     }
 
     @BeforeEach
@@ -119,7 +119,7 @@ class AddressInterfacesTest {
 
         assertEquals(
                 List.of(unweightedWatch("enp3s0")),
-                interfaces.implicitChecks(List.of(WEB), config));
+                interfaces.implicitInterfaceChecks(List.of(WEB), config));
     }
 
     @Test
@@ -148,16 +148,19 @@ class AddressInterfacesTest {
                         state(5, "br0", "bridge", false),
                         state(6, "br1", "bridge", false)));
 
-        assertEquals(BAD, interfaces.relax("eth0", BAD));
-        assertEquals(BAD, interfaces.relax("br0", BAD));
+        assertEquals(BAD, interfaces.healthyIfActivatedByGroup("eth0", BAD));
+        assertEquals(BAD, interfaces.healthyIfActivatedByGroup("br0", BAD));
         for (String name : List.of("eth2", "tun0", "br1")) {
             assertEquals(
-                    new HealthProbe.Result(true, "it is dead"), interfaces.relax(name, BAD), name);
+                    new HealthProbe.Result(true, "it is dead"),
+                    interfaces.healthyIfActivatedByGroup(name, BAD),
+                    name);
         }
 
         known.update(state(7, "eth2", "", true));
         known.update(setDown(7, "eth2"));
 
-        assertEquals(BAD, interfaces.relax("eth2", BAD), "somebody has set it down");
+        assertEquals(
+                BAD, interfaces.healthyIfActivatedByGroup("eth2", BAD), "somebody has set it down");
     }
 }

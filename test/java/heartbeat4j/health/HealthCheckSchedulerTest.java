@@ -116,7 +116,7 @@ class HealthCheckSchedulerTest {
     }
 
     @Test
-    void aRunThatIsLateDelaysTheNextOne() throws Exception {
+    void runsOfASlowScriptNeverOverlap() throws Exception {
         configure(
                 watch(
                         "slow",

@@ -36,19 +36,20 @@ class InterfaceMonitorTest {
     }
 
     private void assertResult(boolean good, String detail) {
-        assertEquals(new HealthProbe.Result(good, detail), monitor.health(now, "eth1"));
+        assertEquals(new HealthProbe.Result(good, detail), monitor.healthOf(now, "eth1"));
     }
 
     @Test
     void initialStateIsReportedImmediately() {
         assertResult(true, "eth1 has carrier");
         assertEquals(
-                new HealthProbe.Result(false, "eth2 has no carrier"), monitor.health(now, "eth2"));
+                new HealthProbe.Result(false, "eth2 has no carrier"),
+                monitor.healthOf(now, "eth2"));
         assertEquals(
-                new HealthProbe.Result(false, "eth3 is set down"), monitor.health(now, "eth3"));
+                new HealthProbe.Result(false, "eth3 is set down"), monitor.healthOf(now, "eth3"));
         assertEquals(
                 new HealthProbe.Result(false, "interface eth9 does not exist"),
-                monitor.health(now, "eth9"));
+                monitor.healthOf(now, "eth9"));
     }
 
     @Test
@@ -65,17 +66,19 @@ class InterfaceMonitorTest {
 
     /** The first carrier after a boot or a hot-plug is not a flap, so no delay applies. */
     @Test
-    void aFirstCarrierIsGoodAtOnce() {
+    void firstCarrierIsHealthyWithoutARecoveryDelay() {
         monitor.update(now, state(4, "eth2", true, true));
         monitor.update(now, state(6, "eth4", true, false));
         monitor.update(now, state(6, "eth4", true, true));
 
-        assertEquals(new HealthProbe.Result(true, "eth2 has carrier"), monitor.health(now, "eth2"));
-        assertEquals(new HealthProbe.Result(true, "eth4 has carrier"), monitor.health(now, "eth4"));
+        assertEquals(
+                new HealthProbe.Result(true, "eth2 has carrier"), monitor.healthOf(now, "eth2"));
+        assertEquals(
+                new HealthProbe.Result(true, "eth4 has carrier"), monitor.healthOf(now, "eth4"));
     }
 
     @Test
-    void aLinkThatFlapsStaysBad() {
+    void flappingInterfaceStaysUnhealthy() {
         for (int i = 0; i < 10; i++) {
             monitor.update(now, UNPLUGGED);
             advance(0.5);
@@ -98,7 +101,7 @@ class InterfaceMonitorTest {
     }
 
     @Test
-    void anInterfaceThatTookTheNameOfAnotherIsNotRemovedWithIt() {
+    void removingAnInterfaceKeepsANewOneWithTheSameName() {
         InterfaceState other = state(9, "eth1", true, true);
         monitor.update(now, other);
 
@@ -122,7 +125,8 @@ class InterfaceMonitorTest {
                         3, "eth1", List.of("enp3s0"), Optional.empty(), true, true, false, "", 0));
 
         assertEquals(
-                new HealthProbe.Result(true, "enp3s0 has carrier"), monitor.health(now, "enp3s0"));
+                new HealthProbe.Result(true, "enp3s0 has carrier"),
+                monitor.healthOf(now, "enp3s0"));
         assertResult(true, "eth1 has carrier");
     }
 }

@@ -82,7 +82,7 @@ class NotifyRunnerTest {
     }
 
     private void reportRole(GroupName group, Role role) {
-        notifier.report(new Action.NotifyRole(group, role, Optional.empty(), "it was so"));
+        notifier.queueRoleChange(new Action.NotifyRole(group, role, Optional.empty(), "it was so"));
     }
 
     private List<String> recordedLines() {
@@ -103,7 +103,7 @@ class NotifyRunnerTest {
     }
 
     @Test
-    void theSpecificCommandComesFirstAndTheGeneralOneIsCalledAsByKeepalived() throws Exception {
+    void roleCommandRunsBeforeTheGenericOneWhichGetsKeepalivedArguments() throws Exception {
         String recorder = script("tell", "echo \"$# $*\" >>told");
         configure(
                 notifyCommand(Optional.empty(), recorder + " all"),

@@ -34,7 +34,7 @@ class FailoverDurationTest {
     private boolean disabled;
 
     @Test
-    void aReturnAfterAHangingStartCountsFromTheFirstRelease() {
+    void moveBackAfterAHangingStartIsTimedFromTheFirstRelease() {
         switchOverToAHangingStart();
         release("b", FAILED_START);
         start("a", "b", UNOWNED);
@@ -44,7 +44,7 @@ class FailoverDurationTest {
     }
 
     @Test
-    void aGroupThatHasRunElsewhereCountsFromItsStopThere() {
+    void moveBackAfterASuccessfulStartIsTimedFromTheLatestRelease() {
         switchOverToAHangingStart();
         stay("b", GroupState.RUNNING, 9000);
         release("b", OPERATOR);
@@ -55,7 +55,7 @@ class FailoverDurationTest {
     }
 
     @Test
-    void aNodeFailureCountsFromTheLastHeartbeat() {
+    void nodeFailureIsTimedFromTheLastHeartbeat() {
         stay("a", GroupState.RUNNING, 9000);
         die("a", "b");
         start("b", "a", NODE_FAILURE);
@@ -64,7 +64,7 @@ class FailoverDurationTest {
     }
 
     @Test
-    void aNodeFailureDuringAStartDoesNotRestartTheCount() {
+    void nodeFailureDuringAStartIsTimedFromTheOriginalOutage() {
         switchOverToAHangingStart();
         die("b", "a");
         start("a", "b", NODE_FAILURE);
@@ -73,7 +73,7 @@ class FailoverDurationTest {
     }
 
     @Test
-    void aThirdNodeCountsFromTheFirstOwnersLastHeartbeat() {
+    void takeoverByAThirdNodeIsTimedFromTheFirstOwnersLastHeartbeat() {
         stay("a", GroupState.RUNNING, 9000);
         die("a", "b");
         acquire("b", "a", NODE_FAILURE);
@@ -85,7 +85,7 @@ class FailoverDurationTest {
     }
 
     @Test
-    void aFailedRestartBeforeTheMoveCounts() {
+    void durationIncludesAFailedRestartBeforeTheMove() {
         stay("a", GroupState.RUNNING, 9000);
         stay("a", GroupState.STARTING, 20_000);
         release("a", HEALTH);
@@ -95,7 +95,7 @@ class FailoverDurationTest {
     }
 
     @Test
-    void theTimeForWhichAGroupWasDisabledDoesNotCount() {
+    void durationExcludesTheTimeTheGroupWasDisabled() {
         stay("a", GroupState.RUNNING, 9000);
         disabled = true;
         stay("a", GroupState.STOPPED, 900_000);
@@ -106,7 +106,7 @@ class FailoverDurationTest {
     }
 
     @Test
-    void eventsStoredWithoutADurationCountFromTheirFirstStep() {
+    void failoverWithoutAStoredDurationIsTimedFromItsFirstStep() {
         switchOverToAHangingStart();
         release("b", FAILED_START);
         start("a", "b", UNOWNED);
@@ -142,7 +142,7 @@ class FailoverDurationTest {
 
     private void stay(String owner, GroupState state, long duration) {
         var seen = new GroupPlacement(WEB, List.of(NodeName.of(owner)), List.of(state), disabled);
-        nodes.values().forEach(it -> it.observe(at(millis), List.of(seen)));
+        nodes.values().forEach(it -> it.recordPlacements(at(millis), List.of(seen)));
         millis += duration;
     }
 

@@ -59,7 +59,7 @@ class HistoryFilesTest {
     }
 
     @Test
-    void versionOneKeepsItsLayoutAndOnlyTheOwnerMayReadIt() throws IOException {
+    void fileHasTheVersionOneFormatAndOwnerOnlyPermissions() throws IOException {
         append(events(1, 2));
 
         assertEquals(
@@ -78,7 +78,7 @@ class HistoryFilesTest {
     }
 
     @Test
-    void aFileCutAtAnyByteKeepsItsWholeRecordsAndCanBeContinued() throws IOException {
+    void truncatedFileKeepsItsCompleteRecordsAndAcceptsAppends() throws IOException {
         append(events(0, 3));
         byte[] whole = Files.readAllBytes(file());
 
@@ -133,7 +133,7 @@ class HistoryFilesTest {
     }
 
     @Test
-    void aLaterVersionIsLeftUntouched() throws IOException {
+    void appendToANewerFormatVersionFailsAndLeavesTheFileUnchanged() throws IOException {
         byte[] later = RecordFormat.encodeLine("heartbeat4j-history", "2", "more");
         Files.write(file(), later);
 
@@ -171,7 +171,7 @@ class HistoryFilesTest {
     }
 
     @Test
-    void aRemovedFileIsBegunAgain() throws IOException {
+    void deletedFileIsRecreatedOnAppend() throws IOException {
         HistoryFiles files = new HistoryFiles(directory);
         files.read();
         files.append(List.of(RecordFormat.encode(event(0))));

@@ -95,7 +95,7 @@ class HistoryMergerTest {
     }
 
     @Test
-    void skewAndStepsOfTheWallClockChangeNoTimeWithinABoot() {
+    void eventTimesWithinABootAreUnaffectedByClockSkewAndJumps() {
         for (long seed = 0; seed < 100; seed++) {
             Run run = run(seed, false, 0);
 
@@ -108,7 +108,7 @@ class HistoryMergerTest {
     }
 
     @Test
-    void noEffectPrecedesItsCauseDespiteRebootsStepsAndWrongOffsets() {
+    void causalOrderSurvivesRebootsClockJumpsAndWrongOffsets() {
         for (long seed = 0; seed < 500; seed++) {
             Run run = run(seed, true, 500);
 
@@ -125,7 +125,7 @@ class HistoryMergerTest {
     }
 
     @Test
-    void anEarlierBootWithAWrongClockIsShiftedAsAWholeAndDragsNoPeerAlong() {
+    void eventsOfABootWithAWrongClockAreShiftedWithoutMovingPeerEvents() {
         Model fenced = new Model("a");
         Model survivor = new Model("b");
         fenced.skew = 3_600_000;

@@ -97,15 +97,15 @@ class HistoryTest {
     private HistoryReport report(List<Group> groups, long seconds, HistoryCollector.Pages pages) {
         HistoryCollector collector = new HistoryCollector(this::clock, groups, 1);
         collector.fetch("bob", seconds, pages);
-        return collector.report();
+        return collector.buildReport();
     }
 
     private HistoryReport report(History history) {
-        return report(List.of(), 9999, (age, before) -> history.page(age, before));
+        return report(List.of(), 9999, (age, before) -> history.encodePage(age, before));
     }
 
     private void awaitWritten(History history) throws InterruptedException {
-        await(() -> HistoryPage.decode(history.page(0, 0)).orElseThrow().problem().isEmpty());
+        await(() -> HistoryPage.decode(history.encodePage(0, 0)).orElseThrow().problem().isEmpty());
     }
 
     @Test
@@ -159,7 +159,7 @@ class HistoryTest {
     }
 
     @Test
-    void recordsThatLeftMemoryBeforeTheyWereWrittenBecomeAGap() throws InterruptedException {
+    void recordsEvictedBeforeBeingWrittenBecomeAGapEvent() throws InterruptedException {
         RecordBuffer buffer = new RecordBuffer();
         buffer.add(record(numbered(0)));
         buffer.add(new byte[RecordBuffer.BYTES_MAX]);
@@ -207,7 +207,8 @@ class HistoryTest {
         await(() -> !next.recentFailovers().isEmpty());
 
         Failover failover = completed.getFirst();
-        assertEquals("{DETECT=3000, FENCE=500, START=20, ANNOUNCE=22}", "" + failover.stages());
+        assertEquals(
+                "{DETECT=3000, FENCE=500, START=20, ANNOUNCE=22}", "" + failover.stageDurations());
         assertEquals(1_007_000, failover.startMillis());
         assertEquals(List.of(failover), completed);
         assertEquals(List.of(failover), history.recentFailovers());
@@ -225,7 +226,7 @@ class HistoryTest {
         }
         await(() -> stored.get() == 3000);
 
-        int size = report(List.of(), 900, (s, b) -> history.page(s, b)).events().size();
+        int size = report(List.of(), 900, (s, b) -> history.encodePage(s, b)).events().size();
 
         assertTrue(size > 900 && size < 2000, size + " events");
     }
@@ -245,7 +246,8 @@ class HistoryTest {
         AtomicReference<PeerHistoryExchange> alice = new AtomicReference<>();
         AtomicLong packets = new AtomicLong();
         Group group = Group.parse(new GroupName(SECRET), "bob " + SECRET).orElseThrow();
-        PeerHistoryExchange.PageSource pages = (s, b) -> bob.redactedPage(s, b, List.of(group));
+        PeerHistoryExchange.PageSource pages =
+                (s, b) -> bob.encodeRedactedPage(s, b, List.of(group));
         PeerHistoryExchange server =
                 new PeerHistoryExchange(
                         "bob", pages, it -> deliver(packets, alice.get(), "bob", it));
@@ -279,17 +281,17 @@ class HistoryTest {
     private static String fetch(PeerHistoryExchange exchange, long seconds, long before)
             throws IOException {
         try {
-            return exchange.fetch("bob", seconds, before, Duration.ofMinutes(1)).orElseThrow();
+            return exchange.fetchPage("bob", seconds, before, Duration.ofMinutes(1)).orElseThrow();
         } catch (InterruptedException _) {
             throw new InterruptedIOException();
         }
     }
 
     @Test
-    void aSilentPeerAndAMalformedPageAreNamedAsMissing() throws InterruptedException {
+    void fetchFromASilentPeerIsEmptyAndAMalformedPageIsReported() throws InterruptedException {
         var exchange = new PeerHistoryExchange("alice", (_, _) -> "", _ -> {});
 
-        assertEquals(Optional.empty(), exchange.fetch("bob", 1, 1, Duration.ofMillis(1)));
+        assertEquals(Optional.empty(), exchange.fetchPage("bob", 1, 1, Duration.ofMillis(1)));
         HistoryReport.Source source = report(List.of(), 1, (_, _) -> "AAAA").sources().getFirst();
         assertFalse(source.included());
         assertTrue(source.problem().contains("unknown format"), source.problem());
@@ -303,7 +305,7 @@ class HistoryTest {
         var alice = new PeerHistoryExchange("alice", (_, _) -> "", requests::add);
         for (int seconds = 0; seconds < 3; seconds++) {
             while (requests.size() == seconds) {
-                assertTrue(alice.fetch("bob", seconds, 0, Duration.ofMillis(1)).isEmpty());
+                assertTrue(alice.fetchPage("bob", seconds, 0, Duration.ofMillis(1)).isEmpty());
             }
         }
 
@@ -317,16 +319,16 @@ class HistoryTest {
     }
 
     @Test
-    void aTagCannotBeComputedFromAGuessAtOneResource() {
+    void redactionTagCannotBeDerivedFromOneGuessedResource() {
         Group guess = Group.parse(new GroupName(SECRET), "bob " + SECRET).orElseThrow();
         Group other = Group.parse(new GroupName("Db::two"), "bob Db::two").orElseThrow();
-        String guessed = ResourceLabels.taggingLabeler(List.of(guess)).apply(SECRET);
-        String configured = ResourceLabels.taggingLabeler(List.of(guess, other)).apply(SECRET);
-        String removed = ResourceLabels.taggingLabeler(List.of(other)).apply(SECRET);
+        String guessed = ResourceLabels.hashSuffixLabeler(List.of(guess)).apply(SECRET);
+        String configured = ResourceLabels.hashSuffixLabeler(List.of(guess, other)).apply(SECRET);
+        String removed = ResourceLabels.hashSuffixLabeler(List.of(other)).apply(SECRET);
 
         assertEquals(3, Stream.of(guessed, configured, removed).distinct().count());
-        assertEquals(SECRET, ResourceLabels.resolver(List.of(other, guess)).apply(configured));
-        assertEquals(removed, ResourceLabels.resolver(List.of(other, guess)).apply(removed));
+        assertEquals(SECRET, ResourceLabels.labelResolver(List.of(other, guess)).apply(configured));
+        assertEquals(removed, ResourceLabels.labelResolver(List.of(other, guess)).apply(removed));
     }
 
     @Test
@@ -383,8 +385,7 @@ class HistoryTest {
     }
 
     @Test
-    void theNodesOfALargeClusterShareTheLimitAndKeepTheirNewestEvents()
-            throws InterruptedException {
+    void reportOfALargeClusterKeepsOnlyEachNodesNewestEvents() throws InterruptedException {
         History history = history(directory);
         history.start();
         LongStream.range(0, 500)
@@ -392,9 +393,9 @@ class HistoryTest {
         await(() -> stored.get() == 500);
         HistoryCollector collector = new HistoryCollector(this::clock, List.of(), 16);
 
-        collector.fetch("bob", 9999, history::page);
+        collector.fetch("bob", 9999, history::encodePage);
 
-        HistoryReport report = collector.report();
+        HistoryReport report = collector.buildReport();
         assertTrue(report.events().size() < 500);
         assertEquals(499, report.events().getLast().event().millis());
         assertTrue(report.sources().getFirst().problem().startsWith("older events are missing"));

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CpuArchitectureTest {
     @ParameterizedTest
     @CsvSource({"amd64, false", "aarch64, false", "ppc64le, true", "mips64el, true", "arm, true"})
-    void anUncheckedArchitectureIsRefused(String name, boolean refused) {
-        assertEquals(refused, Architecture.refusal(name).isPresent());
+    void unsupportedArchitectureIsRefused(String name, boolean refused) {
+        assertEquals(refused, Architecture.unsupportedReason(name).isPresent());
     }
 }

@@ -58,7 +58,7 @@ class FloatipHetznerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "release_on_stop=yes"})
-    void lsbContractIsKept(String setting) throws Exception {
+    void startStopAndStatusAreLsbCompliant(String setting) throws Exception {
         configure(setting);
 
         assertKeepsLsbContract(directory, environment, List.of(), "floatip");
@@ -130,7 +130,8 @@ class FloatipHetznerTest {
         "2001:db8:0:1::/64, 2001:db8::1:0:0:0:5",
         "2001:db8::/64, 2001:db8::1"
     })
-    void ipv6AddressSelectsItsNetwork(String network, String configured) throws Exception {
+    void ipv6AddressMatchesTheFloatingIpOfItsPrefix(String network, String configured)
+            throws Exception {
         cloud.address = network;
         configure("ip_address=" + configured);
 
@@ -151,7 +152,8 @@ class FloatipHetznerTest {
 
     @ParameterizedTest
     @CsvSource({OWN_ID + ",0,running", OTHER_ID + ",3,stopped", UNASSIGNED + ",3,stopped"})
-    void statusFollowsTheOwner(String owner, int exitCode, String text) throws Exception {
+    void statusIsRunningOnlyIfThisServerOwnsTheAddress(String owner, int exitCode, String text)
+            throws Exception {
         cloud.owner = owner;
 
         assertEquals(new ScriptCall(exitCode, text + "\n"), floatip("status"));
@@ -205,7 +207,7 @@ class FloatipHetznerTest {
     }
 
     @Test
-    void releaseLeavesTheAddressOfAnotherServerAlone() throws Exception {
+    void stopDoesNotUnassignTheAddressFromAnotherServer() throws Exception {
         configure("release_on_stop=yes");
 
         assertEquals(SUCCESS, floatip("stop"));

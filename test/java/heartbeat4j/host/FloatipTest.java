@@ -153,7 +153,7 @@ class FloatipTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "release_on_stop=yes"})
-    void lsbContractIsKept(String setting) throws Exception {
+    void startStopAndStatusAreLsbCompliant(String setting) throws Exception {
         configure(setting);
 
         assertKeepsLsbContract(directory, environment(), List.of(), "floatip");
@@ -255,7 +255,7 @@ class FloatipTest {
     }
 
     @Test
-    void startIsTriedAgainUntilTheApiTakesIt() throws Exception {
+    void startIsRetriedAfterTransientApiErrors() throws Exception {
         failures = 3;
 
         ScriptCall call = floatip("start");
@@ -302,8 +302,8 @@ class FloatipTest {
 
     @ParameterizedTest
     @CsvSource({"4711,0,running", "815,3,stopped", "'',3,stopped"})
-    void statusFollowsTheOwnerThatTheApiReports(String ownerId, int exitCode, String expected)
-            throws Exception {
+    void statusIsRunningOnlyIfThisDropletOwnsTheAddress(
+            String ownerId, int exitCode, String expected) throws Exception {
         owner = ownerId;
 
         assertEquals(new ScriptCall(exitCode, expected + "\n"), floatip("status"));
@@ -323,14 +323,14 @@ class FloatipTest {
     }
 
     @Test
-    void statusIsUnknownWhenNobodyAnswers() throws Exception {
+    void statusIsUnknownWhenTheApiIsUnreachable() throws Exception {
         server.stop(0);
 
         assertEquals(4, floatip("status").exitCode());
     }
 
     @Test
-    void stopLeavesAnAddressThatIsElsewhereAlone() throws Exception {
+    void stopDoesNotUnassignTheAddressFromAnotherDroplet() throws Exception {
         configure("release_on_stop=yes");
 
         assertEquals(0, floatip("stop").exitCode());
@@ -358,7 +358,7 @@ class FloatipTest {
         "provider=aws, use digitalocean or hetzner",
         "ip_address=2001:db8::/64, is not an address"
     })
-    void wrongSettingIsExplained(String line, String text) throws Exception {
+    void invalidSettingExitsWith6BeforeAnyRequest(String line, String text) throws Exception {
         configure(line);
 
         ScriptCall call = floatip("start");
@@ -389,7 +389,7 @@ class FloatipTest {
     }
 
     @Test
-    void shippedSampleLacksNothingButTheToken() throws Exception {
+    void sampleConfigurationIsValidExceptForTheMissingToken() throws Exception {
         String sample = ScriptCall.RESOURCES.resolve("floatip.conf").toString();
 
         ScriptCall call = ScriptCall.script(directory, environment(), "floatip", sample, "start");
@@ -401,7 +401,7 @@ class FloatipTest {
     }
 
     @Test
-    void missingConfigurationIsExplained() throws Exception {
+    void missingConfigurationExitsWith6AndPointsToTheSample() throws Exception {
         ScriptCall call =
                 ScriptCall.script(directory, environment(), "floatip", "/nowhere/x.conf", "start");
 

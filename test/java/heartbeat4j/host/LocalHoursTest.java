@@ -20,23 +20,23 @@ class LocalHoursTest {
     }
 
     @Test
-    void aZoneThatIsSetWhileTheDaemonRunsCounts() throws IOException {
+    void timeZoneChangeIsPickedUpWithoutARestart() throws IOException {
         Path link = directory.resolve("localtime");
         Files.createSymbolicLink(link, zone("Asia/Tokyo"));
-        assertEquals(ZoneId.of("Asia/Tokyo"), LocalHours.zone(link));
+        assertEquals(ZoneId.of("Asia/Tokyo"), LocalHours.readTimeZone(link));
 
         Files.delete(link);
         Files.createSymbolicLink(link, zone("Europe/Berlin"));
 
-        assertEquals(ZoneId.of("Europe/Berlin"), LocalHours.zone(link));
+        assertEquals(ZoneId.of("Europe/Berlin"), LocalHours.readTimeZone(link));
     }
 
     @Test
     void unknownZoneFallsBackToTheJvmDefault() throws IOException {
         Path copy = Files.createFile(directory.resolve("localtime"));
 
-        assertEquals(ZoneId.systemDefault(), LocalHours.zone(copy));
-        assertEquals(ZoneId.systemDefault(), LocalHours.zone(directory.resolve("none")));
-        assertEquals(ZoneId.systemDefault(), LocalHours.zone(zone("posix/Nowhere")));
+        assertEquals(ZoneId.systemDefault(), LocalHours.readTimeZone(copy));
+        assertEquals(ZoneId.systemDefault(), LocalHours.readTimeZone(directory.resolve("none")));
+        assertEquals(ZoneId.systemDefault(), LocalHours.readTimeZone(zone("posix/Nowhere")));
     }
 }

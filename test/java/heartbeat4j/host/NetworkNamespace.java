@@ -19,7 +19,7 @@ public final class NetworkNamespace {
     private static final int READ_CLOEXEC = 0x80000;
 
     private static final MethodHandle SETNS =
-            NativeCalls.bindWithErrno("setns", NativeCalls.intOfTwoInts());
+            NativeCalls.bindWithErrno("setns", NativeCalls.intBinaryFunctionDescriptor());
     private static final MethodHandle OPEN =
             NativeCalls.bindWithErrno(
                     "open",

@@ -46,19 +46,19 @@ class SystemCallsTest {
     }
 
     @Test
-    void userIsTheOneOfTheProcess() throws Exception {
+    void userIdIsTheEffectiveUidOfTheProcess() throws Exception {
         String line =
                 Files.readAllLines(Path.of("/proc/self/status")).stream()
                         .filter(l -> l.startsWith("Uid:"))
                         .findFirst()
                         .orElseThrow();
 
-        assertEquals(Integer.parseInt(line.split("\\s+")[2]), Libc.userId());
+        assertEquals(Integer.parseInt(line.split("\\s+")[2]), Libc.effectiveUserId());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "an_interface_name_too_long", "none0"})
-    void bindingToAnInterfaceThatIsNotThereIsExplained(String device) throws Exception {
+    void bindingToAnInvalidInterfaceThrowsWithItsName(String device) throws Exception {
         try (DatagramChannel channel = DatagramChannel.open(StandardProtocolFamily.INET)) {
             var failure = assertThrows(IOException.class, () -> Libc.bindToDevice(channel, device));
 
@@ -82,7 +82,7 @@ class SystemCallsTest {
     }
 
     @Test
-    void realtimePriorityOutOfRangeIsAValueNotAnException() {
+    void outOfRangeRealtimePriorityReturnsAFailure() {
         var failed = assertInstanceOf(Outcome.Failed.class, Libc.setRealtimePriority(1000));
 
         assertTrue(failed.reason().startsWith("cannot set realtime priority 1000: "));
@@ -90,18 +90,20 @@ class SystemCallsTest {
 
     @Test
     void signallingProcessGroupZeroOrOneIsRefused() {
-        assertThrows(IllegalArgumentException.class, () -> Libc.signalGroup(1, Libc.SIGTERM));
-        assertThrows(IllegalArgumentException.class, () -> Libc.signalGroup(0, Libc.SIGTERM));
+        assertThrows(
+                IllegalArgumentException.class, () -> Libc.signalProcessGroup(1, Libc.SIGTERM));
+        assertThrows(
+                IllegalArgumentException.class, () -> Libc.signalProcessGroup(0, Libc.SIGTERM));
     }
 
     @ParameterizedTest
     @EnumSource(Signals.Name.class)
-    void signalCallsBack(Signals.Name name) throws Exception {
+    void signalInvokesItsRegisteredHandler(Signals.Name name) throws Exception {
         CountDownLatch received = new CountDownLatch(1);
         // A process started in the background inherits ignored signals; reset them as the daemon
         // does.
         assertEquals(new Outcome.Done(), Signals.resetIgnored());
-        assertEquals(new Outcome.Done(), Signals.handle(name, received::countDown));
+        assertEquals(new Outcome.Done(), Signals.installHandler(name, received::countDown));
 
         String pid = Long.toString(ProcessHandle.current().pid());
         assertEquals(0, new ProcessBuilder("kill", "-" + name, pid).start().waitFor());
@@ -120,7 +122,7 @@ class SystemCallsTest {
     }
 
     @Test
-    void syslogWithoutADaemonLosesTheLineAndNothingElse() {
+    void syslogWithoutADaemonDoesNotThrow() {
         try (NativeSyslog log = NativeSyslog.open("heartbeat", 16)) {
             log.log(NativeSyslog.Severity.INFO, "100%s of %n is text, and \0 too");
         }
@@ -156,7 +158,7 @@ class SystemCallsTest {
     }
 
     @Test
-    void absentServiceManagerIsNoFailureAndADeadOneIs() {
+    void sdNotifyIgnoresAnUnsetSocketAndFailsOnAnUnreachableOne() {
         assertEquals(new Outcome.Done(), new SdNotify("").sendState("READY=1"));
         for (String path : List.of(directory.resolve("none").toString(), "relative", "@none")) {
             var failed =

@@ -27,32 +27,33 @@ class IcmpEchoTest {
     @Test
     void requestHasTheIcmpWireFormat() {
         // type 8, code 0, checksum, identifier, number 0, payload
-        assertEquals("080088f712340000776f726473", HexFormat.of().formatHex(echo.request(PAYLOAD)));
+        assertEquals(
+                "080088f712340000776f726473", HexFormat.of().formatHex(echo.nextRequest(PAYLOAD)));
     }
 
     @Test
     void replyReturnsThePayload() {
-        byte[] reply = replyTo(echo.request(PAYLOAD));
+        byte[] reply = replyTo(echo.nextRequest(PAYLOAD));
 
         assertArrayEquals(PAYLOAD, echo.matchReply(reply).orElseThrow());
     }
 
     @Test
     void requestIsNotAcceptedAsAReply() {
-        assertEquals(Optional.empty(), echo.matchReply(echo.request(PAYLOAD)));
+        assertEquals(Optional.empty(), echo.matchReply(echo.nextRequest(PAYLOAD)));
     }
 
     @Test
     void replyToAnotherProcessIsIgnored() {
-        byte[] other = new IcmpEcho(StandardProtocolFamily.INET, 0x1235).request(PAYLOAD);
-        echo.request(PAYLOAD);
+        byte[] other = new IcmpEcho(StandardProtocolFamily.INET, 0x1235).nextRequest(PAYLOAD);
+        echo.nextRequest(PAYLOAD);
 
         assertEquals(Optional.empty(), echo.matchReply(replyTo(other)));
     }
 
     @Test
     void modifiedReplyIsIgnored() {
-        byte[] reply = replyTo(echo.request(PAYLOAD));
+        byte[] reply = replyTo(echo.nextRequest(PAYLOAD));
         reply[reply.length - 1] ^= 1;
 
         assertEquals(Optional.empty(), echo.matchReply(reply));
@@ -60,16 +61,16 @@ class IcmpEchoTest {
 
     @Test
     void truncatedReplyIsIgnored() {
-        byte[] reply = replyTo(echo.request(PAYLOAD));
+        byte[] reply = replyTo(echo.nextRequest(PAYLOAD));
 
         assertEquals(Optional.empty(), echo.matchReply(Arrays.copyOf(reply, 7)));
     }
 
     @Test
     void replyToAnOldRequestIsIgnored() {
-        byte[] reply = replyTo(echo.request(PAYLOAD));
+        byte[] reply = replyTo(echo.nextRequest(PAYLOAD));
         for (int i = 0; i < IcmpEcho.REQUESTS_MAX; i++) {
-            echo.request(PAYLOAD);
+            echo.nextRequest(PAYLOAD);
         }
 
         assertEquals(Optional.empty(), echo.matchReply(reply));
@@ -77,7 +78,7 @@ class IcmpEchoTest {
 
     @Test
     void unsolicitedReplyIsIgnored() {
-        byte[] request = new IcmpEcho(StandardProtocolFamily.INET, 0x71234).request(PAYLOAD);
+        byte[] request = new IcmpEcho(StandardProtocolFamily.INET, 0x71234).nextRequest(PAYLOAD);
 
         assertEquals(Optional.empty(), echo.matchReply(replyTo(request)));
     }

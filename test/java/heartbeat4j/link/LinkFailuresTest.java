@@ -16,11 +16,13 @@ class LinkFailuresTest {
         "INET6, 2001:db8::2, ip route get 2001:db8::2",
         "INET6, fe80::2%3, ip route get fe80::2 oif eth0"
     })
-    void routeCommandSuitsTheAddress(StandardProtocolFamily family, String target, String command) {
+    void unreachableNetworkSuggestsIpRouteGetForTheTarget(
+            StandardProtocolFamily family, String target, String command) {
         Medium medium = new Medium.Ucast("eth0", "bob", 694, family);
 
         LinkFailure failure =
-                LinkFailures.ofSending(new IOException("Network is unreachable"), medium, target);
+                LinkFailures.fromSendError(
+                        new IOException("Network is unreachable"), medium, target);
 
         assertEquals("check address, route and cable (" + command + ")", failure.fix());
     }

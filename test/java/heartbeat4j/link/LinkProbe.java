@@ -71,7 +71,7 @@ final class LinkProbe {
 
     private static void execute(String line, LinkSet links) {
         if (line.equals("counts")) {
-            links.links().forEach(link -> print("counts " + link + " " + link.counts()));
+            links.links().forEach(link -> print("counts " + link + " " + link.packetCounts()));
         } else if (line.startsWith("size ")) {
             byte[] packet = new byte[Integer.parseInt(line.substring(5))];
             packet[0] = 'x';
@@ -110,7 +110,7 @@ final class LinkProbe {
 
         @Override
         public void onFailed(Link link, LinkFailure failure) {
-            print("failed " + link + " " + failure.kind() + " " + failure.text());
+            print("failed " + link + " " + failure.kind() + " " + failure.causeAndFix());
         }
     }
 }

@@ -37,8 +37,8 @@ class LinkSetTest {
         private final Devices real = new LinkDevices(_ -> false);
 
         @Override
-        public Optional<Device> find(String name) throws IOException {
-            return real.find(name);
+        public Optional<Device> findByName(String name) throws IOException {
+            return real.findByName(name);
         }
 
         @Override
@@ -47,12 +47,12 @@ class LinkSetTest {
         }
 
         @Override
-        public void bind(DatagramChannel socket, Device device) throws IOException {}
+        public void bindToDevice(DatagramChannel socket, Device device) throws IOException {}
 
         @Override
-        public void join(DatagramChannel socket, InetAddress group, Device device)
+        public void joinMulticastGroup(DatagramChannel socket, InetAddress group, Device device)
                 throws IOException {
-            real.join(socket, group, device);
+            real.joinMulticastGroup(socket, group, device);
         }
     }
 
@@ -99,7 +99,7 @@ class LinkSetTest {
     }
 
     @Test
-    void packetArrivesWithItsLinkAndTheTimeOfTheGivenClock() throws Exception {
+    void receivedPacketCarriesItsLinkAndArrivalTime() throws Exception {
         try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
             assertEquals(List.of(), links.start());
             assertEquals("opened ucast lo " + PEER, await(recorder.states));
@@ -150,7 +150,7 @@ class LinkSetTest {
     }
 
     @Test
-    void unicastLinesOfOneInterfaceShareTheirSocketsAndDoublesCountOnce() throws Exception {
+    void unicastPeersOfOneInterfaceShareALinkWithoutDuplicates() throws Exception {
         int port = freePort();
         Medium one = new Medium.Ucast("lo", PEER, port);
         Medium other = new Medium.Ucast("lo", "127.0.0.78", port);
@@ -163,7 +163,7 @@ class LinkSetTest {
 
             await(recorder.packets);
             await(recorder.packets);
-            LinkCounts counts = links.links().getFirst().counts();
+            LinkCounts counts = links.links().getFirst().packetCounts();
             assertEquals(0, counts.sendErrors() + counts.dropped());
         }
     }
@@ -179,7 +179,7 @@ class LinkSetTest {
         await(recorder.packets);
         links.close();
 
-        assertEquals(1, links.links().getFirst().counts().sent());
+        assertEquals(1, links.links().getFirst().packetCounts().sent());
     }
 
     @Test
@@ -202,11 +202,12 @@ class LinkSetTest {
     }
 
     @Test
-    void refusedPermissionIsNamed() throws Exception {
+    void deniedBindIsReportedAsNoPermission() throws Exception {
         Devices refusing =
                 new UnboundDevices() {
                     @Override
-                    public void bind(DatagramChannel socket, Device device) throws IOException {
+                    public void bindToDevice(DatagramChannel socket, Device device)
+                            throws IOException {
                         throw new IOException("Operation not permitted");
                     }
                 };
@@ -219,7 +220,7 @@ class LinkSetTest {
     }
 
     @Test
-    void brokenLinkDropsAndDoesNotHoldUpTheOther() throws Exception {
+    void linkWithAMissingInterfaceDoesNotBlockOtherLinks() throws Exception {
         int port = freePort();
         Medium missing = new Medium.Bcast("nosuch0", port);
         try (LinkSet links = links(UNBOUND, missing, new Medium.Ucast("lo", PEER, port))) {
@@ -245,7 +246,7 @@ class LinkSetTest {
         links.send(new byte[] {2});
         links.close();
 
-        assertEquals(2, links.links().getFirst().counts().dropped());
+        assertEquals(2, links.links().getFirst().packetCounts().dropped());
     }
 
     @Test
@@ -255,7 +256,7 @@ class LinkSetTest {
             links.send(new byte[] {(byte) i});
         }
 
-        assertEquals(3, links.links().getFirst().counts().dropped());
+        assertEquals(3, links.links().getFirst().packetCounts().dropped());
         links.start();
         assertArrayEquals(new byte[] {3}, await(recorder.packets).bytes());
         links.close();
@@ -270,7 +271,7 @@ class LinkSetTest {
         }
         links.close();
 
-        assertEquals(50, links.links().getFirst().counts().sent());
+        assertEquals(50, links.links().getFirst().packetCounts().sent());
     }
 
     @Test

@@ -59,7 +59,7 @@ class LinkStateTrackerTest {
     }
 
     @Test
-    void interfaceThatIsDownExplainsTheFailedSends() {
+    void sendFailuresAreNotReportedWhileTheInterfaceIsDown() {
         tracker.recordMonitorResult(FINE);
         tracker.recordSendResult(UNSENT);
         tracker.recordSendResult(UNSENT);
@@ -76,12 +76,12 @@ class LinkStateTrackerTest {
     void retriesBackOffToABound() {
         BackOff backOff = new BackOff();
 
-        assertEquals(Duration.ofMillis(250), backOff.next());
-        assertEquals(Duration.ofMillis(500), backOff.next());
-        assertEquals(Duration.ofSeconds(1), backOff.next());
-        assertEquals(Duration.ofSeconds(2), backOff.next());
-        assertEquals(Duration.ofSeconds(2), backOff.next());
+        assertEquals(Duration.ofMillis(250), backOff.nextDelay());
+        assertEquals(Duration.ofMillis(500), backOff.nextDelay());
+        assertEquals(Duration.ofSeconds(1), backOff.nextDelay());
+        assertEquals(Duration.ofSeconds(2), backOff.nextDelay());
+        assertEquals(Duration.ofSeconds(2), backOff.nextDelay());
         backOff.reset();
-        assertEquals(Duration.ofMillis(250), backOff.next());
+        assertEquals(Duration.ofMillis(250), backOff.nextDelay());
     }
 }

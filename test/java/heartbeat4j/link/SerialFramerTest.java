@@ -20,7 +20,7 @@ class SerialFramerTest {
             List<String> found = new ArrayList<>();
 
             for (byte each : (noise + PACKET + PACKET).getBytes(StandardCharsets.ISO_8859_1)) {
-                framer.add(new byte[] {each})
+                framer.appendAndExtractPackets(new byte[] {each})
                         .forEach(it -> found.add(new String(it, StandardCharsets.ISO_8859_1)));
             }
 

@@ -21,7 +21,7 @@ class SerialQueueTest {
         add(Kind.MESSAGE, 2);
         add(Kind.HEARTBEAT, 3);
 
-        queue.finish();
+        queue.beginDrain();
 
         assertEquals(List.of(3, 2), List.of(take(), take()));
         assertTrue(queue.take().isEmpty());

@@ -12,7 +12,7 @@ class StalePacketFilterTest {
     private final StalePacketFilter filter = new StalePacketFilter(0, 0);
 
     @Test
-    void aBacklogIsDroppedUntilItCatchesUp() {
+    void backloggedHeartbeatsAreDroppedAndRecentOnesPass() {
         assertTrue(heartbeat(1, 1, 1));
 
         for (int sent = 2; sent <= 100; sent++) {
@@ -28,14 +28,14 @@ class StalePacketFilterTest {
     }
 
     @Test
-    void aLineThatFallsFurtherBehindStaysStale() {
+    void heartbeatsWithAGrowingDelayKeepBeingDropped() {
         for (int sent = 0; sent < 200; sent++) {
             assertEquals(sent <= 3, heartbeat(sent + 1, sent, 2 * sent));
         }
     }
 
     @Test
-    void aRetransmissionPassesOnlyBehindANewerHeartbeat() {
+    void oldPacketPassesOnlyAfterAFreshHeartbeat() {
         assertFalse(heartbeat(1, 1, 50));
         assertTrue(heartbeat(50, 50, 50));
         assertTrue(heartbeat(1, 1, 51));
@@ -50,7 +50,7 @@ class StalePacketFilterTest {
     }
 
     @Test
-    void aClockThatIsBehindIsLearned() {
+    void heartbeatsPassOnceThePeersClockOffsetIsLearned() {
         for (int sent = 1; sent < 10; sent++) {
             assertEquals(sent >= 4, heartbeat(sent, sent, 3600 + sent));
         }

@@ -38,7 +38,7 @@ class UdpPayloadTest {
     }
 
     @Property(tries = 2000, seed = "1")
-    void anyBytesAreReadWithinTheirBounds(@ForAll byte[] packet) {
+    void payloadOfArbitraryBytesNeverExceedsThePacketBounds(@ForAll byte[] packet) {
         int length = UdpPayload.of(packet).length;
 
         assertEquals(true, length <= Math.max(0, packet.length - 28), "" + length);

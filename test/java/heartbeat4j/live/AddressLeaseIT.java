@@ -171,7 +171,8 @@ class AddressLeaseIT {
         alice.run("sysctl", "-w", "net.ipv4.conf.eth0.promote_secondaries=0").mustSucceed();
         int index = network.eth0().index();
 
-        assertEquals(new Outcome.Done(), network.withNetlink(n -> n.promoteSecondaries(index)));
+        assertEquals(
+                new Outcome.Done(), network.withNetlink(n -> n.enablePromoteSecondaries(index)));
 
         assertEquals(MADE, network.add(address("203.0.113.129", 25, SHORT)));
         assertEquals(MADE, network.add(address("203.0.113.130", 25, LONG)));
@@ -220,7 +221,7 @@ class AddressLeaseIT {
         assertEquals(MADE, network.add(own));
         assertTrue(network.find("203.0.113.5").orElseThrow().isSecondary());
 
-        assertEquals(MADE, network.withNetlink(n -> n.putLast(floating)));
+        assertEquals(MADE, network.withNetlink(n -> n.moveAddressToEnd(floating)));
 
         assertFalse(network.find("203.0.113.5").orElseThrow().isSecondary());
         InterfaceAddress moved = network.find("203.0.113.60").orElseThrow();
@@ -229,7 +230,7 @@ class AddressLeaseIT {
         assertFalse(moved.isPermanent());
         assertEquals(MADE, network.delete(floating));
         assertFalse(network.has("203.0.113.60"), "a stand-in was left");
-        assertEquals(NOT_THERE, network.withNetlink(n -> n.putLast(floating)));
+        assertEquals(NOT_THERE, network.withNetlink(n -> n.moveAddressToEnd(floating)));
         assertFalse(network.has("203.0.113.60"), "it was brought back");
         assertEquals(MADE, network.delete(own));
     }
@@ -240,7 +241,7 @@ class AddressLeaseIT {
         int eth0 = network.eth0().index();
 
         var asked = Stream.of("198.51.100.99", "192.0.2.1", "2001:db8::99").map(Ip::of).toList();
-        var routes = network.withNetlink(n -> LabNetwork.requireSuccess(n.routes(asked)));
+        var routes = network.withNetlink(n -> LabNetwork.requireSuccess(n.listRoutesTo(asked)));
 
         assertEquals(
                 new InterfaceSelector.Found(eth0, 24),
@@ -260,14 +261,14 @@ class AddressLeaseIT {
         int index = spare().index();
         assertFalse(spare().up());
 
-        assertEquals(new Outcome.Done(), network.withNetlink(n -> n.bringUp(index)));
+        assertEquals(new Outcome.Done(), network.withNetlink(n -> n.bringInterfaceUp(index)));
 
         assertTrue(spare().up());
         assertEquals("veth", spare().kind());
     }
 
     private static InterfaceState spare() {
-        return network.withNetlink(n -> LabNetwork.requireSuccess(n.interfaces())).stream()
+        return network.withNetlink(n -> LabNetwork.requireSuccess(n.listInterfaces())).stream()
                 .filter(i -> i.name().equals("spare"))
                 .findFirst()
                 .orElseThrow();

@@ -71,7 +71,7 @@ final class ArpWatch implements AutoCloseable {
         InetAddress watched = Ip.of(address);
         try (Netlink netlink = Netlink.open()) {
             InterfaceState on =
-                    LabNetwork.requireSuccess(netlink.interfaces()).stream()
+                    LabNetwork.requireSuccess(netlink.listInterfaces()).stream()
                             .filter(state -> state.name().equals(interfaceName))
                             .findFirst()
                             .orElseThrow();

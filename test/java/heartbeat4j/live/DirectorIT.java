@@ -277,7 +277,9 @@ class DirectorIT {
                     former.name() + " has flushed its connections",
                     () ->
                             former.inNetwork(
-                                    () -> TrackedConnections.count(MARKS, MARKS_MASK).isEmpty()));
+                                    () ->
+                                            TrackedConnections.countOpenByMark(MARKS, MARKS_MASK)
+                                                    .isEmpty()));
         }
         removeAndRestoreAServer(lab, owner(lab));
 

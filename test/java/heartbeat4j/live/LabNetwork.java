@@ -41,7 +41,7 @@ final class LabNetwork {
     }
 
     InterfaceState eth0() {
-        return withNetlink(netlink -> requireSuccess(netlink.interfaces())).stream()
+        return withNetlink(netlink -> requireSuccess(netlink.listInterfaces())).stream()
                 .filter(state -> state.name().equals("eth0"))
                 .findFirst()
                 .orElseThrow();
@@ -52,13 +52,14 @@ final class LabNetwork {
     }
 
     Set<MacAddress> macs() {
-        return withNetlink(netlink -> requireSuccess(netlink.interfaces())).stream()
+        return withNetlink(netlink -> requireSuccess(netlink.listInterfaces())).stream()
                 .flatMap(state -> state.mac().stream())
                 .collect(Collectors.toSet());
     }
 
     Optional<InterfaceAddress> find(String address) {
-        List<InterfaceAddress> all = withNetlink(netlink -> requireSuccess(netlink.addresses()));
+        List<InterfaceAddress> all =
+                withNetlink(netlink -> requireSuccess(netlink.listAddresses()));
         return all.stream().filter(a -> a.address().equals(Ip.of(address))).findFirst();
     }
 
@@ -78,14 +79,14 @@ final class LabNetwork {
     }
 
     AddressChange add(InterfaceAddress address) {
-        return withNetlink(netlink -> netlink.add(address));
+        return withNetlink(netlink -> netlink.addAddress(address));
     }
 
     AddressChange refresh(InterfaceAddress address) {
-        return withNetlink(netlink -> netlink.refresh(address));
+        return withNetlink(netlink -> netlink.refreshAddressLifetime(address));
     }
 
     AddressChange delete(InterfaceAddress address) {
-        return withNetlink(netlink -> netlink.delete(address));
+        return withNetlink(netlink -> netlink.deleteAddress(address));
     }
 }

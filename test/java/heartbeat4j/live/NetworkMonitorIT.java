@@ -273,8 +273,8 @@ class NetworkMonitorIT {
         network.withNetlink(
                 (Netlink netlink) -> {
                     for (int i = 0; i < FLOOD; i++) {
-                        assertEquals(new AddressChange.Made(), netlink.add(address));
-                        assertEquals(new AddressChange.Made(), netlink.delete(address));
+                        assertEquals(new AddressChange.Made(), netlink.addAddress(address));
+                        assertEquals(new AddressChange.Made(), netlink.deleteAddress(address));
                     }
                     return null;
                 });

@@ -43,7 +43,7 @@ class RepeatSuppressorTest {
     }
 
     @Test
-    void otherLinesAreNotHeldBack() {
+    void lineWithAnotherTextOrLevelIsNotSuppressed() {
         repeat(RepeatSuppressor.REPEATS_MAX + 1, "late");
 
         assertEquals(1, take(START, "other").size());
@@ -61,7 +61,7 @@ class RepeatSuppressorTest {
         assertEquals(RepeatSuppressor.REPEATS_MAX, written);
         assertEquals(
                 "repeated 990 more times, not logged: packets dropped: flooded",
-                suppressor.finish(START).getFirst().text());
+                suppressor.takeAllSummaries(START).getFirst().text());
     }
 
     @Test
@@ -94,7 +94,7 @@ class RepeatSuppressorTest {
 
         assertEquals(
                 "repeated 7 more times, not logged: late",
-                suppressor.finish(START).getFirst().text());
-        assertEquals(List.of(), suppressor.finish(START));
+                suppressor.takeAllSummaries(START).getFirst().text());
+        assertEquals(List.of(), suppressor.takeAllSummaries(START));
     }
 }

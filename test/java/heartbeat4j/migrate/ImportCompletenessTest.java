@@ -122,7 +122,7 @@ class ImportCompletenessTest {
 
     @ParameterizedTest
     @MethodSource("sources")
-    void newFilesPassTheCheck(SourceFiles source) {
+    void generatedFilesPassValidation(SourceFiles source) {
         ImportResult.Ready ready =
                 assertInstanceOf(ImportResult.Ready.class, source.runImport(new ImportCoverage()));
 

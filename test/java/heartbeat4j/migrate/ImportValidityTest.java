@@ -47,7 +47,7 @@ class ImportValidityTest {
                     .toList();
 
     @Test
-    void everyErrorInTheImportedCorpusIsAnnounced() {
+    void importReportsEveryValidationErrorInItsOutput() {
         for (SourceFiles source : SourceFiles.all()) {
             var ready =
                     assertInstanceOf(
@@ -60,7 +60,7 @@ class ImportValidityTest {
     }
 
     @Property(tries = 4000, seed = "1", shrinking = ShrinkingMode.OFF)
-    void everyErrorInTheImportOfAMutatedFileIsAnnounced(@ForAll Random random) {
+    void importOfAMutatedFileReportsEveryValidationErrorInItsOutput(@ForAll Random random) {
         String sample = SAMPLES.get(random.nextInt(SAMPLES.size()));
         String text = ImportFuzzTest.mutate(sample, random.nextInt(4), random);
         Node node = new Node(random.nextBoolean(), random.nextBoolean());
@@ -90,7 +90,7 @@ class ImportValidityTest {
     private static int assertErrorsAreAnnounced(ImportResult.Ready ready, Node node) {
         assertClusterFilesAreValid(ready);
         String text = ready.files().getOrDefault(LdirectordImport.LDIRECTORD_CF, "");
-        DirectorFile.Read read = DirectorFileParser.read(PlainText.normalize(text), node);
+        DirectorFile.Read read = DirectorFileParser.parse(PlainText.normalize(text), node);
         List<Problem> errors = new ArrayList<>(read.problems());
         if (read instanceof DirectorFile.Read.Accepted accepted) {
             errors.addAll(accepted.file().limits());
@@ -141,7 +141,7 @@ class ImportValidityTest {
         }
 
         @Override
-        public String name() {
+        public String localHostName() {
             return "bob";
         }
 
@@ -152,7 +152,7 @@ class ImportValidityTest {
         }
 
         @Override
-        public OptionalInt port(String service, String protocol) {
+        public OptionalInt resolveServicePort(String service, String protocol) {
             unknownNames.add(service);
             return OptionalInt.empty();
         }

@@ -84,7 +84,7 @@ class EndpointsTest {
     }
 
     private int status(String path) throws InterruptedException {
-        return endpoints.get(path).status();
+        return endpoints.responseFor(path).status();
     }
 
     private String metrics() throws IOException, InterruptedException {
@@ -92,7 +92,7 @@ class EndpointsTest {
     }
 
     private String body(String path) throws IOException, InterruptedException {
-        Response response = endpoints.get(path);
+        Response response = endpoints.responseFor(path);
         try (InputStream body = response.body(false)) {
             byte[] bytes = body.readAllBytes();
             assertEquals(bytes.length, response.length(false));
@@ -114,7 +114,7 @@ class EndpointsTest {
 
     @ParameterizedTest
     @CsvSource({"partial, 503", "incomplete, 200", "unmanaged, 200", "no_standby, 200"})
-    void ownerOfAPartlyStartedGroupIsUnavailable(String finding, int expected)
+    void ownerEndpointReturns503ForAPartlyStartedGroup(String finding, int expected)
             throws InterruptedException {
         daemon.document =
                 new StatusEditor()
@@ -126,7 +126,7 @@ class EndpointsTest {
     }
 
     @Test
-    void onlyTheOwnerAnswersWithOk() throws InterruptedException {
+    void ownerEndpointReturns200OnlyForALocallyOwnedGroup() throws InterruptedException {
         assertEquals(200, status(OWNER));
         assertEquals(503, status("/owner/192.0.2.11"));
         assertEquals(404, status("/owner/192.0.2.1"));
@@ -145,8 +145,8 @@ class EndpointsTest {
         "failed, primary, 503",
         "blocked, primary, 503"
     })
-    void groupMustRunHereAndHaveNoOtherOwner(String state, String owners, int expected)
-            throws InterruptedException {
+    void ownerEndpointReturns503UnlessTheGroupRunsOnlyHere(
+            String state, String owners, int expected) throws InterruptedException {
         JsonObject json = json(daemon.document);
         JsonObject group = json.getAsJsonArray("groups").get(0).getAsJsonObject();
         JsonArray names = new JsonArray();
@@ -163,7 +163,7 @@ class EndpointsTest {
 
     @ParameterizedTest
     @CsvSource({"true, 200, 1.0", "false, 503, 0.0"})
-    void ownerNeedsQuorum(boolean present, int expected, String metric)
+    void ownerEndpointReturns503WithoutQuorum(boolean present, int expected, String metric)
             throws IOException, InterruptedException {
         JsonObject json = json(daemon.document);
         JsonObject quorum = new JsonObject();
@@ -179,8 +179,8 @@ class EndpointsTest {
 
     @ParameterizedTest
     @CsvSource({"primary, [], 503", "secondary, [], 200", "primary, [web], 200"})
-    void groupThatHasLostAResourceIsNotServed(String node, String unmanaged, int expected)
-            throws InterruptedException {
+    void ownerEndpointReturns503WhenAManagedGroupHasLostAResource(
+            String node, String unmanaged, int expected) throws InterruptedException {
         daemon.document =
                 new StatusEditor()
                         .group("primary", "web")
@@ -201,7 +201,7 @@ class EndpointsTest {
     }
 
     @Test
-    void nodeThatSendsNoHeartbeatsServesNothing() throws InterruptedException {
+    void healthAndOwnerReturn503WhileNoHeartbeatsAreSent() throws InterruptedException {
         daemon.silent = true;
 
         assertEquals(503, status("/health"));
@@ -222,7 +222,7 @@ class EndpointsTest {
     }
 
     @Test
-    void stalledLoopYieldsUnavailableAndGetsOneRequest() throws IOException, InterruptedException {
+    void stalledEventLoopYields503AndIsQueriedOnlyOnce() throws IOException, InterruptedException {
         assertHasLine(metrics(), "heartbeat_up 1.0");
         daemon.now = daemon.now.plus(Endpoints.STATUS_AGE_MAX);
         daemon.stalled = true;
@@ -241,7 +241,7 @@ class EndpointsTest {
     }
 
     @Test
-    void lateAnswerIsNotServed() throws InterruptedException {
+    void statusThatArrivesAfterItsTimeoutIsDiscarded() throws InterruptedException {
         daemon.stalled = true;
         assertEquals(503, status("/health"));
         daemon.answer();
@@ -253,7 +253,7 @@ class EndpointsTest {
     }
 
     @Test
-    void argumentsAreNotServedAndNamesAreEscaped() throws IOException, InterruptedException {
+    void resourceArgumentsAreRedactedAndNamesAreEscaped() throws IOException, InterruptedException {
         daemon.document =
                 document(
                         json(StatusFixture.peerDead())
@@ -307,7 +307,7 @@ class EndpointsTest {
                         .filter(it -> it.startsWith("heartbeat_director_server_up"))
                         .count());
         assertFalse(metrics.contains("hunter"));
-        assertTrue(endpoints.get("/metrics").length(true) < 150_000);
+        assertTrue(endpoints.responseFor("/metrics").length(true) < 150_000);
         assertTrue(body("/").contains("10000 of 10000 real servers healthy"));
         assertTrue(body("/").contains("9980 more"));
         assertTrue(body("/").length() < 20_000);

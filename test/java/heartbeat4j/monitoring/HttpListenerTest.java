@@ -62,9 +62,9 @@ class HttpListenerTest {
 
     private static Response respond(String path) {
         return switch (path) {
-            case "/large" -> Response.large(200, "text/plain", out -> out.write('x'));
+            case "/large" -> Response.gzipped(200, "text/plain", out -> out.write('x'));
             case "/huge" ->
-                    Response.large(
+                    Response.gzipped(
                             200,
                             "text/plain",
                             out -> {

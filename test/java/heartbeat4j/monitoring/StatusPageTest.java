@@ -87,7 +87,7 @@ class StatusPageTest {
     }
 
     @Test
-    void oneNodeFailureIsOneTimeline() throws IOException {
+    void failoversOfOneNodeFailureShareOneTimeline() throws IOException {
         losePeer();
         failovers.add(failover("192.0.2.11", START - 60_000, 5, Failover.Result.OK));
         for (int i = 11; i < 60; i++) {
@@ -119,7 +119,7 @@ class StatusPageTest {
                     OK, 3 of 3 successes; agent: 5% | health check failed or agent reported down
                     greeting "hunter" | health check failed
                     """)
-    void reasonsQuoteNothing(String result, String reason) {
+    void realServerFailureReasonOmitsCheckDetails(String result, String reason) {
         assertEquals(reason, OutReason.of(result));
     }
 

@@ -54,11 +54,11 @@ class SystemdNotifierTest {
     void timeoutIsDeadtimeClampedBetweenTwoSecondsAndTheUnitsValue() {
         SystemdNotifier systemd = notifier(WATCHDOG_ENVIRONMENT);
 
-        systemd.setDeadtime(Duration.ofSeconds(60));
+        systemd.limitWatchdogToDeadtime(Duration.ofSeconds(60));
         assertEquals(List.of(), sent);
-        systemd.setDeadtime(Duration.ofSeconds(10));
-        systemd.setDeadtime(Duration.ofSeconds(10));
-        systemd.setDeadtime(Duration.ofMillis(400));
+        systemd.limitWatchdogToDeadtime(Duration.ofSeconds(10));
+        systemd.limitWatchdogToDeadtime(Duration.ofSeconds(10));
+        systemd.limitWatchdogToDeadtime(Duration.ofMillis(400));
 
         assertEquals(List.of("WATCHDOG_USEC=10000000", "WATCHDOG_USEC=2000000"), sent);
     }
@@ -66,11 +66,11 @@ class SystemdNotifierTest {
     @Test
     void armedWatchdogDeviceExpiresBeforeSystemdKillsTheDaemon() {
         SystemdNotifier systemd = notifier(WATCHDOG_ENVIRONMENT);
-        systemd.setDeadtime(Duration.ofSeconds(30));
+        systemd.limitWatchdogToDeadtime(Duration.ofSeconds(30));
 
-        systemd.setDeviceTimeout(Duration.ofSeconds(28));
-        systemd.setDeadtime(Duration.ofSeconds(20));
-        systemd.setDeviceTimeout(Duration.ZERO);
+        systemd.setWatchdogDeviceTimeout(Duration.ofSeconds(28));
+        systemd.limitWatchdogToDeadtime(Duration.ofSeconds(20));
+        systemd.setWatchdogDeviceTimeout(Duration.ZERO);
 
         assertEquals(List.of("WATCHDOG_USEC=84000000", "WATCHDOG_USEC=20000000"), sent);
     }
@@ -79,7 +79,7 @@ class SystemdNotifierTest {
     void shorterTimeoutAppliesFromTheNextIteration() {
         SystemdNotifier systemd = notifier(WATCHDOG_ENVIRONMENT);
         runLoop(systemd, 0, 1);
-        systemd.setDeadtime(Duration.ofSeconds(3));
+        systemd.limitWatchdogToDeadtime(Duration.ofSeconds(3));
         sent.clear();
 
         runLoop(systemd, 1, 4);
@@ -96,7 +96,7 @@ class SystemdNotifierTest {
                         Map.of("WATCHDOG_USEC", "0"),
                         Map.of("WATCHDOG_USEC", "soon"))) {
             SystemdNotifier systemd = notifier(environment);
-            systemd.setDeadtime(Duration.ofSeconds(1));
+            systemd.limitWatchdogToDeadtime(Duration.ofSeconds(1));
             runLoop(systemd, 0, 100);
         }
 
@@ -117,8 +117,8 @@ class SystemdNotifierTest {
 
     @Test
     void systemdIsDetectedByNotifySocket() {
-        assertTrue(notifier(WATCHDOG_ENVIRONMENT).isPresent());
-        assertFalse(notifier(Map.of("NOTIFY_SOCKET", "")).isPresent());
+        assertTrue(notifier(WATCHDOG_ENVIRONMENT).isRunningUnderSystemd());
+        assertFalse(notifier(Map.of("NOTIFY_SOCKET", "")).isRunningUnderSystemd());
     }
 
     @Test

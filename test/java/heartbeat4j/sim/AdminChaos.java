@@ -136,7 +136,7 @@ final class AdminChaos {
         List<Machine> present = world.others(absent);
         List<Group> file = world.groups();
         List<Group> longer = new ArrayList<>(file);
-        String node = file.getFirst().preferred().text();
+        String node = file.getFirst().preferredNode().text();
         IntStream.range(0, SPARE_LINES).forEach(i -> longer.add(World.group(node, "spare" + i)));
         chaos.keepOff(List.of(absent));
         world.trace(absent.name(), "POWER CUT");

@@ -27,7 +27,7 @@ final class AdminDisk {
     }
 
     AdminState read() {
-        return state.after(world.wallSeconds() - savedAt);
+        return state.afterElapsedSeconds(world.wallSeconds() - savedAt);
     }
 
     List<AdminSetting.SettingKey> activeSettings() {

@@ -113,7 +113,7 @@ final class AdminSafety {
     }
 
     private static boolean mayMoveTogether(Group one, Group other) {
-        return one.preferred().equals(other.preferred())
+        return one.preferredNode().equals(other.preferredNode())
                 || !Collections.disjoint(one.resources(), other.resources());
     }
 }

@@ -52,7 +52,7 @@ record ClusterFile(
         return lines.stream()
                 .map(
                         it ->
-                                owners().contains(it.preferred())
+                                owners().contains(it.preferredNode())
                                         ? it
                                         : new Group(it.name(), owners().getFirst(), it.resources()))
                 .toList();

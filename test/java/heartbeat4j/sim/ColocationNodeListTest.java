@@ -10,7 +10,7 @@ import java.util.List;
 /** Lines that share a resource but list different nodes, which needs more than two nodes. */
 class ColocationNodeListTest {
     @Test
-    void ownerOfASharedDiskRunsOnlyTheLinesThatListIt() {
+    void ownerOfASharedDiskStartsOnlyGroupsWhoseNodeListNamesIt() {
         String script =
                 """
                 nodes alice bob carol

@@ -72,7 +72,7 @@ class ColocationTest {
     }
 
     @Test
-    void manualMoveTakesAlongLinesThatShareAResourceTransitively() {
+    void manualMoveAlsoMovesGroupsThatShareAResourceTransitively() {
         given("linked", CHAIN);
 
         when("move c bob on bob", "run 30s");
@@ -81,7 +81,7 @@ class ColocationTest {
     }
 
     @Test
-    void checkForOneGroupTakesAlongLinesThatShareAResource() {
+    void failedCheckOfOneGroupAlsoMovesGroupsThatShareAResource() {
         given("linked", CHAIN + "; check probe groups c");
 
         when("check probe on alice bad", "run 30s");
@@ -90,7 +90,7 @@ class ColocationTest {
     }
 
     @Test
-    void linesThatShareAResourceAreNotSpread() {
+    void groupsThatShareAResourceFailOverToTheSameNode() {
         given("alone", "group alice a disk; group alice b disk");
 
         when("kill alice", "run 30s");
@@ -99,7 +99,7 @@ class ColocationTest {
     }
 
     @Test
-    void lineThatDoesNotStartLeavesTheDiskToTheOtherLine() {
+    void failedGroupDoesNotStopADiskSharedWithAnotherGroup() {
         given(
                 "linked",
                 "quorum off; group alice a disk web; group alice b disk mail; monitor b 2 1 1");
@@ -112,7 +112,7 @@ class ColocationTest {
     }
 
     @Test
-    void addressThatAFailedLineRemovesIsRestoredForTheOtherLine() {
+    void sharedAddressRemovedByAFailedGroupIsRestored() {
         given(
                 "linked",
                 "quorum off; monitor b 2 1 1; group alice a 192.0.2.1; group alice b 192.0.2.1 db");

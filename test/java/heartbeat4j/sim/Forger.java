@@ -83,7 +83,7 @@ final class Forger {
             return Optional.empty();
         }
         Decoded<Message> decoded =
-                PacketCodec.decode(opened.body()).then(p -> MessageCodec.decode(p.fields()));
+                PacketCodec.decode(opened.body()).flatMap(p -> MessageCodec.decode(p.fields()));
         return decoded instanceof Decoded.Accepted<Message>(Message message)
                 ? Optional.of(message)
                 : Optional.empty();

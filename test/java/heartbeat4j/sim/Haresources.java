@@ -69,7 +69,7 @@ final class Haresources {
         int at = random.nextInt(lines.size());
         Group line = lines.remove(at);
         List<Resource> resources = new ArrayList<>(line.resources());
-        NodeName node = line.preferred();
+        NodeName node = line.preferredNode();
         NodeName anyNode = owners.get(random.nextInt(owners.size()));
         // Giving a shared disk to two nodes would declare it a service that runs on each.
         boolean shares =
@@ -124,10 +124,10 @@ final class Haresources {
                 joined.addAll(rest);
                 rest.clear();
             }
-            lines.set(lines.indexOf(to), line(to.preferred(), joined));
+            lines.set(lines.indexOf(to), line(to.preferredNode(), joined));
         }
         if (!rest.isEmpty()) {
-            lines.add(line(from.preferred(), rest));
+            lines.add(line(from.preferredNode(), rest));
         }
         return lines;
     }

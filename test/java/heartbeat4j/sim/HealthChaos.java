@@ -252,7 +252,7 @@ final class HealthChaos {
     private boolean moveTogether(Group one, Group other) {
         return !world.clusterSetup().isMultiNode()
                 && !world.movesGroupsAlone()
-                && one.preferred().equals(other.preferred());
+                && one.preferredNode().equals(other.preferredNode());
     }
 
     private String describePlacement() {

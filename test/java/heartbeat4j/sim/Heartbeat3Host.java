@@ -29,7 +29,7 @@ interface Heartbeat3Host {
     /** Reports that the peer has just been declared dead. */
     void onPeerDied();
 
-    void reply(RequestId request, boolean accepted, String text);
+    void replyToOperator(RequestId request, boolean accepted, String text);
 
     void exit(String reason);
 

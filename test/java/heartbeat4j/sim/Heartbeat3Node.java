@@ -101,7 +101,7 @@ final class Heartbeat3Node implements NodeProgram {
     @Override
     public void onOperatorCommand(Moment now, RequestId request, Event.OperatorCommand command) {
         writeToFifo(() -> resources.onOperatorCommand(command));
-        host.reply(request, true, "written to the FIFO");
+        host.replyToOperator(request, true, "written to the FIFO");
     }
 
     @Override

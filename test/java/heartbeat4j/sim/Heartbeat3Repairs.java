@@ -78,7 +78,7 @@ final class Heartbeat3Repairs {
             boolean here = machine.scripts().runsAny(group.name());
             boolean complete = machine.scripts().runsAll(group.name());
             boolean there = other.scripts().runsAny(group.name());
-            boolean preferredHere = group.preferred().equals(machine.name());
+            boolean preferredHere = group.preferredNode().equals(machine.name());
             if (here && there && world.now() > healedAt + Duration.ofMinutes(3).toNanos()) {
                 world.trace(machine.name(), "OPERATOR stops " + group.name());
                 machine.scripts().stopGroupByHand(group.name());

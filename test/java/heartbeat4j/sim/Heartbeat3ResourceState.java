@@ -80,7 +80,7 @@ abstract class Heartbeat3ResourceState {
         return policy.groups().stream()
                 .filter(
                         g ->
-                                g.preferred().equals(policy.self())
+                                g.preferredNode().equals(policy.self())
                                         ? scope.includesLocal()
                                         : scope.includesForeign())
                 .toList();

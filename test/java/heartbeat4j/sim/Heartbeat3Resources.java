@@ -301,7 +301,8 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
     /** Models rc.d/hb_takeover, which hands over everything when it is asked for a failback. */
     private void handOver(String scope) {
         Holdings theirScope = Holdings.parse(scope).orElse(Holdings.ALL);
-        node.writeToFifo(() -> node.send(new Body.AskResources(theirScope.swapped(), Step.ME)));
+        node.writeToFifo(
+                () -> node.send(new Body.AskResources(theirScope.fromOtherViewpoint(), Step.ME)));
     }
 
     private void tryFailback() {
@@ -388,14 +389,14 @@ final class Heartbeat3Resources extends Heartbeat3ResourceState {
                 if (scope == Holdings.NONE) {
                     host.error(Heartbeat3Error.NOTHING_TO_ACQUIRE, "no resources to acquire");
                 } else {
-                    work(jobs.takeAll(groups(scope.swapped())), scope);
+                    work(jobs.takeAll(groups(scope.fromOtherViewpoint())), scope);
                 }
             }
             case DONE -> {
                 standby = StandbyState.NOT;
                 deadline = UNSET;
                 if (byUs) {
-                    mine = mine.plus(scope.swapped());
+                    mine = mine.plus(scope.fromOtherViewpoint());
                     tookAt = node.now();
                 }
                 sendReport(true, "");

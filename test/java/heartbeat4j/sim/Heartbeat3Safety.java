@@ -91,7 +91,7 @@ final class Heartbeat3Safety {
 
     private void requireStopped(Machine machine, Holdings scope, String reason) {
         for (Group group : world.groups()) {
-            boolean local = group.preferred().equals(machine.name());
+            boolean local = group.preferredNode().equals(machine.name());
             boolean within = local ? scope.includesLocal() : scope.includesForeign();
             require(
                     !within

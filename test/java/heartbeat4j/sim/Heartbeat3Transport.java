@@ -54,7 +54,7 @@ final class Heartbeat3Transport {
             return Optional.empty();
         }
         Decoded<Message> decoded =
-                PacketCodec.decode(opened.body()).then(p -> MessageCodec.decode(p.fields()));
+                PacketCodec.decode(opened.body()).flatMap(p -> MessageCodec.decode(p.fields()));
         return decoded instanceof Decoded.Accepted<Message>(Message message)
                 ? Optional.of(message)
                 : Optional.empty();
@@ -72,7 +72,7 @@ final class Heartbeat3Transport {
                         generation,
                         host.wallSeconds(),
                         "0.00 0.00 0.00 1/100 1",
-                        setup.policy().ttl(),
+                        setup.policy().packetTtl(),
                         to,
                         to.isPresent() ? peerUuid : NodeUuid.UNKNOWN),
                 body,

@@ -95,7 +95,8 @@ final class HostChaos {
             Collections.shuffle(outdated, random);
         }
         Machine machine = outdated.removeLast();
-        world.trace(machine.name(), "RELOAD " + file.stream().map(Group::line).toList());
+        world.trace(
+                machine.name(), "RELOAD " + file.stream().map(Group::toHaresourcesLine).toList());
         machine.reload(file);
     }
 

@@ -98,7 +98,8 @@ final class Liveness {
 
     /** Whether each resource set has exactly one holder. */
     private static boolean areComplementary(Holdings alice, Holdings bob) {
-        return alice.isDisjointFrom(bob.swapped()) && alice.plus(bob.swapped()) == Holdings.ALL;
+        return alice.isDisjointFrom(bob.fromOtherViewpoint())
+                && alice.plus(bob.fromOtherViewpoint()) == Holdings.ALL;
     }
 
     // ---- more than two ----
@@ -150,7 +151,7 @@ final class Liveness {
                         .filter(present::contains)
                         .filter(m -> !world.checks().isUnhealthy(m, group))
                         .min(Comparator.comparingInt(m -> world.checks().penalty(m, group)))
-                        .filter(m -> !spread || m.name().equals(group.preferred()));
+                        .filter(m -> !spread || m.name().equals(group.preferredNode()));
     }
 
     private Optional<String> differentView(Machine machine, List<Machine> present) {

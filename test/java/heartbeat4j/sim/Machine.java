@@ -229,7 +229,7 @@ final class Machine {
     private void stopLeftoverGroups() {
         Machine other = world.other(this);
         for (Group group : world.groups()) {
-            boolean foreign = !group.preferred().equals(name);
+            boolean foreign = !group.preferredNode().equals(name);
             boolean taken = other.status().filter(s -> holds(s.holdings(), foreign)).isPresent();
             if (foreign || taken || other.scripts().runsAny(group.name())) {
                 scripts.stopGroupByHand(group.name());
@@ -437,7 +437,7 @@ final class Machine {
 
     private void reloadFiles(Engine engine) {
         EngineConfig setup = world.engineConfig(index);
-        CommandResult prepared = engine.prepareReload(moment(), setup.policy());
+        CommandResult prepared = engine.prepareNodeListChange(moment(), setup.policy());
         world.trace(
                 name,
                 prepared instanceof CommandResult.Refused(String reason)

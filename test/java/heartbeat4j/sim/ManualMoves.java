@@ -193,7 +193,7 @@ final class ManualMoves {
                                         ? ours.engine().peers().stream()
                                         : Stream.empty())
                 .filter(it -> it.name().equals(host.name()))
-                .anyMatch(it -> it.hasDeparted() || (!fences && !it.isAlive()));
+                .anyMatch(it -> it.hasShutDownCleanly() || (!fences && !it.isAlive()));
     }
 
     /** To the daemon, this is the same as a crash of the service. */

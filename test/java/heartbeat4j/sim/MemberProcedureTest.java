@@ -109,7 +109,7 @@ class MemberProcedureTest {
         "alice bob carol fence, alice bob carol fence quorum_off, carol alice bob",
         "alice bob carol fence, alice bob carol self_fence, alice bob carol"
     })
-    void changeStopsNoGroupAndKeepsFailover(String before, String after, String order) {
+    void memberChangeStopsNoGroupAndFailoverStillWorks(String before, String after, String order) {
         start(before, DISK, MAIL);
 
         load(after, order.split(" "));
@@ -183,7 +183,7 @@ class MemberProcedureTest {
                 + " alice witness:carol dave self_fence",
         "alice bob carol self_fence, alice bob carol dave self_fence, alice carol dave self_fence"
     })
-    void deadNodeThatCannotBeRemovedFirstIsRemovedLast(
+    void deadNodeOfAWitnessClusterIsReplacedByAddingBeforeRemoving(
             String before, String between, String after) {
         start(before, DISK, MAIL);
         cluster.machine("bob").powerCut();
@@ -335,7 +335,7 @@ class MemberProcedureTest {
     }
 
     @Test
-    void restartIsRefusedWhileAnOwnerNeedsThisNodeForItsFormerList() {
+    void restartIsRefusedWhileAnOwnerNeedsThisVoteUnderTheOldMemberList() {
         start("alice bob carol fence", MAIL);
         cluster.machine("carol").powerCut();
         for (Machine machine : cluster.machines(parse("alice bob"))) {
@@ -354,7 +354,7 @@ class MemberProcedureTest {
     }
 
     @Test
-    void nodesThatKnowEachOtherOnlyByRelayFenceEachOtherWithoutQuorum() {
+    void nodesKnownOnlyByRelayAreFencedWithQuorumOff() {
         start("alice bob carol fence", World.group("bob", "disk"));
         Machine alice = cluster.machine("alice");
         Machine carol = cluster.machine("carol");
@@ -380,7 +380,7 @@ class MemberProcedureTest {
     }
 
     @Test
-    void pairThatOmitsTheOwnerDoesNotMakeItRejoin() {
+    void peerThatDropsTheOwnerFromItsMemberListStopsNoGroup() {
         start("alice bob carol fence", DISK);
         cluster.machine("carol").shutdown();
         cluster.run(10);
@@ -464,7 +464,7 @@ class MemberProcedureTest {
     /** The restarts make both nodes forget that bob took over. */
     @ParameterizedTest
     @ValueSource(strings = {"alice bob", "bob dave"})
-    void oneOfTwoOwnersWithDifferentListsYields(String listOfBob) {
+    void oneOfTwoOwnersWithDifferentMemberListsStopsTheGroup(String listOfBob) {
         start("alice bob", DISK);
         Machine bob = cluster.machine("bob");
         Cuts.partition(cluster.world(), List.of(bob), cluster.world().others(bob));
@@ -501,7 +501,7 @@ class MemberProcedureTest {
 
     /** Shows why the guarantees assume that a removed node of a pair stays stopped. */
     @Test
-    void removedNodeOfAPairThatStartsAndNeverReceivesAHeartbeatSharesTheDisk() {
+    void removedNodeRestartedWithoutItsPeerCanCauseASplitBrain() {
         start("alice bob fence", DISK);
         cluster.machine("bob").shutdown();
         cluster.run(10);
@@ -538,7 +538,7 @@ class MemberProcedureTest {
 
     /** The paused generation must notice its stall before the next one inherits from it. */
     @Test
-    void nodeWhoseFirstStepAfterAPauseIsAReloadVotesAsTheModelAllows() {
+    void reloadRightAfterAStallViolatesNoVotingRule() {
         start("alice bob witness:carol self_fence", DISK);
         Machine carol = cluster.machine("carol");
         load("alice bob witness:carol dave self_fence", "alice", "bob");
@@ -562,7 +562,7 @@ class MemberProcedureTest {
 
     /** Without bob, both groups belong to the bundle that alice has already adopted. */
     @Test
-    void nodeWithoutQuorumAdoptsNothingFromASilentPeerThatChangedFirst() {
+    void leavingQuorumOffWhileTheReloadedPeerIsStalledKeepsTheGroup() {
         start("alice bob carol quorum_off fence", DISK, MAIL);
         cluster.machine("bob").powerCut();
         cluster.run(20);
@@ -581,7 +581,7 @@ class MemberProcedureTest {
     }
 
     @Test
-    void mistypedListIsSimplyChangedBack() {
+    void revertingAMistypedMemberListStopsNoGroup() {
         start("alice bob carol fence", DISK);
         load("alice dave erin fence", "alice");
 

@@ -145,7 +145,8 @@ final class ModelClaims {
         }
         if (reloaded
                 && policy.nodes().size() == 2
-                && lines.stream().anyMatch(it -> host.line(it).preferred().equals(view.self()))) {
+                && lines.stream()
+                        .anyMatch(it -> host.line(it).preferredNode().equals(view.self()))) {
             return ModelStep.ADOPTED_MERGED;
         }
         throw view.violation(
@@ -250,7 +251,7 @@ final class ModelClaims {
         entries = new LinkedHashMap<>();
         reported.forEach(it -> entries.put(it.group(), it));
         for (Entry was : before.values()) {
-            if (was.stance().mayRun() && !stance(was.group()).mayRun()) {
+            if (was.stance().mayBeRunning() && !stance(was.group()).mayBeRunning()) {
                 requireStopped(was.group(), status);
             }
         }
@@ -342,7 +343,7 @@ final class ModelClaims {
                     .filter(line -> line.resources().stream().anyMatch(slot.resource()::isSameAs))
                     .forEach(line -> names.addAll(names(line)));
             if (names.contains(group)
-                    && names.stream().noneMatch(it -> stance(it).mayRun())
+                    && names.stream().noneMatch(it -> stance(it).mayBeRunning())
                     && !isAdvertised(slot, status)) {
                 throw view.violation(
                         "3", "reports %s as stopped while %s is active", group, slot.resource());
@@ -376,6 +377,7 @@ final class ModelClaims {
                         .filter(it -> AddressArgument.of(it).isPresent())
                         .findFirst()
                         .orElse(line.resources().getFirst());
-        return List.of(new GroupName("@" + line.preferred()), new GroupName(first.key().what()));
+        return List.of(
+                new GroupName("@" + line.preferredNode()), new GroupName(first.key().what()));
     }
 }

@@ -84,7 +84,8 @@ final class ModelConformance {
                                 daemon.node
                                         .policy()
                                         .timing()
-                                        .keepalives(RestartRules.UNACKNOWLEDGED_HEARTBEATS));
+                                        .keepaliveIntervals(
+                                                RestartRules.UNACKNOWLEDGED_HEARTBEATS));
             }
             daemon.rejoins |= action instanceof Action.Rejoin;
         }
@@ -152,7 +153,7 @@ final class ModelConformance {
         public boolean usesVoting() {
             return node.policy().nodes().size() != 2
                     || (machine.program().orElseThrow() instanceof EngineProgram it
-                            && it.engine().snapshot(machine.moment()).isPresent());
+                            && it.engine().clusterSnapshot(machine.moment()).isPresent());
         }
     }
 }

@@ -31,7 +31,7 @@ class ModelConformanceTest {
     /** Withholding a vote takes a race, which {@link SimulationTest} requires of its seeds. */
     @ParameterizedTest
     @EnumSource(value = ModelStep.class, mode = EnumSource.Mode.EXCLUDE, names = "VOTE_WITHHELD")
-    void everyKindOfStepIsReached(ModelStep step) throws IOException {
+    void simulationCoversEveryModelStep(ModelStep step) throws IOException {
         Coverage coverage = runFor(step);
 
         assertTrue(coverage.modelSteps().containsKey(step), coverage::toString);

@@ -195,7 +195,7 @@ class ModelNodeTest {
     }
 
     @Test
-    void pairNeedsTheVoteOrAConfirmation() {
+    void electionInAPairNeedsThePeersVoteOrConfirmedFencing() {
         alice = begin(PAIR);
         name = new GroupName("@alice");
         requests();
@@ -210,14 +210,14 @@ class ModelNodeTest {
     }
 
     @Test
-    void foundGroupIsNotAdoptedWithoutAMajority() {
+    void groupFoundRunningIsNotAdoptedWithoutAMajority() {
         sends(FOUND);
 
         assertRejected("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
     }
 
     @Test
-    void foundGroupIsNotAdoptedAgainstThePeerOfAPair() {
+    void groupFoundRunningIsNotAdoptedWhileThePeerOwnsIt() {
         alice = begin(PAIR);
         name = new GroupName("@alice");
         sends(FOUND);
@@ -249,7 +249,7 @@ class ModelNodeTest {
     // ---- rule 5 ----
 
     @Test
-    void confirmationCoversNoGenerationThatBeganAfterTheAttempt() {
+    void fenceConfirmationDoesNotCoverALaterGeneration() {
         votesForOwnerBob();
         beginsFencingBob();
         generations.put(BOB, new Generation(2));
@@ -262,7 +262,7 @@ class ModelNodeTest {
     }
 
     @Test
-    void failedAttemptConfirmsNothing() {
+    void peerMayNotBeReportedOffAfterAFailedFenceAttempt() {
         votesForOwnerBob();
         beginsFencingBob();
         fencingEnds(FenceResult.Verdict.BAD);
@@ -273,7 +273,7 @@ class ModelNodeTest {
     // ---- rules 6, 7 and M1 ----
 
     @Test
-    void newGenerationElectsNoNodeBeforeEveryPeerHasReported() {
+    void restartedNodeMayNotVoteForACandidateUntilAllPeersHaveReported() {
         receives(CAROL, ASKING);
 
         assertRejected("rule 6", () -> votesFor(CAROL));
@@ -313,7 +313,7 @@ class ModelNodeTest {
     }
 
     @Test
-    void foreignPeerHoldsElectionsVotesAndRequests() {
+    void peerWithAnotherMemberListBlocksElectionsVotesAndRequests() {
         requests();
         grants(CAROL, sent);
         name = new GroupName("@bob");
@@ -330,7 +330,7 @@ class ModelNodeTest {
     }
 
     @Test
-    void requestDoesNotSurviveAChangeOfTheSettings() {
+    void memberListChangeInvalidatesAPendingVoteRequest() {
         requests();
         grants(BOB, sent);
         step(new Event.PolicyChanged(policy(FENCED.withWitnessToggled(CAROL))));
@@ -388,7 +388,7 @@ class ModelNodeTest {
         var off = new FencingState.Silent(BOB, generation, true);
         sends(
                 heartbeat(IDLE, Optional.of(BOB), 0)
-                        .withFence(new FencingState(true, false, List.of(off))));
+                        .withFencingState(new FencingState(true, false, List.of(off))));
     }
 
     private void votesFor(NodeName node) {

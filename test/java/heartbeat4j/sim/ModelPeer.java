@@ -187,7 +187,7 @@ final class ModelPeer {
     }
 
     boolean occupies(GroupName group) {
-        return stance(group).mayRun() && relayedStance(group).mayRun();
+        return stance(group).mayBeRunning() && relayedStance(group).mayBeRunning();
     }
 
     /** A daemon reads a relayed report only after deadtime, so it may rely on either one. */
@@ -218,7 +218,7 @@ final class ModelPeer {
     /** Rule 6: the votes of its previous generation are void. */
     Optional<NodeName> vote(GroupName group) {
         return report.filter(_ -> isReportCurrent())
-                .flatMap(it -> it.entry(group))
+                .flatMap(it -> it.findEntry(group))
                 .flatMap(Entry::vote);
     }
 
@@ -243,7 +243,7 @@ final class ModelPeer {
 
     /** Whether it receives newer heartbeats from the other peer than this daemon has. */
     boolean reaches(ModelPeer other) {
-        return report.flatMap(it -> it.echo(other.name))
+        return report.flatMap(it -> it.findEcho(other.name))
                 .filter(
                         it ->
                                 it.generation().compareTo(other.generation) > 0

@@ -38,7 +38,7 @@ class PlanTest {
     private static final int NOT_REPRODUCED_PERCENT_MAX = 2;
 
     @Test
-    void theSimulatorDoesWhatThePlanSays() {
+    void simulatedOutcomeMatchesThePlan() {
         Long replay = Long.getLong("plan.seed");
         if (replay != null) {
             PlanTrial trial = new PlanTrial(replay);

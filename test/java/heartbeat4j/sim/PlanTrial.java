@@ -170,7 +170,7 @@ final class PlanTrial {
         world.machines().forEach(it -> it.scripts().heal());
         Machine local = pick(liveMachines());
         List<ClusterSnapshot> captured = new ArrayList<>();
-        local.input(engine -> captured.add(engine.snapshot(local.moment()).orElseThrow()));
+        local.input(engine -> captured.add(engine.clusterSnapshot(local.moment()).orElseThrow()));
         ClusterSnapshot snapshot = captured.getFirst();
         Kind kind = Kind.values()[(int) (seed % Kind.values().length)];
         List<Operation> actual = new ArrayList<>();
@@ -273,7 +273,7 @@ final class PlanTrial {
 
     /** Gives all lines of one node to another. */
     private List<Group> reassignLines() {
-        NodeName from = pick(world.groups()).preferred();
+        NodeName from = pick(world.groups()).preferredNode();
         List<NodeName> owners =
                 world.clusterSetup()
                         .names()
@@ -282,7 +282,7 @@ final class PlanTrial {
         return world.groups().stream()
                 .map(
                         it ->
-                                it.preferred().equals(from)
+                                it.preferredNode().equals(from)
                                         ? new Group(it.name(), to, it.resources())
                                         : it)
                 .toList();

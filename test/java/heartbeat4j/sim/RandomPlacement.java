@@ -51,7 +51,7 @@ final class RandomPlacement extends BundlePlacement {
         this.electorate = context.voting().electorate();
         this.random = random;
         this.onRelease = onRelease;
-        this.draw = newDraw(claim.since());
+        this.draw = newDraw(claim.stanceEnteredAt());
     }
 
     /** The nodes include this one, witnesses, and nodes that are dead or in standby. */
@@ -59,7 +59,10 @@ final class RandomPlacement extends BundlePlacement {
         List<NodeName> nodes = new ArrayList<>(electorate.policy().nodes());
         Collections.shuffle(nodes, random);
         Duration period =
-                electorate.policy().timing().keepalives(1 + random.nextInt(PERIOD_KEEPALIVES_MAX));
+                electorate
+                        .policy()
+                        .timing()
+                        .keepaliveIntervals(1 + random.nextInt(PERIOD_KEEPALIVES_MAX));
         return new Draw(
                 nodes,
                 random.nextInt(4) > 0,
@@ -87,24 +90,24 @@ final class RandomPlacement extends BundlePlacement {
     }
 
     @Override
-    public List<NodeName> priority() {
+    public List<NodeName> ownersByPriority() {
         return claim.bundle().order().stream()
                 .sorted(Comparator.comparingInt(draw.nodes()::indexOf))
                 .toList();
     }
 
     @Override
-    public boolean shouldRequest(Moment now) {
+    public boolean shouldRequestVotes(Moment now) {
         return draw.requests();
     }
 
     @Override
-    public boolean shouldYield(Moment now) {
+    public boolean shouldYieldToBetterNode(Moment now) {
         return draw.yields();
     }
 
     @Override
-    public Advice evaluateOwned(Moment now) {
+    public Advice adviseOwner(Moment now) {
         Advice advice = pending;
         pending = new Advice.Keep();
         if (!(advice instanceof Advice.Keep)) {
@@ -119,12 +122,12 @@ final class RandomPlacement extends BundlePlacement {
     }
 
     @Override
-    public boolean shouldRetry(Moment now) {
+    public boolean shouldRetryFailedStart(Moment now) {
         return draw.retries();
     }
 
     @Override
-    public boolean isUndecided() {
+    public boolean mayChangeOnAnyHeartbeat() {
         return draw.yields();
     }
 

@@ -28,13 +28,13 @@ class ReplayedShutdownTest {
 
     @ParameterizedTest
     @CsvSource({"2, FENCING", "3, FENCING", "3, WATCHDOG"})
-    void recordingThatPlaysForAVoteTimeoutDoesNotReplaceFencing(int nodes, Row row) {
+    void replayLastingAFullVoteTimeoutDoesNotPreventFencing(int nodes, Row row) {
         assertOwnerIsFencedDespiteReplay(nodes, row, Time.SECOND / 5);
     }
 
     /** No stored generation helps here: the recording is the newest that bob has ever received. */
     @Test
-    void noticeDoesNotReplaceFencingOfAGenerationThatThePeerNeverReceived() {
+    void replayDoesNotPreventFencingOfAnOwnerThatRestartedUnseen() {
         EditedCluster cluster = start(2, Row.FENCING);
         Machine alice = cluster.machine("alice");
         Machine bob = cluster.machine("bob");

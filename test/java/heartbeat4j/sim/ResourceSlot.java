@@ -34,7 +34,7 @@ record ResourceSlot(Group line, int index) implements Comparable<ResourceSlot> {
         return !resource().script().equals("IPaddr")
                 && file.stream()
                                 .filter(it -> it.resources().contains(resource()))
-                                .map(Group::preferred)
+                                .map(Group::preferredNode)
                                 .distinct()
                                 .count()
                         > 1;

@@ -82,7 +82,10 @@ final class RestartChaos {
             int seconds = (int) (1 + random.nextInt(10) + random.nextInt(4) * deadtime);
             world.trace(machine.name(), "OPERATOR restarts it within " + seconds + " s");
             requests.computeIfAbsent(machine.index(), _ -> new ArrayList<>())
-                    .add(new Request(world.now(), AddressLease.expiredAfter(seconds).toNanos()));
+                    .add(
+                            new Request(
+                                    world.now(),
+                                    AddressLease.worstCaseExpiryDelay(seconds).toNanos()));
             machine.restart(seconds);
             scheduleRestart();
         }

@@ -28,7 +28,7 @@ final class SegmentedHeartbeats {
         }
         Message message = Forger.read(packet).orElseThrow();
         long sequence =
-                Message.text(message.extra(), "seg_seq")
+                Message.findFieldValue(message.extra(), "seg_seq")
                         .map(hex -> Long.parseLong(hex, 16))
                         .orElse(message.header().sequence());
         return OptionalInt.of((int) (message.header().generation().number() << 20 | sequence));

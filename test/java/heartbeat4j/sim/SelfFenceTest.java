@@ -98,7 +98,7 @@ class SelfFenceTest {
     }
 
     @Test
-    void feedingWithoutVotesIsDetected() {
+    void feedingTheWatchdogWithoutVotesIsAViolation() {
         String commands = START + STUCK + "isolate alice; run 60s";
 
         assertThrows(
@@ -143,7 +143,7 @@ class SelfFenceTest {
                 "watchdog alice deadtime 40; run 5s; kill carol",
                 "kill carol; watchdog carol forget; watchdog carol off"
             })
-    void restartedVoterWaitsForTheOwnerThatItForgot(String restart) {
+    void ownerIsResetBeforeTheTakeoverEvenIfAVoterRestarts(String restart) {
         String hang = "; isolate alice; start carol; pause alice; run 6.5s; crash alice; run 140s";
 
         assertOrder(play(START + "cut alice bob; run 40s; " + restart + hang), RESET, TAKEOVER);
@@ -189,7 +189,7 @@ class SelfFenceTest {
     }
 
     @Test
-    void slowStopWithAMajorityIsNotCutShort() {
+    void slowStopWithAMajorityCausesNoReset() {
         String transcript = play(START + "hang disk on alice stop 2; shutdown alice; run 90s");
 
         assertFalse(transcript.contains(RESET_EVENT), transcript);
@@ -198,7 +198,7 @@ class SelfFenceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"broken", "timeout 60"})
-    void nodeWithoutAUsableDeviceVotesAndOwnsNothing(String device) {
+    void nodeWithoutAUsableWatchdogVotesButOwnsNoGroup(String device) {
         String transcript =
                 play(
                         "watchdog alice "
@@ -214,7 +214,7 @@ class SelfFenceTest {
     }
 
     @Test
-    void daemonRebootsAnOwnerWhoseDeviceHasFailed() {
+    void daemonRebootsAnOwnerWhoseWatchdogHasFailed() {
         String transcript = play(START + STUCK + "isolate alice; watchdog alice broken; run 40s");
 
         assertOrder(transcript, "alice: " + REBOOT_EVENT, TAKEOVER);

@@ -50,7 +50,7 @@ final class SimulatedAddresses implements AddressEffects {
     }
 
     @Override
-    public Optional<Vip> vip(Resource resource) {
+    public Optional<Vip> parseVip(Resource resource) {
         return AddressArgument.of(resource).map(_ -> vipOf(resource));
     }
 
@@ -73,9 +73,9 @@ final class SimulatedAddresses implements AddressEffects {
     public void execute(AddressAction.Command command) {
         switch (command) {
             case AddressAction.Probe it -> probe(it, 0, new TreeMap<>());
-            case AddressAction.Query it -> it.jobs().forEach(process::run);
+            case AddressAction.Query it -> it.jobs().forEach(process::runScript);
             case AddressAction.Add it -> it.jobs().forEach(job -> add(job, it.leased()));
-            case AddressAction.Remove it -> it.jobs().forEach(process::run);
+            case AddressAction.Remove it -> it.jobs().forEach(process::runScript);
             case AddressAction.Announce _ -> {} // There are no clients with ARP caches.
             case AddressAction.Renew it -> renew(it);
             case AddressAction.Extend it -> machine.leases().extend(slots(it.vips()), it.until());
@@ -90,7 +90,7 @@ final class SimulatedAddresses implements AddressEffects {
                 "%s adds %s without the lease that it advertises",
                 machine.name(),
                 job.resource());
-        process.run(job);
+        process.runScript(job);
     }
 
     private void renew(AddressAction.Renew command) {

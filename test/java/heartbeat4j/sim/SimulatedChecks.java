@@ -81,7 +81,8 @@ final class SimulatedChecks {
     private boolean isUnplugged(Machine machine, Group group) {
         return interfaces.stream()
                 .anyMatch(
-                        check -> check.concerns(group.name()) && !isPassing(machine, check.name()));
+                        check ->
+                                check.appliesTo(group.name()) && !isPassing(machine, check.name()));
     }
 
     /** How long the interface of the group's addresses has been down on the machine; 0 if up. */

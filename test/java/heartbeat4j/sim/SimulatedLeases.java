@@ -80,7 +80,7 @@ final class SimulatedLeases {
 
     /** The longest time after the last heartbeat until the kernel has removed the addresses. */
     long expiryNanosMax() {
-        return AddressLease.expiredAfter(inForce.orElseThrow()).toNanos();
+        return AddressLease.worstCaseExpiryDelay(inForce.orElseThrow()).toNanos();
     }
 
     /** Whether the address was removed without a script, which the daemon may not know yet. */
@@ -110,7 +110,8 @@ final class SimulatedLeases {
         List<ResourceSlot> found =
                 addresses(left).stream().filter(it -> runs(it) && !forgets).toList();
         long lease =
-                configuredLease().seconds(world.timing()).orElse(Integer.MAX_VALUE) * Time.SECOND;
+                configuredLease().effectiveSeconds(world.timing()).orElse(Integer.MAX_VALUE)
+                        * Time.SECOND;
         for (ResourceSlot address : found) {
             if (endsAt.getOrDefault(address, 0L) > machine.runningTime() + lease) {
                 expireIn(address, lease);
@@ -185,10 +186,11 @@ final class SimulatedLeases {
     }
 
     /**
-     * Schedules the expiry, randomly late within the bound of {@link AddressLease#expiredAfter}.
+     * Schedules the expiry, randomly late within the bound of {@link
+     * AddressLease#worstCaseExpiryDelay}.
      */
     private void expireIn(ResourceSlot address, long lease) {
-        long late = AddressLease.expiredAfter(lease / Time.SECOND).toNanos() - lease;
+        long late = AddressLease.worstCaseExpiryDelay(lease / Time.SECOND).toNanos() - lease;
         long end = machine.runningTime() + lease + (long) (late * 0.9 * random.nextDouble());
         Long before = endsAt.put(address, end);
         if (before == null) {

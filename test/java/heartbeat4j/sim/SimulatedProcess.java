@@ -108,7 +108,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     private Engine engine(Generation generation) {
-        return Engine.begin(
+        return Engine.create(
                 machine.moment(),
                 world.engineConfig(machine.index()),
                 generation,
@@ -308,7 +308,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public void run(Action.RunScript job) {
+    public void runScript(Action.RunScript job) {
 
         machine.scripts()
                 .run(
@@ -459,17 +459,17 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public AddressEffects addresses() {
+    public AddressEffects addressEffects() {
         return addresses;
     }
 
     @Override
-    public List<Message.Text> heartbeatFields() {
-        return PeerEndpoints.advertise(List.of(SimulatedAddresses.mac(machine)));
+    public List<Message.Text> extraHeartbeatFields() {
+        return PeerEndpoints.macAddressFields(List.of(SimulatedAddresses.mac(machine)));
     }
 
     @Override
-    public void abort(JobId job) {
+    public void abortScript(JobId job) {
         machine.scripts().abort(job);
     }
 
@@ -484,7 +484,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public void reply(RequestId request, boolean accepted, String text) {
+    public void replyToOperator(RequestId request, boolean accepted, String text) {
         machine.openRequests.remove(request.number());
         world.trace(machine.name(), "reply " + accepted + " " + text);
     }
@@ -511,7 +511,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public Optional<Generation> nextGeneration(Generation floor) {
+    public Optional<Generation> allocateNextGeneration(Generation floor) {
         if (!machine.directories().isWritable()) {
             return Optional.empty();
         }
@@ -538,7 +538,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public void leaveRunning(Moment until) {
+    public void exitLeavingResourcesRunning(Moment until) {
         world.trace(machine.name(), "leaves everything running");
         gone = true;
         machine.onExitedForRestart(until);

@@ -95,6 +95,6 @@ final class TiebreakChaos {
 
     /** The time that flap damping adds to the liveness bound by delaying a failback. */
     long extraLivenessNanos() {
-        return world.flaps().isOff() ? 0 : world.flaps().holdMax().toNanos();
+        return world.flaps().isOff() ? 0 : world.flaps().suppressionTimeMax().toNanos();
     }
 }

@@ -128,7 +128,7 @@ final class VerdictCheck {
         StatusDocument document = Verdicts.document(machine).orElseThrow();
         StatusProblems problems = StatusProblems.of(document);
         Verdict ofGroup =
-                problems.forGroup(document, document.group(line.name().text()).orElseThrow())
+                problems.forGroup(document, document.findGroup(line.name().text()).orElseThrow())
                         .verdict();
         require(
                 allInContactSince(since)

@@ -81,7 +81,7 @@ class VerdictTest {
     }
 
     @Test
-    void takeoverEndsALongOutageOfACrashedServiceOnlyWithAPassedCheck() {
+    void groupStaysIncompleteAfterATakeoverUntilItsMonitorPasses() {
         Duration interval = Duration.ofSeconds(20);
         world.checks()
                 .monitor(
@@ -122,7 +122,7 @@ class VerdictTest {
     }
 
     @Test
-    void checkRejectsOkWhileAServiceIsDown() {
+    void okVerdictWhileAServiceIsDownIsAViolation() {
         start();
 
         alice.scripts().removeWithoutScript(new ResourceSlot(WEB, 1));
@@ -132,7 +132,7 @@ class VerdictTest {
     }
 
     @Test
-    void checkRejectsAnAlarmInAHealthyCluster() {
+    void alarmInAHealthyClusterIsAViolation() {
         start();
         world.verifier().verdicts().requireNoAlarm();
 

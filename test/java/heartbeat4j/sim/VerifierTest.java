@@ -74,7 +74,7 @@ class VerifierTest {
     // ---- one owner ----
 
     @Test
-    void deadOwnersGroupMoves() {
+    void startAfterTheOwnerHasLostPowerIsAllowed() {
         alice.powerCut();
         runFor(9, bob, carol);
 
@@ -82,7 +82,7 @@ class VerifierTest {
     }
 
     @Test
-    void startWhileTheOwnerIsReachableFails() {
+    void startWhileTheOwnerIsReachableIsAViolation() {
         runFor(2, alice, bob, carol);
 
         assertViolation("while it is active on alice", () -> acquire(bob));
@@ -90,14 +90,14 @@ class VerifierTest {
 
     /** The owner has lost its majority and does not give way. */
     @Test
-    void startWhileAnUnreachableOwnerKeepsRunningFails() {
+    void startWhileAnUnreachableOwnerKeepsRunningIsAViolation() {
         runFor(9, bob, carol);
 
         assertViolation("while it is active on alice", () -> acquire(bob));
     }
 
     @Test
-    void startWhileAnUnreachableOwnerIsStillStoppingPasses() {
+    void startWhileAnUnreachableOwnersStopIsOverdueIsAllowed() {
         launchScript(alice, Verb.STOP);
         runFor(9, bob, carol);
         world.verifier().onHeartbeatSent(alice, ++beats);
@@ -106,7 +106,7 @@ class VerifierTest {
     }
 
     @Test
-    void startJustAfterTheOwnersStopBeganFails() {
+    void startWhileTheOwnerIsStoppingIsAViolation() {
         runFor(7, bob, carol);
         launchScript(alice, Verb.STOP);
         runFor(2, bob, carol);
@@ -116,7 +116,7 @@ class VerifierTest {
     }
 
     @Test
-    void startWhileAStoppingOwnerSendsNoHeartbeatsFails() {
+    void startWhileAStoppingOwnerSendsNoHeartbeatsIsAViolation() {
         launchScript(alice, Verb.STOP);
         runFor(9, bob, carol);
 
@@ -124,7 +124,7 @@ class VerifierTest {
     }
 
     @Test
-    void withAFenceDeviceStartWhileTheOwnerHangsFails() {
+    void startWhileTheOwnerHangsIsAViolationWithAFenceDevice() {
         world.installFences(
                 SimulatedFences.Quality.draw(new Random(1), Time.SECOND), new Random(1));
         alice.freeze();
@@ -134,7 +134,7 @@ class VerifierTest {
     }
 
     @Test
-    void withAWatchdogStartWhileTheOwnerHangsFails() {
+    void startWhileTheOwnerHangsIsAViolationWithAWatchdog() {
         world.setSelfFence(true);
         alice.pause();
         runFor(9, bob, carol);
@@ -143,7 +143,7 @@ class VerifierTest {
     }
 
     @Test
-    void startOfTheSameResourceInARenamedGroupFails() {
+    void startOfAnActiveResourceInARenamedGroupIsAViolation() {
         Group renamed = World.group("alice", "mail", "web");
         bob.reload(List.of(renamed));
 
@@ -160,7 +160,7 @@ class VerifierTest {
     }
 
     @Test
-    void overlapThatOutlastsItsCauseFails() {
+    void twoOwnersPersistingAfterAStallHasEndedIsAViolation() {
         alice.pause();
         runFor(9, bob, carol);
         acquire(bob);
@@ -170,7 +170,7 @@ class VerifierTest {
     }
 
     @Test
-    void startWhileTheOwnerIsStalledPasses() {
+    void startWhileTheOwnerIsStalledIsAllowedWithoutFencing() {
         alice.pause();
         runFor(9, bob, carol);
 
@@ -179,7 +179,7 @@ class VerifierTest {
 
     /** The daemon resumed within deadtime, and mistook its queued packets for fresh ones. */
     @Test
-    void startAfterAStalledOwnerHasResumedFails() {
+    void startAfterAStalledOwnerHasResumedIsAViolation() {
         alice.pause();
         runFor(4, bob, carol);
         alice.resume();
@@ -189,7 +189,7 @@ class VerifierTest {
     }
 
     @Test
-    void startWhileACrashedDaemonsResourceRunsPasses() {
+    void startWhileACrashedDaemonsResourceRunsIsAllowed() {
         alice.crashDaemon();
         runFor(6, bob, carol);
         alice.start();
@@ -199,7 +199,7 @@ class VerifierTest {
     }
 
     @Test
-    void startWhileARestartedOwnerIsReachableFails() {
+    void startWhileARestartedOwnerIsReachableIsAViolation() {
         alice.crashDaemon();
         runFor(3, bob, carol);
         alice.start();
@@ -211,7 +211,7 @@ class VerifierTest {
     // ---- majorities ----
 
     @Test
-    void startWithoutAMajorityFails() {
+    void startWithoutAMajorityIsAViolation() {
         alice.powerCut();
         runFor(11, bob);
 
@@ -219,7 +219,7 @@ class VerifierTest {
     }
 
     @Test
-    void restartedNodeWithoutHeartbeatsHasNoMajority() {
+    void startByARestartedNodeBeforeItReceivesHeartbeatsIsAViolation() {
         alice.powerCut();
         runFor(3, bob, carol);
         bob.crashDaemon();
@@ -229,14 +229,14 @@ class VerifierTest {
     }
 
     @Test
-    void ownerThatKeepsItsGroupsWithoutAMajorityFails() {
+    void keepingAGroupWithoutAMajorityIsAViolation() {
         runFor(11, bob, carol);
 
         assertViolation("alice keeps web", () -> world.verifier().audit());
     }
 
     @Test
-    void ownerThatStopsAfterLosingItsMajorityPasses() {
+    void stoppingAGroupAfterLosingTheMajorityPassesTheAudit() {
         runFor(5, bob, carol);
         launchScript(alice, Verb.STOP);
         runFor(6, bob, carol);
@@ -245,7 +245,7 @@ class VerifierTest {
     }
 
     @Test
-    void startOnAWitnessFails() {
+    void startOnAWitnessIsAViolation() {
         begin(world(1));
 
         assertViolation("carol is a witness", () -> acquire(carol));

@@ -49,7 +49,7 @@ class WarmUpTest {
     }
 
     @Test
-    void stallOfAStartingDaemonIsNoDeath() {
+    void nodeThatStallsDuringWarmUpIsNotDeclaredDead() {
         stallAlice(100);
 
         assertEquals(List.of(), deaths());
@@ -57,7 +57,7 @@ class WarmUpTest {
     }
 
     @Test
-    void startingDaemonThatDiesIsReplacedAfterTheLongerDeadtime() {
+    void nodeThatDiesDuringWarmUpIsTakenOverAfterTheExtendedDeadtime() {
         alice.powerCut();
         runFor(300);
 

@@ -315,7 +315,7 @@ final class World {
 
     /** How long a node that reaches neither its peer nor a tie-breaker may keep its groups. */
     long tiebreakHoldNanos() {
-        return engineConfig(0).policy().tiebreakHold().toNanos();
+        return engineConfig(0).policy().voteHoldTime().toNanos();
     }
 
     /** The lease in seconds, if ha.cf sets a fixed one. */
@@ -404,7 +404,7 @@ final class World {
 
     private Group leader(Group line) {
         return groups.stream()
-                .filter(it -> it.preferred().compareTo(line.preferred()) < 0)
+                .filter(it -> it.preferredNode().compareTo(line.preferredNode()) < 0)
                 .filter(it -> shareAnAddress(it, line))
                 .findFirst()
                 .orElse(line);

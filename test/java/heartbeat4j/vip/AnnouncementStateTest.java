@@ -38,26 +38,26 @@ class AnnouncementStateTest {
 
     private void announceAndCheck(NeighbourCheck.Answer answer) throws UnknownHostException {
         address.recordAnnouncement(NOW, "eth0");
-        Moment checkStart = address.beginCheck().orElseThrow();
-        address.recordCheckResults(checkStart, after(4), gateway(answer));
+        Moment checkStart = address.tryBeginNeighbourCheck().orElseThrow();
+        address.recordNeighbourAnswers(checkStart, after(4), gateway(answer));
     }
 
     private String statusReason() {
-        return address.view().reason();
+        return address.currentStatus().reason();
     }
 
     @Test
     void theFirstConfirmationIsReportedWithItsTime() throws Exception {
         announceAndCheck(new NeighbourCheck.Answer.Confirmed(Duration.ofNanos(1)));
         address.recordAnnouncement(after(100), "eth0");
-        Moment checkStart = address.beginCheck().orElseThrow();
-        address.recordCheckResults(
+        Moment checkStart = address.tryBeginNeighbourCheck().orElseThrow();
+        address.recordNeighbourAnswers(
                 checkStart,
                 after(120),
                 gateway(new NeighbourCheck.Answer.Confirmed(Duration.ZERO)));
 
         assertEquals("announced 2x, confirmed by 198.51.100.254 after 4 ms", statusReason());
-        assertFalse(address.view().attention());
+        assertFalse(address.currentStatus().attention());
     }
 
     @Test
@@ -66,11 +66,11 @@ class AnnouncementStateTest {
         assertEquals(
                 "announced 1x, not confirmed: 198.51.100.254 sends to another host",
                 statusReason());
-        assertTrue(address.view().attention());
+        assertTrue(address.currentStatus().attention());
 
         announceAndCheck(new NeighbourCheck.Answer.Silent());
         assertEquals("announced 2x, not confirmed: 198.51.100.254 does not answer", statusReason());
-        assertTrue(address.view().attention());
+        assertTrue(address.currentStatus().attention());
     }
 
     @Test
@@ -78,10 +78,10 @@ class AnnouncementStateTest {
         assertTrue(address.recordDuplicate("another host on eth0 uses it"));
         assertFalse(address.recordDuplicate("another host on eth0 uses it"));
 
-        assertEquals(VipStatus.CONFLICT, address.view().state());
-        assertTrue(address.view().attention());
+        assertEquals(VipStatus.CONFLICT, address.currentStatus().state());
+        assertTrue(address.currentStatus().attention());
         address.recordAnnouncement(NOW, "eth0");
-        assertEquals(VipStatus.ANNOUNCED, address.view().state());
+        assertEquals(VipStatus.ANNOUNCED, address.currentStatus().state());
         assertTrue(address.recordDuplicate("another host on eth0 uses it"), "it is news again");
     }
 
@@ -89,24 +89,24 @@ class AnnouncementStateTest {
     void onlyOneCheckRunsAtATime() {
         address.recordAnnouncement(NOW, "eth0");
 
-        assertEquals(Optional.of(NOW), address.beginCheck());
-        assertEquals(Optional.empty(), address.beginCheck());
+        assertEquals(Optional.of(NOW), address.tryBeginNeighbourCheck());
+        assertEquals(Optional.empty(), address.tryBeginNeighbourCheck());
     }
 
     @Test
     void resultFromBeforeARestartIsIgnored() throws Exception {
         address.recordAnnouncement(NOW, "eth0");
-        Moment checkStart = address.beginCheck().orElseThrow();
-        address.restart();
+        Moment checkStart = address.tryBeginNeighbourCheck().orElseThrow();
+        address.restartInitialRounds();
         address.recordAnnouncement(after(200), "eth0");
 
-        address.recordCheckResults(
+        address.recordNeighbourAnswers(
                 checkStart,
                 after(100),
                 gateway(new NeighbourCheck.Answer.Confirmed(Duration.ZERO)));
 
-        assertEquals(VipStatus.ANNOUNCED, address.view().state());
-        assertEquals(Optional.of(after(200)), address.beginCheck());
+        assertEquals(VipStatus.ANNOUNCED, address.currentStatus().state());
+        assertEquals(Optional.of(after(200)), address.tryBeginNeighbourCheck());
     }
 
     @Test
@@ -119,7 +119,7 @@ class AnnouncementStateTest {
         assertEquals(NEVER, address.nextDelay(NEVER));
         Optional<Duration> minute = Optional.of(Duration.ofSeconds(60));
         assertEquals(minute, address.nextDelay(minute));
-        address.restart();
+        address.restartInitialRounds();
         assertEquals(Optional.of(Duration.ZERO), address.nextDelay(NEVER));
     }
 
@@ -131,6 +131,6 @@ class AnnouncementStateTest {
         assertFalse(address.recordConflict("02:00:5e:00:53:01"));
         assertEquals("02:00:5e:00:53:01 also answers for it", statusReason());
         assertFalse(address.recordConflict(""));
-        assertEquals(VipStatus.ANNOUNCED, address.view().state());
+        assertEquals(VipStatus.ANNOUNCED, address.currentStatus().state());
     }
 }

@@ -40,12 +40,12 @@ class AdminFieldsTest {
     }
 
     @Test
-    void aReportIsReadAsItWasWritten() {
+    void reportSurvivesARoundTrip() {
         assertEquals(Optional.of(REPORT), AdminFields.read(new FieldMap(written())));
     }
 
     @Test
-    void aSettingOfALaterReleaseIsSkipped() {
+    void settingOfAnUnknownKindIsSkipped() {
         FieldMap map =
                 new FieldMap(
                         List.of(
@@ -58,7 +58,7 @@ class AdminFieldsTest {
     }
 
     @Test
-    void aReportOfRelease410HasNoDetails() {
+    void reportOfAnOlderReleaseIsReadWithoutDetailsOrHistory() {
         List<Field> fields =
                 List.of(Field.text("h4j_admin", "Zk3x0P"), Field.text("h4j_settings", ROW));
 
@@ -70,7 +70,7 @@ class AdminFieldsTest {
     }
 
     @Test
-    void damagedFieldsNeverYieldMoreThanWasWritten() {
+    void corruptedFieldsNeverYieldExtraSettings() {
         Random random = new Random(1);
         for (int i = 0; i < 2000; i++) {
             List<Field> fields = written();

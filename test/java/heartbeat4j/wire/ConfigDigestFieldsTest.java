@@ -27,7 +27,7 @@ class ConfigDigestFieldsTest {
         ConfigDigestFields.write(digest, fields);
         FieldMap map = new FieldMap(fields);
         ConfigDigest read = ConfigDigestFields.read(map);
-        assertEquals(Optional.empty(), map.problem());
+        assertEquals(Optional.empty(), map.firstError());
         return read;
     }
 
@@ -61,6 +61,6 @@ class ConfigDigestFieldsTest {
     void malformedChecksumsAreRejected(String text) {
         FieldMap map = new FieldMap(List.of(Field.text("h4j_files", text)));
         assertEquals(ConfigDigest.NONE, ConfigDigestFields.read(map));
-        assertTrue(map.problem().isPresent());
+        assertTrue(map.firstError().isPresent());
     }
 }

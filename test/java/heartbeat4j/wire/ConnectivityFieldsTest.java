@@ -21,7 +21,7 @@ class ConnectivityFieldsTest {
     private static final NodeName BOB = NodeName.of("bob");
 
     @Test
-    void everyPartIsReadAsItWasWritten() {
+    void connectivitySurvivesARoundTrip() {
         var disk =
                 new OwnershipReport.Entry(
                         new GroupName("disk"),

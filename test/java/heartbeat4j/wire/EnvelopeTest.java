@@ -36,7 +36,7 @@ class EnvelopeTest {
 
     /** Otherwise a sender without the key could add a field after the signature was made. */
     @Test
-    void nothingButTheFieldAuthEscapesTheSignature() {
+    void onlyTheAuthFieldIsExcludedFromTheSignature() {
         String signed =
                 new String(
                         open(">>>\nauthority=x\n(1)auth=AAAA\nauth=1 a\n<<<\n").signed(),
@@ -60,7 +60,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void sealingAndOpeningAgree() {
+    void sealAppendsASignatureThatOpenReadsBack() {
         byte[] body = "###\n6:(0)a=b,%%%\n".getBytes(ISO_8859_1);
 
         byte[] packet = Envelope.seal(body, "12 0123");

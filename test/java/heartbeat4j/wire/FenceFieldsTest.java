@@ -64,7 +64,7 @@ class FenceFieldsTest {
         FieldMap map = field(text);
 
         assertEquals(FencingState.NONE, FenceFields.read(map));
-        assertTrue(map.problem().orElse("").contains("h4j_fence"), map.problem().toString());
+        assertTrue(map.firstError().orElse("").contains("h4j_fence"), map.firstError().toString());
     }
 
     @Test
@@ -72,6 +72,6 @@ class FenceFieldsTest {
         FieldMap map = field("0 1");
 
         assertEquals(new FencingState(false, true, List.of()), FenceFields.read(map));
-        assertEquals(Optional.empty(), map.problem());
+        assertEquals(Optional.empty(), map.firstError());
     }
 }

@@ -39,7 +39,7 @@ class FuzzTest {
             deep = new Field("s", new Field.Struct(List.of(deep)));
         }
         for (Encoding encoding : Encoding.values()) {
-            seeds.add(((Encoded.Body) PacketCodec.write(List.of(deep), encoding)).bytes());
+            seeds.add(((Encoded.Body) PacketCodec.encodeUnsigned(List.of(deep), encoding)).bytes());
         }
     }
 
@@ -51,11 +51,11 @@ class FuzzTest {
                     case Envelope.Rejected _ -> packet;
                 };
         Decoded<Message> message =
-                PacketCodec.decode(body).then(p -> MessageCodec.decode(p.fields()));
+                PacketCodec.decode(body).flatMap(p -> MessageCodec.decode(p.fields()));
         switch (message) {
             case Decoded.Accepted<Message>(Message value) -> {
                 accepted++;
-                MessageCodec.texts(value);
+                MessageCodec.textFields(value);
                 PacketCodec.encode(
                         MessageCodec.encode(value), EncodingOptions.DEFAULT, text -> "1 0");
             }

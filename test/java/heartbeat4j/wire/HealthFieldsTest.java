@@ -48,9 +48,9 @@ class HealthFieldsTest {
         HealthFields.write(report, fields);
         FieldMap map = new FieldMap(fields);
 
-        assertEquals("30 192.0.2.10 50 web unfit", map.required("h4j_points"));
+        assertEquals("30 192.0.2.10 50 web unfit", map.requiredText("h4j_points"));
         assertEquals(report, HealthFields.read(map));
-        assertEquals(Optional.empty(), map.problem());
+        assertEquals(Optional.empty(), map.firstError());
     }
 
     @ParameterizedTest
@@ -72,6 +72,6 @@ class HealthFieldsTest {
 
         HealthFields.read(map);
 
-        assertTrue(map.problem().orElseThrow().contains("h4j_"), map.problem()::toString);
+        assertTrue(map.firstError().orElseThrow().contains("h4j_"), map.firstError()::toString);
     }
 }

@@ -31,7 +31,7 @@ class LimitsTest {
     }
 
     private static String refusalReason(Encoding encoding, Field... fields) {
-        return refusalReason(PacketCodec.write(List.of(fields), encoding));
+        return refusalReason(PacketCodec.encodeUnsigned(List.of(fields), encoding));
     }
 
     private static String refusalReason(Encoded encoded) {
@@ -80,7 +80,7 @@ class LimitsTest {
     }
 
     @Test
-    void blankLinesTheNulAndTypeFiveAreAccepted() {
+    void blankLinesATrailingNulAndTypeFiveStructsAreAccepted() {
         Field expected = Field.text("a", "b");
         for (String text : List.of(">>>\n\na=b\n\n<<<\n", ">>>\na=b\n<<<\n\0")) {
             var accepted = (Decoded.Accepted<Packet>) PacketCodec.decode(text.getBytes(ISO_8859_1));
@@ -148,16 +148,17 @@ class LimitsTest {
     }
 
     @Test
-    void theClassicFormRefusesItsOwnLineEndsInTexts() {
+    void classicEncodingRefusesTextWithItsNewlineEscapeCharacters() {
         assertTrue(refusalReason(Encoding.CLASSIC, Field.text("a", "\u0013")).contains("field a"));
         Field nested = new Field("s", new Field.Struct(List.of(Field.text("b", "\u0016"))));
         assertTrue(refusalReason(Encoding.CLASSIC, nested).contains("field b"));
         assertInstanceOf(
-                Encoded.Body.class, PacketCodec.write(List.of(nested), Encoding.NETSTRING));
+                Encoded.Body.class,
+                PacketCodec.encodeUnsigned(List.of(nested), Encoding.NETSTRING));
     }
 
     @Test
-    void aTextTheClassicFormCannotCarryTravelsWithoutInnerSignature() {
+    void innerSignatureIsOmittedForTextWithoutAClassicEncoding() {
         Encoded encoded =
                 PacketCodec.encode(
                         List.of(Field.text("a", "\u0013")),
@@ -175,7 +176,7 @@ class LimitsTest {
         for (int i = 0; i < Limits.DEPTH_MAX; i++) {
             deep = new Field("s", new Field.Struct(List.of(deep)));
         }
-        var body = (Encoded.Body) PacketCodec.write(List.of(deep), encoding);
+        var body = (Encoded.Body) PacketCodec.encodeUnsigned(List.of(deep), encoding);
         assertInstanceOf(Decoded.Accepted.class, PacketCodec.decode(body.bytes()));
 
         Field deeper = new Field("s", new Field.Struct(List.of(deep)));
@@ -193,7 +194,7 @@ class LimitsTest {
     }
 
     @Test
-    void moreFieldsThanTheLimitAreRejectedAndRefused() {
+    void tooManyFieldsFailBothDecodingAndEncoding() {
         StringBuilder text = new StringBuilder(">>>\n");
         text.repeat("a=\n", Limits.FIELDS_MAX).append("<<<\n");
         assertInstanceOf(
@@ -201,7 +202,9 @@ class LimitsTest {
         assertTrue(rejectionReason(text.insert(4, "b=\n").toString()).contains("more than 16384"));
 
         List<Field> fields = Collections.nCopies(Limits.FIELDS_MAX + 1, Field.text("a", ""));
-        assertTrue(refusalReason(PacketCodec.write(fields, Encoding.CLASSIC)).contains("16384"));
+        assertTrue(
+                refusalReason(PacketCodec.encodeUnsigned(fields, Encoding.CLASSIC))
+                        .contains("16384"));
     }
 
     @Test
@@ -243,8 +246,8 @@ class LimitsTest {
         byte[] bomb = compression.compress(new byte[50_000_000]);
         List<Field> fields = new ArrayList<>();
         fields.add(Field.binary("_compressed_payload", bomb));
-        fields.add(Field.text("_compression_algorithm", compression.word()));
-        var body = (Encoded.Body) PacketCodec.write(fields, Encoding.NETSTRING);
+        fields.add(Field.text("_compression_algorithm", compression.keyword()));
+        var body = (Encoded.Body) PacketCodec.encodeUnsigned(fields, Encoding.NETSTRING);
 
         assertTrue(
                 rejectionReason(PacketCodec.decode(body.bytes()))
@@ -252,12 +255,13 @@ class LimitsTest {
     }
 
     @Test
-    void unknownOrMissingAlgorithmIsNamed() {
+    void unknownOrMissingCompressionAlgorithmIsRejected() {
         Field payload = Field.binary("_compressed_payload", new byte[3]);
         for (Field other :
                 List.of(Field.text("_compression_algorithm", "lzma"), Field.text("x", "y"))) {
             var body =
-                    (Encoded.Body) PacketCodec.write(List.of(payload, other), Encoding.NETSTRING);
+                    (Encoded.Body)
+                            PacketCodec.encodeUnsigned(List.of(payload, other), Encoding.NETSTRING);
             assertTrue(
                     rejectionReason(PacketCodec.decode(body.bytes()))
                             .contains("_compression_algorithm"));

@@ -11,7 +11,7 @@ import java.util.Random;
 class LosslessUtf8Test {
     /** Re-encoding must reproduce the received bytes, or the signature would no longer match. */
     @Test
-    void allBytesSurviveAsText() {
+    void arbitraryBytesSurviveDecodingAndEncoding() {
         Random random = new Random(5);
         for (int i = 0; i < 100_000; i++) {
             byte[] bytes = Samples.noise(random, i % 5);
@@ -21,7 +21,7 @@ class LosslessUtf8Test {
     }
 
     @Test
-    void utf8IsReadAsSuch() {
+    void validUnicodeTextSurvivesEncodingAndDecoding() {
         byte[] bytes = LosslessUtf8.encode("Zürich \uD83D\uDE00");
 
         assertEquals(12, bytes.length);

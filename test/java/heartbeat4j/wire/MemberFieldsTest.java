@@ -41,14 +41,14 @@ class MemberFieldsTest {
 
     @ParameterizedTest
     @CsvSource({"HOLDING, holding", "PROPOSED, proposed", "ACCEPTED, accepted"})
-    void stageIsSentWithoutRows(Stage stage, String word) {
+    void changeStageWithoutNodeEntriesSurvivesARoundTrip(Stage stage, String word) {
         MemberReport report = new MemberReport(PAIR, stage, set(), List.of(), new TreeMap<>());
 
         assertRoundTrip(report, PAIR_FIELD, change(word));
     }
 
     @Test
-    void everyKindOfRowSurvivesWithItsNumbers() {
+    void changeWithEveryKindOfNodeEntrySurvivesARoundTrip() {
         MemberReport report =
                 new MemberReport(
                         PAIR,
@@ -80,7 +80,7 @@ class MemberFieldsTest {
         FieldMap map = new FieldMap(List.of(Field.text("st", "active")));
 
         assertEquals(Optional.empty(), MemberFields.read(map));
-        assertEquals(Optional.empty(), map.problem());
+        assertEquals(Optional.empty(), map.firstError());
     }
 
     @ParameterizedTest
@@ -132,14 +132,14 @@ class MemberFieldsTest {
 
         FieldMap map = new FieldMap(fields);
         assertEquals(Optional.of(report), MemberFields.read(map));
-        assertEquals(Optional.empty(), map.problem());
+        assertEquals(Optional.empty(), map.firstError());
     }
 
     private static void assertRejected(String name, Field... fields) {
         FieldMap map = new FieldMap(List.of(fields));
 
         assertEquals(Optional.empty(), MemberFields.read(map));
-        assertTrue(map.problem().orElse("").contains(name), map.problem().toString());
+        assertTrue(map.firstError().orElse("").contains(name), map.firstError().toString());
     }
 
     private static Field members(String text) {

@@ -126,7 +126,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void everyBodyIsAmongTheSamples() {
+    void samplesCoverEveryMessageType() {
         Set<Class<?>> missing =
                 Stream.of(Body.class.getPermittedSubclasses()).collect(Collectors.toSet());
         bodies().forEach(body -> missing.remove(body.getClass()));
@@ -136,7 +136,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("bodies")
-    void everyMessageIsReadAsItWasWritten(Body body) {
+    void everyMessageSurvivesEncodingAndDecoding(Body body) {
         for (Optional<NodeName> to : List.of(Optional.<NodeName>empty(), Optional.of(BOB))) {
             for (List<Text> extra :
                     List.of(List.<Text>of(), List.of(new Text("x", "1"), new Text("y", "")))) {
@@ -153,17 +153,17 @@ class MessageCodecTest {
     @MethodSource("bodies")
     void onlyTypesOutsideTheNsFamilyCarrySequenceAndLoad(Body body) {
         Set<String> names =
-                MessageCodec.texts(message(body, Optional.empty(), List.of())).stream()
+                MessageCodec.textFields(message(body, Optional.empty(), List.of())).stream()
                         .map(Text::name)
                         .collect(Collectors.toSet());
-        boolean sequenced = !MessageCodec.type(body).startsWith("NS_");
+        boolean sequenced = !MessageCodec.messageType(body).startsWith("NS_");
 
         assertEquals(sequenced, names.contains("seq"));
         assertEquals(sequenced, names.contains("ld"));
     }
 
     @Test
-    void textsAreTheTextFieldsInWireOrder() {
+    void textFieldsAreListedInWireOrder() {
         Body body = new Body.AskResources(Holdings.LOCAL, Body.AskResources.Step.OTHER);
         Message message = message(body, Optional.of(BOB), List.of(new Text("x", "1")));
 
@@ -174,7 +174,7 @@ class MessageCodecTest {
     }
 
     private static String format(Message message) {
-        return MessageCodec.texts(message).stream()
+        return MessageCodec.textFields(message).stream()
                 .map(text -> text.name() + "=" + text.value())
                 .collect(Collectors.joining(" "));
     }
@@ -195,7 +195,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void theNodeListFollowsItsDestination() {
+    void nodeListReplyStartsWithTheDestinationField() {
         Body reply = new Body.ReplyNodes(List.of("alice", "bob"), List.of());
         String text = format(message(reply, Optional.of(BOB), List.of()));
 
@@ -288,7 +288,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void moreMalformedBodiesAreNamed() {
+    void invalidRangeStepOrFlagMakesTheBodyUnreadableWithAReason() {
         assertUnreadable("lastseq=8 is below firstseq=9", "t=NS_rexmit", "firstseq=9", "lastseq=8");
         assertUnreadable(
                 "info=you is not one of me, other, done, not",
@@ -329,7 +329,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void numbersAreReadInUpperCaseWithZerosAndWith63Bits() {
+    void hexNumbersMayHaveUpperCaseLeadingZerosAnd63Bits() {
         Message message = accepted(MessageCodec.decode(status("seq=00AbC", "hg=7fffffffffffffff")));
 
         assertEquals(0xabc, message.header().sequence());
@@ -337,7 +337,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void ofTwoFieldsWithOneNameTheFirstCounts() {
+    void firstOfTwoDuplicateFieldsWins() {
         List<Field> fields = status();
         fields.add(Field.text("st", "dead"));
 
@@ -392,10 +392,10 @@ class MessageCodecTest {
                                 Optional.empty(),
                                 new Body.AskResources(Holdings.ALL, Body.AskResources.Step.ME),
                                 List.of(new Text("note", "hb_standby")))),
-                MessageCodec.decodeDraft(fields));
+                MessageCodec.decodeWithoutHeader(fields));
         assertEquals(
                 new Decoded.Rejected<>("t is missing"),
-                MessageCodec.decodeDraft(fields.subList(1, fields.size())));
+                MessageCodec.decodeWithoutHeader(fields.subList(1, fields.size())));
     }
 
     @Test

@@ -30,7 +30,7 @@ class OwnershipFieldsTest {
         FieldMap map = new FieldMap(List.of(Field.text("st", "active")));
 
         assertEquals(Optional.empty(), OwnershipFields.read(map));
-        assertEquals(Optional.empty(), map.problem());
+        assertEquals(Optional.empty(), map.firstError());
     }
 
     @Test
@@ -38,7 +38,7 @@ class OwnershipFieldsTest {
         FieldMap map = fields("bb8", "BOB 6b 1f", "web owning Alice - -");
         OwnershipReport report = OwnershipFields.read(map).orElseThrow();
 
-        assertEquals(Optional.empty(), map.problem());
+        assertEquals(Optional.empty(), map.firstError());
         assertEquals(NodeName.of("bob"), report.echoes().getFirst().node());
         assertEquals(Optional.of(NodeName.of("alice")), report.entries().getFirst().vote());
         assertEquals(Optional.empty(), report.entries().getFirst().handover());
@@ -59,6 +59,6 @@ class OwnershipFieldsTest {
         FieldMap map = fields(voteTimeout, echoes, groups);
 
         assertEquals(Optional.empty(), OwnershipFields.read(map));
-        assertTrue(map.problem().orElseThrow().contains("h4j_"), map.problem()::toString);
+        assertTrue(map.firstError().orElseThrow().contains("h4j_"), map.firstError()::toString);
     }
 }

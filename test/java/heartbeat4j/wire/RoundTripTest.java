@@ -50,12 +50,12 @@ class RoundTripTest {
     @Property(tries = 500, seed = "1")
     void fieldsSurviveARoundTripWithIdenticalBytes(
             @ForAll("messages") List<Field> fields, @ForAll Encoding encoding) {
-        byte[] bytes = bytes(PacketCodec.write(fields, encoding));
+        byte[] bytes = bytes(PacketCodec.encodeUnsigned(fields, encoding));
 
         Packet packet = packet(PacketCodec.decode(bytes));
 
         assertEquals(new Packet(encoding, fields, Optional.empty()), packet);
-        assertArrayEquals(bytes, bytes(PacketCodec.write(packet.fields(), encoding)));
+        assertArrayEquals(bytes, bytes(PacketCodec.encodeUnsigned(packet.fields(), encoding)));
     }
 
     @Property(tries = 500, seed = "1")
@@ -102,15 +102,16 @@ class RoundTripTest {
     }
 
     @Property(tries = 100, seed = "1")
-    void aCompressedFieldOpensToItsFields(
+    void structSurvivesCompressionAndDecompression(
             @ForAll("messages") List<Field> fields, @ForAll Compression compression) {
         Field.Struct struct = new Field.Struct(fields);
         var packed =
-                assertInstanceOf(Decoded.Accepted.class, PacketCodec.pack(struct, compression));
-        List<Field> siblings = List.of(Field.text("_compression_algorithm", compression.word()));
+                assertInstanceOf(
+                        Decoded.Accepted.class, PacketCodec.compressStruct(struct, compression));
+        List<Field> siblings = List.of(Field.text("_compression_algorithm", compression.keyword()));
 
         assertEquals(
                 new Decoded.Accepted<>(struct),
-                PacketCodec.unpack((Field.Compressed) packed.value(), siblings));
+                PacketCodec.inflateStruct((Field.Compressed) packed.value(), siblings));
     }
 }

@@ -47,7 +47,7 @@ class SegmentTest {
     }
 
     @Test
-    void twoIncompleteCopiesCompleteEachOtherAndAThirdIsOneDuplicate() {
+    void partialCopiesCombineAndAFurtherFullCopyIsDeliveredOnce() {
         Message heartbeat = heartbeat(1, 3000);
         List<byte[]> segments = split(heartbeat);
 
@@ -57,7 +57,7 @@ class SegmentTest {
     }
 
     @Test
-    void heartbeatsWithTheSameNumbersAreNotMixed() {
+    void segmentsOfDifferentHeartbeatsWithOneSequenceNumberAreNotMixed() {
         receive(split(heartbeat(1, 3000)).subList(2, 3));
         Message afterRestore = heartbeat(1, 3000);
 

@@ -29,7 +29,7 @@ class ServiceFieldsTest {
     }
 
     @Test
-    void reportIsReadAsItWasWritten() {
+    void reportSurvivesARoundTrip() {
         ServiceReport full =
                 new ServiceReport(
                         "a-b_",
@@ -50,7 +50,7 @@ class ServiceFieldsTest {
     }
 
     @Test
-    void equalConditionsAreWrittenOnce() {
+    void repeatedConditionsAreRunLengthEncoded() {
         assertEquals(
                 List.of(Field.text("h4j_service", "lines checks R1000")),
                 write(report(Collections.nCopies(1000, GroupCondition.RUNNING))));

@@ -70,8 +70,8 @@ class VectorsTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void fieldsAreRead(Vector vector) {
-        Packet packet = packet(PacketCodec.read(body(vector)));
+    void capturedPacketDecodesToTheExpectedFields(Vector vector) {
+        Packet packet = packet(PacketCodec.decodeWithoutInflating(body(vector)));
 
         assertEquals(vector.expected(), packet.fields());
         assertEquals(vector.isClassic() ? Encoding.CLASSIC : Encoding.NETSTRING, packet.encoding());
@@ -102,7 +102,7 @@ class VectorsTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void anyChangedByteOfASignedTextIsNoticed(Vector vector) {
+    void changingAnySignedByteInvalidatesTheSignature(Vector vector) {
         if (vector.keyNumber() == null) {
             return;
         }
@@ -131,14 +131,14 @@ class VectorsTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void writingTheFieldsGivesTheSameBytes(Vector vector) {
+    void expectedFieldsEncodeToTheCapturedBytes(Vector vector) {
         byte[] expected = body(vector);
         if (vector.isClassic() && expected[expected.length - 1] == 0) {
             expected = Arrays.copyOf(expected, expected.length - 1);
         }
 
         Encoded written =
-                PacketCodec.write(
+                PacketCodec.encodeUnsigned(
                         vector.expected(),
                         vector.isClassic() ? Encoding.CLASSIC : Encoding.NETSTRING);
 
@@ -159,7 +159,7 @@ class VectorsTest {
 
     @ParameterizedTest
     @MethodSource("signed")
-    void encodingAndSealingGivesTheWholePacket(Vector vector) {
+    void encodingAndSigningReproducesTheCapturedPacket(Vector vector) {
         if (vector.inflatedHex() != null || vector.bytes()[vector.bytes().length - 1] == 0) {
             return; // our zlib may pack otherwise; and we write no NUL
         }
@@ -200,7 +200,7 @@ class VectorsTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void messagesAreWrittenInTheOrderOfHeartbeat(Vector vector) {
+    void encodedFieldOrderMatchesHeartbeat3(Vector vector) {
         Packet packet = packet(PacketCodec.decode(body(vector)));
         boolean onlyKnownKinds =
                 packet.fields().stream()

@@ -11,7 +11,7 @@ final class CrcSigner implements Signer {
     private static final int[] TABLE = buildTable();
 
     @Override
-    public String token(byte[] bytes) {
+    public String computeToken(byte[] bytes) {
         int crc = 0;
         for (byte next : bytes) {
             crc = crc << 8 ^ TABLE[crc >>> 24 ^ (next & 0xff)];

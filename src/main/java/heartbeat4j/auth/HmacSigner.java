@@ -21,21 +21,21 @@ final class HmacSigner implements Signer {
     }
 
     static HmacSigner of(Method method, byte[] secret) {
-        HMac mac = new HMac(digest(method));
+        HMac mac = new HMac(newDigest(method));
         mac.init(new KeyParameter(secret));
         return new HmacSigner(mac);
     }
 
     /** Synchronized because {@link HMac} is stateful and a key may be shared between threads. */
     @Override
-    public synchronized String token(byte[] bytes) {
+    public synchronized String computeToken(byte[] bytes) {
         byte[] result = new byte[mac.getMacSize()];
         mac.update(bytes, 0, bytes.length);
         mac.doFinal(result, 0);
         return HEX.formatHex(result);
     }
 
-    private static ExtendedDigest digest(Method method) {
+    private static ExtendedDigest newDigest(Method method) {
         return switch (method) {
             case MD5 -> new MD5Digest();
             case SHA1 -> new SHA1Digest();

@@ -54,7 +54,7 @@ public final class Key {
     }
 
     /** Signs with this secret and another key's method, a mix that Heartbeat 3 produces. */
-    Signer signerWith(Method other) {
+    Signer signerWithMethod(Method other) {
         return Signer.of(other, secret);
     }
 

@@ -30,7 +30,7 @@ public final class Keyring {
         signingKey = keys[signingNumber];
         for (Key key : keys) {
             if (key != null && needsMixedSigner(key)) {
-                mixedSigners[key.number()] = signingKey.signerWith(key.method());
+                mixedSigners[key.number()] = signingKey.signerWithMethod(key.method());
             }
         }
     }
@@ -58,7 +58,7 @@ public final class Keyring {
 
     /** Returns a packet's signature: the signing key's number, a space and the token. */
     public String sign(byte[] bytes) {
-        return signingKey.number() + " " + signingKey.signer().token(bytes);
+        return signingKey.number() + " " + signingKey.signer().computeToken(bytes);
     }
 
     /**
@@ -78,11 +78,11 @@ public final class Keyring {
             return new Verdict.Invalid("the signature is too long for " + key.method().word());
         }
         boolean valid =
-                equalsInConstantTime(key.signer().token(bytes), token)
+                equalsInConstantTime(key.signer().computeToken(bytes), token)
                         || (form == Form.NETSTRING
                                 && mixedSigners[keyNumber] != null
                                 && equalsInConstantTime(
-                                        mixedSigners[keyNumber].token(bytes), token));
+                                        mixedSigners[keyNumber].computeToken(bytes), token));
         return valid
                 ? new Verdict.Valid(keyNumber, key.method())
                 : new Verdict.Invalid(

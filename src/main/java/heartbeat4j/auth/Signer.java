@@ -3,7 +3,7 @@ package heartbeat4j.auth;
 /** Computes the token of one method under one secret; thread-safe. */
 sealed interface Signer permits HmacSigner, CrcSigner {
     /** The token as text: lower-case hex. */
-    String token(byte[] bytes);
+    String computeToken(byte[] bytes);
 
     static Signer of(Method method, byte[] secret) {
         return switch (method) {

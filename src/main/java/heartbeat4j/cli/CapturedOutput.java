@@ -21,12 +21,12 @@ final class CapturedOutput {
     final PrintStream err = new PrintStream(errLines, true, StandardCharsets.UTF_8);
 
     /** An auto-flushing writer: lines keep their order only if each is flushed before the next. */
-    static PrintWriter writer(PrintStream stream) {
+    static PrintWriter autoFlushingWriter(PrintStream stream) {
         return new PrintWriter(stream, true, StandardCharsets.UTF_8);
     }
 
     /** Returns the exit code, then the lines, each prefixed with its stream number (1 or 2). */
-    List<String> result(ExitCode code) {
+    List<String> closeAndCollect(ExitCode code) {
         outLines.close();
         errLines.close();
         List<String> all = new ArrayList<>();

@@ -91,32 +91,32 @@ final class ClStatus {
             }
             case ClientConnection.SignOn.NotRunning _ ->
                     name.equals("hbstatus")
-                            ? reportStopped(rest)
+                            ? reportDaemonStopped(rest)
                             : reportSignOnFailure(CANNOT_CONNECT);
             case ClientConnection.SignOn.Refused(String reason) ->
                     name.equals("hbstatus")
-                            ? reportRefused(rest, reason)
+                            ? reportConnectionRefused(rest, reason)
                             : reportSignOnFailure(reason);
         };
     }
 
-    private ExitCode reportStopped(List<String> rest) {
+    private ExitCode reportDaemonStopped(List<String> rest) {
         out.println("Heartbeat is stopped on this machine.");
-        if (hbstatusOptions(rest).has('v')) {
+        if (parseHbstatusOptions(rest).has('v')) {
             out.println("(" + CANNOT_CONNECT + ")");
         }
         return ExitCode.FAILURE;
     }
 
-    private ExitCode reportRefused(List<String> rest, String reason) {
+    private ExitCode reportConnectionRefused(List<String> rest, String reason) {
         out.println("Heartbeat is apparently running on this machine, but refuses my connection");
-        if (hbstatusOptions(rest).has('v')) {
+        if (parseHbstatusOptions(rest).has('v')) {
             out.println("(" + reason + ")");
         }
         return ExitCode.OK;
     }
 
-    private Getopt hbstatusOptions(List<String> rest) {
+    private Getopt parseHbstatusOptions(List<String> rest) {
         Getopt options = Getopt.parse("hbstatus", "mv", rest);
         options.errors().forEach(log.err()::println);
         return options;

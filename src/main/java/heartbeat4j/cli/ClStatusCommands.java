@@ -70,12 +70,12 @@ final class ClStatusCommands {
 
     ExitCode run(String name, List<String> arguments) {
         if (name.equals("test")) {
-            return test(); // Ignores all options.
+            return runTestSubcommand(); // Ignores all options.
         }
         Getopt options = Getopt.parse(name, OPTIONS.get(name), arguments);
         if (name.equals("hbstatus")) {
             options.errors().forEach(log.err()::println);
-            return hbstatus(options);
+            return runHbstatus(options);
         }
         if (options.firstError().isPresent()) {
             log.err().println(options.firstError().get());
@@ -84,18 +84,19 @@ final class ClStatusCommands {
             return ExitCode.BAD_ARGUMENT;
         }
         return switch (name) {
-            case "listnodes" -> listnodes(options);
-            case "nodestatus", "nodetype", "nodeweight", "nodesite" -> queryNode(name, options);
-            case "listhblinks" -> listhblinks(options);
-            case "hblinkstatus" -> hblinkstatus(options);
-            case "clientstatus" -> clientstatus(options);
-            case "rscstatus" -> rscstatus(options);
-            case "hbparameter" -> hbparameter(options);
+            case "listnodes" -> runListnodes(options);
+            case "nodestatus", "nodetype", "nodeweight", "nodesite" ->
+                    printNodeProperty(name, options);
+            case "listhblinks" -> runListhblinks(options);
+            case "hblinkstatus" -> runHblinkstatus(options);
+            case "clientstatus" -> runClientstatus(options);
+            case "rscstatus" -> runRscstatus(options);
+            case "hbparameter" -> runHbparameter(options);
             default -> throw new IllegalStateException("sub-command without code: " + name);
         };
     }
 
-    private ExitCode hbstatus(Getopt options) {
+    private ExitCode runHbstatus(Getopt options) {
         boolean humanReadable = options.has('m');
         if (!options.has('v')) {
             out.println("Heartbeat is running on this machine.");
@@ -107,34 +108,34 @@ final class ClStatusCommands {
             out.println("Heartbeat version " + version);
             out.println(
                     "Resources controlled by "
-                            + (isFalse(manager) ? "\"haresources\"" : "Pacemaker."));
+                            + (isPacemakerOff(manager) ? "\"haresources\"" : "Pacemaker."));
         } else {
             out.println("version:\t" + version);
             out.println(
                     "managed by:\t"
-                            + (isFalse(manager)
+                            + (isPacemakerOff(manager)
                                     ? "\"haresources\""
                                     : "pacemaker\t(" + manager + ")"));
         }
-        return listNodes("", humanReadable, true);
+        return printNodes("", humanReadable, true);
     }
 
     private String greetingField(String field) {
         return greeting.text(field).orElse("");
     }
 
-    private static boolean isFalse(String manager) {
+    private static boolean isPacemakerOff(String manager) {
         return FALSE.contains(manager.toLowerCase(Locale.ROOT));
     }
 
-    private ExitCode listnodes(Getopt options) {
+    private ExitCode runListnodes(Getopt options) {
         boolean all = options.has('n') == options.has('p');
         String type = options.has('n') ? NORMAL : "ping";
-        return listNodes(all ? "" : type, options.has('m'), options.has('v'));
+        return printNodes(all ? "" : type, options.has('m'), options.has('v'));
     }
 
     /** Heartbeat lists its nodes from the last to the first. */
-    private ExitCode listNodes(String typeFilter, boolean humanReadable, boolean verbose) {
+    private ExitCode printNodes(String typeFilter, boolean humanReadable, boolean verbose) {
         Optional<List<ClientMessage>> nodes = daemon.queryAll("nodelist");
         if (nodes.isEmpty()) {
             return reportQueryFailure("Cannot start node walk.", daemon.lastError());
@@ -143,15 +144,15 @@ final class ClStatusCommands {
             out.println("The nodes are as follow:");
         }
         for (ClientMessage node : nodes.get().reversed()) {
-            String name = field(node, "node");
-            String type = field(node, "nodetype");
+            String name = fieldOrEmpty(node, "node");
+            String type = fieldOrEmpty(node, "nodetype");
             if (!typeFilter.isEmpty() && !type.equals(typeFilter)) {
                 continue;
             }
             if (verbose) {
                 out.println();
-                out.println(name + "\t" + field(node, "st") + "\t(nodetype: " + type + ")");
-                listLinks(name, humanReadable, true);
+                out.println(name + "\t" + fieldOrEmpty(node, "st") + "\t(nodetype: " + type + ")");
+                printLinks(name, humanReadable, true);
             } else {
                 out.println(name);
             }
@@ -159,7 +160,7 @@ final class ClStatusCommands {
         return ExitCode.OK;
     }
 
-    private static String field(ClientMessage message, String name) {
+    private static String fieldOrEmpty(ClientMessage message, String name) {
         return message.text(name).orElse("");
     }
 
@@ -193,14 +194,14 @@ final class ClStatusCommands {
         }
     }
 
-    private ExitCode queryNode(String name, Getopt options) {
+    private ExitCode printNodeProperty(String name, Getopt options) {
         NodeQuery query = NodeQuery.of(name);
         if (options.operands().isEmpty()) {
             return reportBadArgument(query.missingParameterError());
         }
         String node = options.operands().getFirst();
         Optional<String> value =
-                daemon.query(name, "node", node).map(answer -> field(answer, query.field()));
+                daemon.query(name, "node", node).map(answer -> fieldOrEmpty(answer, query.field()));
         if (value.isEmpty()) {
             return reportBadArgument(query.unknownNodeError());
         }
@@ -220,13 +221,13 @@ final class ClStatusCommands {
         return ExitCode.BAD_ARGUMENT;
     }
 
-    private ExitCode listhblinks(Getopt options) {
+    private ExitCode runListhblinks(Getopt options) {
         return options.operands().isEmpty()
                 ? reportBadArgument(NO_ENOUGH)
-                : listLinks(options.operands().getFirst(), options.has('m'), options.has('v'));
+                : printLinks(options.operands().getFirst(), options.has('m'), options.has('v'));
     }
 
-    private ExitCode listLinks(String node, boolean humanReadable, boolean verbose) {
+    private ExitCode printLinks(String node, boolean humanReadable, boolean verbose) {
         Optional<List<ClientMessage>> links = daemon.queryAll("iflist", "node", node);
         if (links.isEmpty()) {
             return reportQueryFailure(
@@ -236,19 +237,23 @@ final class ClStatusCommands {
             out.println(LINKS_FOLLOW);
         }
         for (ClientMessage link : links.get().reversed()) {
-            out.println("\t" + field(link, "ifname") + (verbose ? "\t" + field(link, "st") : ""));
+            out.println(
+                    "\t"
+                            + fieldOrEmpty(link, "ifname")
+                            + (verbose ? "\t" + fieldOrEmpty(link, "st") : ""));
         }
         return ExitCode.OK;
     }
 
-    private ExitCode hblinkstatus(Getopt options) {
+    private ExitCode runHblinkstatus(Getopt options) {
         if (options.operands().size() < 2) {
             return reportBadArgument(NO_ENOUGH);
         }
         String node = options.operands().getFirst();
         String link = options.operands().get(1);
         Optional<String> state =
-                daemon.query("ifstatus", "node", node, "ifname", link).map(a -> field(a, "st"));
+                daemon.query("ifstatus", "node", node, "ifname", link)
+                        .map(a -> fieldOrEmpty(a, "st"));
         if (state.isEmpty()) {
             return reportQueryFailure("Cannot get heartbeat link status", "");
         }
@@ -262,12 +267,13 @@ final class ClStatusCommands {
                 : ExitCode.FAILURE;
     }
 
-    private ExitCode clientstatus(Getopt options) {
+    private ExitCode runClientstatus(Getopt options) {
         List<String> operands = options.operands();
         if (operands.size() < 2) {
             return reportBadArgument(NO_ENOUGH);
         }
-        int millis = operands.size() > 2 ? leadingNumber(operands.get(2)) : CLIENT_STATUS_MILLIS;
+        int millis =
+                operands.size() > 2 ? parseLeadingNumber(operands.get(2)) : CLIENT_STATUS_MILLIS;
         Optional<String> state =
                 CompletableFuture.supplyAsync(
                                 () ->
@@ -288,13 +294,13 @@ final class ClStatusCommands {
     }
 
     /** Like atoi(3): text that is not a number yields 0. */
-    private static int leadingNumber(String text) {
+    private static int parseLeadingNumber(String text) {
         String digits = text.strip().replaceAll("[^0-9].*", "");
         return digits.isEmpty() || digits.length() > 9 ? 0 : Integer.parseInt(digits);
     }
 
-    private ExitCode rscstatus(Getopt options) {
-        if (!isFalse(greetingField("pacemaker"))) {
+    private ExitCode runRscstatus(Getopt options) {
+        if (!isPacemakerOff(greetingField("pacemaker"))) {
             log.error("Cannot get cluster resource status of a pacemaker cluster; try crm_mon");
             return ExitCode.FAILURE;
         }
@@ -310,10 +316,10 @@ final class ClStatusCommands {
     }
 
     private Optional<String> queryHeldResources() {
-        return daemon.query("getrsc").map(answer -> field(answer, "rsc_hold"));
+        return daemon.query("getrsc").map(answer -> fieldOrEmpty(answer, "rsc_hold"));
     }
 
-    private ExitCode hbparameter(Getopt options) {
+    private ExitCode runHbparameter(Getopt options) {
         Optional<String> name = options.argument('p');
         if (name.isEmpty()) {
             log.error("parameter name required");
@@ -336,7 +342,7 @@ final class ClStatusCommands {
         return ExitCode.OK;
     }
 
-    private ExitCode test() {
+    private ExitCode runTestSubcommand() {
         out.println("Dead time: " + Long.parseLong(greetingField("deadtime"), 16));
         out.println(" keeplive time: " + Long.parseLong(greetingField("keepalive"), 16));
         out.println(" mynodeid: " + greetingField("node"));

@@ -83,17 +83,17 @@ public final class CommandSpecs {
     /** Returns the commands in the order of the manual. */
     public static List<CommandLine> all() {
         return List.of(
-                heartbeat(),
+                heartbeatCommand(),
                 Ha.commandLine(),
-                clStatus(),
-                handOver("hb_standby"),
-                handOver("hb_takeover"),
+                clStatusCommand(),
+                handOverCommand("hb_standby"),
+                handOverCommand("hb_takeover"),
                 membershipCommand("hb_addnode", "Add nodes that run no resources to the cluster."),
                 membershipCommand("hb_delnode", "Remove dead nodes from the cluster permanently."));
     }
 
-    static CommandLine heartbeat() {
-        CommandSpec spec = command("heartbeat", HEARTBEAT_CODES);
+    static CommandLine heartbeatCommand() {
+        CommandSpec spec = newSpecWithExitCodes("heartbeat", HEARTBEAT_CODES);
         spec.usageMessage()
                 .description("Start the cluster daemon in the background and wait until it is up.")
                 .customSynopsis(
@@ -102,13 +102,13 @@ public final class CommandSpecs {
                         "       heartbeat --observe [-d] [-f] | -k | -s")
                 .footer("", "To manage the cluster, see ha --help.");
         HEARTBEAT.lines().map(CommandSpecs::parseOption).forEach(spec::addOption);
-        return commandLine(spec);
+        return commandLineWithHelpOption(spec);
     }
 
     /** The specification of hb_standby or hb_takeover, which take the same arguments. */
-    static CommandLine handOver(String name) {
+    static CommandLine handOverCommand(String name) {
         boolean isStandby = name.equals("hb_standby");
-        CommandSpec spec = command(name, HAND_OVER_CODES);
+        CommandSpec spec = newSpecWithExitCodes(name, HAND_OVER_CODES);
         spec.usageMessage()
                 .description(
                         isStandby
@@ -134,11 +134,11 @@ public final class CommandSpecs {
                                         ? "failback: the same as foreign."
                                         : "failback: the same as local.")
                         .build());
-        return commandLine(spec);
+        return commandLineWithHelpOption(spec);
     }
 
     private static CommandLine membershipCommand(String name, String description) {
-        CommandSpec spec = command(name, MEMBER_CODES);
+        CommandSpec spec = newSpecWithExitCodes(name, MEMBER_CODES);
         spec.usageMessage().description(description);
         spec.addPositional(
                 PositionalParamSpec.builder()
@@ -150,12 +150,12 @@ public final class CommandSpecs {
                         .completionCandidates(new CompletionPlaceholders.Nodes())
                         .description("Node name, as printed by uname -n on that node.")
                         .build());
-        return commandLine(spec);
+        return commandLineWithHelpOption(spec);
     }
 
     /** Derives the subcommands and their options from Heartbeat's usage text. */
-    private static CommandLine clStatus() {
-        CommandSpec spec = command("cl_status", CL_STATUS_CODES);
+    private static CommandLine clStatusCommand() {
+        CommandSpec spec = newSpecWithExitCodes("cl_status", CL_STATUS_CODES);
         spec.usageMessage()
                 .description("Query the status of nodes, links and resources from scripts.")
                 .customSynopsis("cl_status SUB-COMMAND [OPTION...] [PARAMETER...]");
@@ -164,7 +164,7 @@ public final class CommandSpecs {
             CommandSpec sub = parseSubcommand(text.replaceAll("\n\t{3}", " "));
             spec.addSubcommand(sub.name(), sub);
         }
-        return commandLine(spec);
+        return commandLineWithHelpOption(spec);
     }
 
     /** Parses the usage of a subcommand: synopsis, description, and one line per option. */
@@ -201,7 +201,7 @@ public final class CommandSpecs {
         return spec;
     }
 
-    private static CommandSpec command(String name, String codes) {
+    private static CommandSpec newSpecWithExitCodes(String name, String codes) {
         CommandSpec spec = CommandSpec.create().name(name);
         Map<String, String> list = new LinkedHashMap<>();
         codes.lines()
@@ -233,7 +233,7 @@ public final class CommandSpecs {
                 .build();
     }
 
-    private static CommandLine commandLine(CommandSpec spec) {
+    private static CommandLine commandLineWithHelpOption(CommandSpec spec) {
         spec.addOption(
                 OptionSpec.builder("--help")
                         .usageHelp(true)
@@ -243,7 +243,7 @@ public final class CommandSpecs {
     }
 
     /** Returns the output of {@code --help}. */
-    static String help(CommandLine command) {
+    static String helpText(CommandLine command) {
         return command.getUsageMessage(
                 Terminal.isColourEnabled() ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF);
     }

@@ -40,7 +40,7 @@ final class DaemonCommands implements InProcessCommands {
         }
         try {
             CapturedOutput output = new CapturedOutput();
-            return run(invocation, daemon, output).map(output::result);
+            return run(invocation, daemon, output).map(output::closeAndCollect);
         } finally {
             slots.release();
         }
@@ -68,8 +68,8 @@ final class DaemonCommands implements InProcessCommands {
             }
             case "hb_takeover" -> Optional.of(HbTakeover.run(handOver, invocation.arguments()));
             case "ha" -> {
-                PrintWriter out = CapturedOutput.writer(output.out);
-                PrintWriter err = CapturedOutput.writer(output.err);
+                PrintWriter out = CapturedOutput.autoFlushingWriter(output.out);
+                PrintWriter err = CapturedOutput.autoFlushingWriter(output.err);
                 yield runHa(invocation, daemon, out, err);
             }
             default -> Optional.empty();
@@ -90,12 +90,12 @@ final class DaemonCommands implements InProcessCommands {
         return StatusOptions.parse(arguments, invocation.coloured())
                 .flatMap(
                         options ->
-                                queryStatus(daemon)
+                                queryStatusUnlessTooLarge(daemon)
                                         .map(it -> StatusQuery.show(_ -> it, out, err, options)));
     }
 
     /** Empty if the status exceeds {@link #STATUS_CHARS_MAX}. */
-    private static Optional<ControlResult> queryStatus(Daemon daemon) {
+    private static Optional<ControlResult> queryStatusUnlessTooLarge(Daemon daemon) {
         ControlResult result = daemon.send(new ControlRequest.Status());
         boolean large =
                 result instanceof ControlResult.Answered(List<String> lines)
@@ -113,11 +113,11 @@ final class DaemonCommands implements InProcessCommands {
                                             OperatorRequest.move(
                                                     parsed.operand(0),
                                                     parsed.operand(1),
-                                                    parsed.value("--until"),
-                                                    parsed.value("--reason")));
+                                                    parsed.optionValue("--until"),
+                                                    parsed.optionValue("--reason")));
             case "clear" ->
                     SimpleArguments.parse(arguments, 1)
-                            .map(parsed -> OperatorRequest.clear(parsed.operand(0)));
+                            .map(parsed -> OperatorRequest.clearFailures(parsed.operand(0)));
             // --dry-run is left to the caller, because the fence device may take longer to respond
             // than the launcher waits for the daemon.
             case "fence" ->

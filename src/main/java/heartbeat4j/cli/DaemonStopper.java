@@ -45,7 +45,8 @@ final class DaemonStopper {
     }
 
     private static void printWaitReason(long pid) {
-        WaitReasons.queryStatus(ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket()))
+        WaitReasons.queryStatus(
+                        ControlClient.endpointAt(RuntimePaths.of(System.getenv()).controlSocket()))
                 .filter(status -> status.pid() == pid)
                 .flatMap(WaitReasons::of)
                 .ifPresent(

@@ -33,7 +33,7 @@ record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, P
     static HandOverCommand forThisProcess(String defaultName) {
         return new HandOverCommand(
                 System.getProperty("heartbeat.command", defaultName),
-                ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket()),
+                ControlClient.endpointAt(RuntimePaths.of(System.getenv()).controlSocket()),
                 System.out,
                 System.err);
     }
@@ -42,7 +42,9 @@ record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, P
     boolean printHelpIfRequested(List<String> arguments) {
         boolean requested = Getopt.isHelpRequested(arguments);
         if (requested) {
-            out.print(CommandSpecs.help(CommandSpecs.handOver(program.replaceAll(".*/", ""))));
+            out.print(
+                    CommandSpecs.helpText(
+                            CommandSpecs.handOverCommand(program.replaceAll(".*/", ""))));
         }
         return requested;
     }
@@ -78,18 +80,21 @@ record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, P
     }
 
     /** Runs the command and, with {@code --wait}, waits until the groups have moved. */
-    ExitCode run(
+    ExitCode runAndWaitIfRequested(
             List<String> arguments,
             ResourceScope scope,
             boolean isTakeover,
             Supplier<ExitCode> command) {
         return arguments.contains(WAIT)
                 ? new ProgressReporter(daemon, out::println, this::printError)
-                        .run(command, it -> goal(it, scope, isTakeover), ProgressReporter.TIMEOUT)
+                        .runAndAwaitGoal(
+                                command,
+                                it -> waitGoal(it, scope, isTakeover),
+                                ProgressReporter.TIMEOUT)
                 : command.get();
     }
 
-    private static WaitGoals.Goal goal(
+    private static WaitGoals.Goal waitGoal(
             StatusDocument before, ResourceScope scope, boolean isTakeover) {
         String self = before.self();
         Predicate<StatusDocument.GroupView> inScope =

@@ -15,7 +15,7 @@ final class HbStandby {
 
     public static void main(String[] arguments) {
         HandOverCommand command = HandOverCommand.forThisProcess("hb_standby");
-        String date = Boolean.getBoolean("heartbeat.terminal.err") ? "" : HaLog.date();
+        String date = Boolean.getBoolean("heartbeat.terminal.err") ? "" : HaLog.currentTimestamp();
         System.exit(run(command, Arrays.asList(arguments), date).number());
     }
 
@@ -32,7 +32,7 @@ final class HbStandby {
         if (scope.isEmpty()) {
             return ExitCode.FAILURE;
         }
-        return command.run(
+        return command.runAndWaitIfRequested(
                 arguments, scope.get(), false, () -> requestStandby(command, scope.get(), date));
     }
 
@@ -40,7 +40,7 @@ final class HbStandby {
             HandOverCommand command, ResourceScope scope, String date) {
         ExitCode code = command.send(new ControlRequest.Standby(scope));
         if (code == ExitCode.OK) {
-            String groups = scope == ResourceScope.FAILBACK ? "foreign" : scope.word();
+            String groups = scope == ResourceScope.FAILBACK ? "foreign" : scope.keyword();
             String line = "Going standby [" + groups + "].";
             command.err().println(date.isEmpty() ? line : date + " " + line);
         }

@@ -23,7 +23,7 @@ final class HbTakeover {
         }
         Optional<ResourceScope> scope = command.parseScope(arguments);
         return scope.isPresent()
-                ? command.run(
+                ? command.runAndWaitIfRequested(
                         arguments,
                         scope.get(),
                         true,

@@ -72,7 +72,7 @@ final class Heartbeat {
         System.setProperty("sun.net.inetaddr.ttl", "1");
         System.setProperty("sun.net.inetaddr.negative.ttl", "1");
         setProcessName();
-        return Daemon.run(options(arguments));
+        return Daemon.run(toDaemonOptions(arguments));
     }
 
     /**
@@ -89,10 +89,10 @@ final class Heartbeat {
     }
 
     private static int startObserver(DaemonArguments arguments) {
-        return ObserverDaemon.run(options(arguments));
+        return ObserverDaemon.run(toDaemonOptions(arguments));
     }
 
-    private static DaemonOptions options(DaemonArguments arguments) {
+    private static DaemonOptions toDaemonOptions(DaemonArguments arguments) {
         return new DaemonOptions(
                 Heartbeat.class.getName(),
                 arguments.debug(),
@@ -105,7 +105,7 @@ final class Heartbeat {
 
     int run(List<String> arguments) {
         if (Getopt.isHelpRequested(arguments)) {
-            out.print(CommandSpecs.help(CommandSpecs.heartbeat()));
+            out.print(CommandSpecs.helpText(CommandSpecs.heartbeatCommand()));
             return ExitCode.OK.number();
         }
         String program = System.getProperty("heartbeat.command", "heartbeat");
@@ -201,7 +201,7 @@ final class Heartbeat {
         if (isHeartbeat3(pid)) {
             return reportReloadFailure(
                     pid,
-                    RequestFailure.failure(
+                    RequestFailure.withReason(
                             "it is the daemon of Heartbeat 3; reload it with its own command"
                                     + " (/usr/libexec/heartbeat/heartbeat -r)"));
         }
@@ -212,11 +212,11 @@ final class Heartbeat {
                 yield ExitCode.OK;
             }
             case ControlResult.Refused(String reason) ->
-                    reportReloadFailure(pid, RequestFailure.failure(reason));
+                    reportReloadFailure(pid, RequestFailure.withReason(reason));
             case ControlResult.NotRunning _ ->
                     reportReloadFailure(
                             pid,
-                            RequestFailure.failure(
+                            RequestFailure.withReason(
                                     "no daemon is listening on "
                                             + paths.controlSocket()
                                             + "; check that HA_RUN_DIR matches the daemon's"));

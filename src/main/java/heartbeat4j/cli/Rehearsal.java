@@ -28,7 +28,7 @@ final class Rehearsal {
         }
         List<String> all = List.of("all");
         HbTakeover.run(HandOverCommand.forThisProcess("hb_takeover"), all);
-        HbStandby.run(HandOverCommand.forThisProcess("hb_standby"), all, HaLog.date());
+        HbStandby.run(HandOverCommand.forThisProcess("hb_standby"), all, HaLog.currentTimestamp());
         DaemonStarter failingStarter = daemonArguments -> ExitCode.FAILURE.number();
         Heartbeat heartbeat = new Heartbeat(paths, failingStarter, System.out, System.err);
         heartbeat.run(List.of("-s"));

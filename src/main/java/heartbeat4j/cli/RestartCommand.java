@@ -88,13 +88,13 @@ final class RestartCommand implements Callable<Integer> {
                             .formatted(withinText, secondsMin, secondsMax));
             return ExitCode.USAGE.number();
         }
-        OptionalLong pid = Daemon.runningPid(paths(), Heartbeat.class.getName());
-        ExitCode code = unit.isEmpty() && !stopOnly ? restart(pid) : stop(pid);
+        OptionalLong pid = Daemon.runningPid(runtimePaths(), Heartbeat.class.getName());
+        ExitCode code = unit.isEmpty() && !stopOnly ? restart(pid) : stopWithoutStarting(pid);
         err.flush();
         return code.number();
     }
 
-    private static RuntimePaths paths() {
+    private static RuntimePaths runtimePaths() {
         return RuntimePaths.of(System.getenv());
     }
 
@@ -105,7 +105,7 @@ final class RestartCommand implements Callable<Integer> {
 
     private ExitCode restart(OptionalLong pid) throws InterruptedException {
         if (pid.isPresent()) {
-            Optional<String> obstacle = RestartVerdict.query(paths()).obstacle();
+            Optional<String> obstacle = RestartVerdict.query(runtimePaths()).obstacle();
             if (obstacle.isPresent()) {
                 printError("refused: " + obstacle.get());
                 return ExitCode.FAILURE;
@@ -113,13 +113,13 @@ final class RestartCommand implements Callable<Integer> {
             if (SystemdUnit.isMainProcess(pid.getAsLong())) {
                 return restartUnit();
             }
-            ExitCode stopCode = requestRestart(pid.getAsLong());
+            ExitCode stopCode = requestRestartAndAwaitExit(pid.getAsLong());
             if (stopCode != ExitCode.OK) {
                 return stopCode;
             }
         }
         Path home = Path.of(System.getProperty("heartbeat.home", "/usr"));
-        return run(List.of(home.resolve("bin/heartbeat").toString()));
+        return runStartCommand(List.of(home.resolve("bin/heartbeat").toString()));
     }
 
     /**
@@ -129,31 +129,31 @@ final class RestartCommand implements Callable<Integer> {
     private ExitCode restartUnit() throws InterruptedException {
         try {
             if (withinSeconds == ControlRequest.Restart.SECONDS_DEFAULT) {
-                Files.deleteIfExists(withinFile());
+                Files.deleteIfExists(restartDeadlineFile());
             } else {
-                Files.writeString(withinFile(), withinSeconds + "s");
+                Files.writeString(restartDeadlineFile(), withinSeconds + "s");
             }
-            ExitCode code = run(List.of("systemctl", "restart", SystemdUnit.NAME));
-            Files.deleteIfExists(withinFile());
+            ExitCode code = runStartCommand(List.of("systemctl", "restart", SystemdUnit.NAME));
+            Files.deleteIfExists(restartDeadlineFile());
             return code;
         } catch (IOException e) {
-            printError("cannot write " + withinFile() + "; run it as root (sudo)");
+            printError("cannot write " + restartDeadlineFile() + "; run it as root (sudo)");
             return ExitCode.FAILURE;
         }
     }
 
-    private static Path withinFile() {
-        return paths().controlSocket().resolveSibling("restart-within");
+    private static Path restartDeadlineFile() {
+        return runtimePaths().controlSocket().resolveSibling("restart-within");
     }
 
     /**
      * Reads and deletes the file that {@link #restartUnit} wrote. Without that file, returns the
      * value of --within.
      */
-    private int consumeWithinFile() {
+    private int consumeRestartDeadlineFile() {
         try {
-            String requested = Files.readString(withinFile());
-            Files.delete(withinFile());
+            String requested = Files.readString(restartDeadlineFile());
+            Files.delete(restartDeadlineFile());
             return Math.clamp(
                     OperatorRequest.parseSeconds(requested).orElse(withinSeconds),
                     ControlRequest.Restart.SECONDS_MIN,
@@ -163,9 +163,9 @@ final class RestartCommand implements Callable<Integer> {
         }
     }
 
-    private ExitCode stop(OptionalLong pid) throws InterruptedException {
+    private ExitCode stopWithoutStarting(OptionalLong pid) throws InterruptedException {
         if (!unit.isEmpty()) {
-            withinSeconds = consumeWithinFile();
+            withinSeconds = consumeRestartDeadlineFile();
         }
         if (pid.isEmpty()) {
             return ExitCode.OK;
@@ -182,22 +182,22 @@ final class RestartCommand implements Callable<Integer> {
             }
             Thread.sleep(RETRY_INTERVAL);
         }
-        return shutDown(pid.getAsLong());
+        return shutDownDaemon(pid.getAsLong());
     }
 
     /** Ends the daemon, by a shutdown if necessary; empty if that would cause an outage. */
     private Optional<ExitCode> stopForRestart(long pid) {
-        RestartVerdict verdict = RestartVerdict.query(paths());
+        RestartVerdict verdict = RestartVerdict.query(runtimePaths());
         if (verdict.obstacle().isEmpty()) {
-            if (requestRestart(pid) == ExitCode.OK) {
+            if (requestRestartAndAwaitExit(pid) == ExitCode.OK) {
                 return Optional.of(ExitCode.OK);
             }
             // The cause of the refusal may be new, such as the death of a peer.
-            verdict = RestartVerdict.query(paths());
+            verdict = RestartVerdict.query(runtimePaths());
         }
         if (verdict.obstacle().isEmpty() && !verdict.lastOwner()) {
             printError("its groups move to another node");
-            return Optional.of(shutDown(pid));
+            return Optional.of(shutDownDaemon(pid));
         }
         String reason =
                 verdict.obstacle().orElse("no other node could take the groups of this one");
@@ -212,20 +212,20 @@ final class RestartCommand implements Callable<Integer> {
         return Optional.empty();
     }
 
-    private static ExitCode shutDown(long pid) {
+    private static ExitCode shutDownDaemon(long pid) {
         return DaemonStopper.stop(pid, new HaLog("ha", System.err));
     }
 
     /** Requests the restart and blocks until the daemon has exited. */
-    private ExitCode requestRestart(long pid) {
+    private ExitCode requestRestartAndAwaitExit(long pid) {
         ControlRequest request = new ControlRequest.Restart(withinSeconds);
-        return RequestSender.handle(
-                ControlClient.send(paths().controlSocket(), request, TIMEOUT),
+        return RequestSender.handleResult(
+                ControlClient.send(runtimePaths().controlSocket(), request, TIMEOUT),
                 _ -> DaemonStopper.awaitExit(pid),
                 this::printError);
     }
 
-    private ExitCode run(List<String> command) throws InterruptedException {
+    private ExitCode runStartCommand(List<String> command) throws InterruptedException {
         try {
             int code = new ProcessBuilder(command).inheritIO().start().waitFor();
             return code == 0 ? ExitCode.OK : ExitCode.FAILURE;

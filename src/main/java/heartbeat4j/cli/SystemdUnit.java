@@ -23,7 +23,7 @@ final class SystemdUnit {
 
     /** Whether systemd is stopping the unit as part of a restart. */
     static boolean isRestarting(String unit) {
-        return systemctl("list-jobs", "--no-legend", "--plain", "--full").stream()
+        return runSystemctl("list-jobs", "--no-legend", "--plain", "--full").stream()
                 .flatMap(String::lines)
                 .anyMatch(line -> isRestartJob(line, unit));
     }
@@ -41,7 +41,7 @@ final class SystemdUnit {
 
     /** Whether that process is the unit's main process. */
     static boolean isMainProcess(long pid) {
-        return systemctl("show", "--property=MainPID", NAME)
+        return runSystemctl("show", "--property=MainPID", NAME)
                 .filter(output -> output.strip().equals("MainPID=" + pid))
                 .isPresent();
     }
@@ -53,11 +53,11 @@ final class SystemdUnit {
 
     /** Resets the unit's start rate limit. */
     static void resetStartLimit() {
-        systemctl("reset-failed", NAME);
+        runSystemctl("reset-failed", NAME);
     }
 
     /** Returns the output of systemctl; empty if it fails or times out. */
-    private static Optional<String> systemctl(String... arguments) {
+    private static Optional<String> runSystemctl(String... arguments) {
         ProcessBuilder builder = new ProcessBuilder("systemctl");
         builder.command().addAll(List.of(arguments));
         builder.environment().put("LC_ALL", "C");

@@ -44,7 +44,7 @@ final class AuthKeysParser {
     static Optional<AuthKeys> parse(String file, String text, Problems problems) {
         AuthKeysParser parser = new AuthKeysParser(file, problems);
         ConfigText.splitLines(text).forEach(parser::parseLine);
-        return parser.finish();
+        return parser.validateAndBuild();
     }
 
     private void parseLine(Piece piece) {
@@ -88,7 +88,7 @@ final class AuthKeysParser {
         if (line.contains("\u00c2\u00a0")) {
             place.warn("the line contains a non-breaking space; replace it with a plain space");
         }
-        List<String> tokens = split(number.tail());
+        List<String> tokens = splitWords(number.tail());
         Method method = tokens.isEmpty() ? null : Method.named(tokens.getFirst()).orElse(null);
         if (!number.present()) {
             place.error(
@@ -104,31 +104,31 @@ final class AuthKeysParser {
         } else if (method == null) {
             place.error(
                     "key %d has an unknown method%s; valid methods are %s, in lower case",
-                    number.value(), suggestion(tokens.getFirst()), methodNames());
-        } else if (hasValidSecret(place, number.value(), method, tokens)) {
+                    number.value(), suggestMethod(tokens.getFirst()), methodNames());
+        } else if (validateSecret(place, number.value(), method, tokens)) {
             addKey(place, number.value(), method, tokens);
             return;
         }
         keyLineFailed = true;
     }
 
-    private static List<String> split(String text) {
+    private static List<String> splitWords(String text) {
         return Arrays.stream(text.split("[" + SCANF_WHITESPACE + "]+"))
                 .filter(token -> !token.isEmpty())
                 .toList();
     }
 
-    private static String suggestion(String token) {
+    private static String suggestMethod(String token) {
         return ConfigText.didYouMean(
-                        token, Arrays.stream(Method.values()).map(Method::word).toList())
+                        token, Arrays.stream(Method.values()).map(Method::keyword).toList())
                 .replace("?", "");
     }
 
     private static String methodNames() {
-        return String.join(", ", Arrays.stream(Method.values()).map(Method::word).toList());
+        return String.join(", ", Arrays.stream(Method.values()).map(Method::keyword).toList());
     }
 
-    private static boolean hasValidSecret(
+    private static boolean validateSecret(
             Place place, int number, Method method, List<String> tokens) {
         if (method == Method.CRC && tokens.size() > 1) {
             place.error(
@@ -140,7 +140,7 @@ final class AuthKeysParser {
         if (method != Method.CRC && tokens.size() < 2) {
             place.error(
                     "key %d: %s needs a key; write \"%d %s SECRET\"",
-                    number, method.word(), number, method.word());
+                    number, method.keyword(), number, method.keyword());
             return false;
         }
         return true;
@@ -161,10 +161,10 @@ final class AuthKeysParser {
                             + " marks",
                     number);
         }
-        checkStrength(place, number, method, secret);
+        warnIfWeakKey(place, number, method, secret);
     }
 
-    private static void checkStrength(Place place, int number, Method method, String secret) {
+    private static void warnIfWeakKey(Place place, int number, Method method, String secret) {
         if (method == Method.CRC) {
             place.warn(
                     "key %d: crc is only a checksum, so anyone on the network can forge"
@@ -184,7 +184,7 @@ final class AuthKeysParser {
         }
     }
 
-    private Optional<AuthKeys> finish() {
+    private Optional<AuthKeys> validateAndBuild() {
         if (selectedKeyNumber < 0) {
             if (!keyLineFailed) {
                 selectedAt.error("no signing key is selected; add \"auth NUMBER\" above the keys");
@@ -202,7 +202,7 @@ final class AuthKeysParser {
         }
         AuthKeys.Key key = keys.get(signingKeyNumber);
         if (key.method() == Method.SHA256 || key.method() == Method.SHA512) {
-            Heartbeat3Notes.add(selectedAt, key.method().word());
+            Heartbeat3Notes.add(selectedAt, key.method().keyword());
         }
         return Optional.of(
                 new AuthKeys(signingKeyNumber, List.copyOf(new ArrayList<>(keys.values()))));

@@ -54,7 +54,8 @@ public record ConfigFiles(
         Problems problems = new Problems();
         ConfigDraft draft =
                 new ConfigDraft(HA_CF, hostFacts, problems, localNodeName(hostFacts, problems));
-        validateContents(problems, HA_CF, haCf).ifPresent(text -> HaCfParser.parse(draft, text));
+        validateAndNormalize(problems, HA_CF, haCf)
+                .ifPresent(text -> HaCfParser.parse(draft, text));
         if (haCf.isPresent()) {
             CrossChecks.run(draft);
         }
@@ -62,7 +63,7 @@ public record ConfigFiles(
         haresources.ifPresent(_ -> checkPermissions(problems, hostFacts, HARESOURCES));
         Optional<AuthKeys> keys = parseKeys(problems, hostFacts);
         List<Group> groups =
-                validateContents(problems, HARESOURCES, haresources)
+                validateAndNormalize(problems, HARESOURCES, haresources)
                         .map(text -> HaResourcesParser.parse(HARESOURCES, text, draft))
                         .orElse(List.of());
         checkGroupCount(draft, groups.size(), problems.at(HARESOURCES, 0));
@@ -71,17 +72,18 @@ public record ConfigFiles(
         // Names in ha.cf cannot be resolved against an invalid haresources.
         if (!problems.hasErrors(HARESOURCES)) {
             HealthTargets targets = new HealthTargets(draft, groups);
-            health = targets.healthConfig();
+            health = targets.buildHealthConfig();
             timeouts = draft.timeouts.resolve(targets);
             MetricsDirectiveParser.validate(draft, groups);
         }
         if (problems.hasErrors() || keys.isEmpty()) {
-            return new ConfigResult.Rejected(problems.sorted());
+            return new ConfigResult.Rejected(problems.toSortedList());
         }
         Configuration configuration =
                 ConfigurationFactory.of(draft, keys.get(), groups, health, timeouts);
         SerialChecks.run(draft, configuration);
-        return new ConfigResult.Accepted(configuration, problems.sorted(), draft.addressFaults);
+        return new ConfigResult.Accepted(
+                configuration, problems.toSortedList(), draft.addressFaults);
     }
 
     /** A heartbeat carries a limited number of groups; further groups get no votes. */
@@ -112,10 +114,11 @@ public record ConfigFiles(
         return new NodeName("localhost");
     }
 
-    private static Optional<String> validateContents(
+    private static Optional<String> validateAndNormalize(
             Problems problems, String file, Optional<String> text) {
         if (text.isEmpty()) {
-            problems.at(file, 0).error("the file is missing or cannot be read; %s", purpose(file));
+            problems.at(file, 0)
+                    .error("the file is missing or cannot be read; %s", describePurpose(file));
         } else if (text.get().length() > BYTES_MAX) {
             problems.at(file, 0).error("the file is larger than %d bytes", BYTES_MAX);
             return Optional.empty();
@@ -130,10 +133,11 @@ public record ConfigFiles(
 
     /** Checks the permissions of ha.cf or haresources, which name programs that root runs. */
     private static void checkPermissions(Problems problems, HostFacts host, String file) {
-        SafeFiles.warnIfUnsafe(host, problems.at(file, 0), host.directory() + "/" + file, false);
+        SafeFiles.warnIfUnsafe(
+                host, problems.at(file, 0), host.configDirectory() + "/" + file, false);
     }
 
-    private static String purpose(String file) {
+    private static String describePurpose(String file) {
         return switch (file) {
             case AUTHKEYS ->
                     "it holds the packet signing keys and must be owned by root with mode 600";
@@ -143,10 +147,10 @@ public record ConfigFiles(
     }
 
     private Optional<AuthKeys> parseKeys(Problems problems, HostFacts hostFacts) {
-        Optional<String> text = validateContents(problems, AUTHKEYS, authkeys);
+        Optional<String> text = validateAndNormalize(problems, AUTHKEYS, authkeys);
         if (text.isPresent()) {
             hostFacts
-                    .authkeys()
+                    .authkeysEntry()
                     .ifPresent(file -> checkPermissions(problems.at(AUTHKEYS, 0), hostFacts, file));
         }
         return text.flatMap(t -> AuthKeysParser.parse(AUTHKEYS, t, problems));

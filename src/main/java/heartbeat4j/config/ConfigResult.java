@@ -18,7 +18,7 @@ public sealed interface ConfigResult {
      * The problems as {@code ha check} reports them: a malformed virtual IP, which is only a
      * warning at startup, counts as an error.
      */
-    default List<Problem> findings() {
+    default List<Problem> problemsWithAddressErrors() {
         List<Problem> findings = new ArrayList<>(problems());
         if (this instanceof Accepted accepted) {
             for (AddressFault fault : accepted.addressFaults().reversed()) {

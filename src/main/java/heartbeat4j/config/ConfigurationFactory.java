@@ -81,24 +81,24 @@ final class ConfigurationFactory {
                 draft.self,
                 List.copyOf(draft.nodes),
                 draft.media,
-                timing(),
-                pings(),
+                buildTiming(),
+                buildPingNodes(),
                 draft.failback,
                 scalars.number(Directive.UDPPORT).orElseThrow(),
                 scalars.number(Directive.HOPFUDGE).orElseThrow(),
-                logging(),
-                wire(),
-                daemon(),
+                buildLogSettings(),
+                buildWireSettings(),
+                buildDaemonSettings(),
                 draft.clients,
-                apiauth(),
-                fencing(),
+                buildApiPermissions(),
+                buildFenceConfig(),
                 draft.env,
                 keys,
                 groups,
-                groupMoves(groups),
-                draft.guarantee(),
-                limits(timeouts),
-                addressRules(),
+                groupMovePolicy(groups),
+                draft.exclusionGuarantee(),
+                buildScriptLimits(timeouts),
+                buildAddressRules(),
                 new Quorum(
                         !scalars.isSetTo(Directive.QUORUM, "off"),
                         List.copyOf(draft.witnesses),
@@ -108,15 +108,15 @@ final class ConfigurationFactory {
                 new Tiebreaker(List.copyOf(draft.tiebreakers)),
                 health,
                 scalars.textsByKeyword(),
-                draft.given());
+                draft.explicitDirectives());
     }
 
-    private GroupMoves groupMoves(List<Group> groups) {
-        return scalars.choice(Directive.GROUPS_MOVE, GroupMoves.class)
+    private GroupMoves groupMovePolicy(List<Group> groups) {
+        return scalars.enumValue(Directive.GROUPS_MOVE, GroupMoves.class)
                 .orElseGet(() -> GroupMoves.defaultFor(draft.nodes.size(), groups));
     }
 
-    private Timing timing() {
+    private Timing buildTiming() {
         return new Timing(
                 scalars.duration(Directive.KEEPALIVE).orElseThrow(),
                 scalars.duration(Directive.WARNTIME).orElseThrow(),
@@ -125,7 +125,7 @@ final class ConfigurationFactory {
                 Duration.ofMillis(scalars.number(Directive.MAX_REXMIT_DELAY).orElseThrow()));
     }
 
-    private PingNodes pings() {
+    private PingNodes buildPingNodes() {
         Set<String> groups = new HashSet<>();
         for (MediumConfig medium : draft.media) {
             if (medium instanceof MediumConfig.PingGroup group) {
@@ -147,7 +147,7 @@ final class ConfigurationFactory {
                 ipfailRequested && draft.failback != Failback.LEGACY);
     }
 
-    private Logging logging() {
+    private Logging buildLogSettings() {
         return new Logging(
                 scalars.text(Directive.LOGFACILITY).filter(facility -> !facility.equals("none")),
                 draft.isSet(Directive.LOGFILE) ? scalars.text(Directive.LOGFILE) : Optional.empty(),
@@ -159,18 +159,18 @@ final class ConfigurationFactory {
                 scalars.bool(Directive.LOG_BADPACK).orElseThrow());
     }
 
-    private Wire wire() {
+    private Wire buildWireSettings() {
         return new Wire(
-                scalars.choice(Directive.MSGFMT, MessageFormat.class).orElseThrow(),
-                scalars.choice(Directive.COMPRESSION, Compression.class).orElseThrow(),
+                scalars.enumValue(Directive.MSGFMT, MessageFormat.class).orElseThrow(),
+                scalars.enumValue(Directive.COMPRESSION, Compression.class).orElseThrow(),
                 scalars.number(Directive.COMPRESSION_THRESHOLD).orElseThrow(),
                 scalars.bool(Directive.TRADITIONAL_COMPRESSION).orElseThrow());
     }
 
-    private Daemon daemon() {
+    private Daemon buildDaemonSettings() {
         return new Daemon(
-                scalars.choice(Directive.UUIDFROM, Source.class).orElseThrow(),
-                scalars.choice(Directive.HBGENMETHOD, Source.class).orElseThrow(),
+                scalars.enumValue(Directive.UUIDFROM, Source.class).orElseThrow(),
+                scalars.enumValue(Directive.HBGENMETHOD, Source.class).orElseThrow(),
                 scalars.bool(Directive.REALTIME).orElseThrow(),
                 scalars.number(Directive.RTPRIO),
                 scalars.text(Directive.WATCHDOG),
@@ -178,13 +178,13 @@ final class ConfigurationFactory {
     }
 
     /** An apiauth line for a built-in client replaces that client's default permission. */
-    private Map<String, ApiPermission> apiauth() {
+    private Map<String, ApiPermission> buildApiPermissions() {
         Map<String, ApiPermission> all = new LinkedHashMap<>(API_BUILT_IN);
         all.putAll(draft.apiauth);
         return all;
     }
 
-    private ScriptLimits limits(List<ResourceTimeout> timeouts) {
+    private ScriptLimits buildScriptLimits(List<ResourceTimeout> timeouts) {
         ScriptLimits defaults = ScriptLimits.DEFAULT;
         Optional<Duration> limit = scalars.duration(Directive.SCRIPT_TIMEOUT);
         return new ScriptLimits(
@@ -196,28 +196,28 @@ final class ConfigurationFactory {
                 timeouts);
     }
 
-    private FenceConfig fencing() {
+    private FenceConfig buildFenceConfig() {
         return new FenceConfig(
                 draft.fence,
                 scalars.duration(Directive.FENCE_DELAY)
                         .orElseGet(() -> FenceConfig.defaultDelay(draft.fence)),
-                stopFailure());
+                stopFailurePolicy());
     }
 
     /** Defaults to a reboot, as in Heartbeat, if a fence device or watchdog can enforce it. */
-    private StopFailure stopFailure() {
+    private StopFailure stopFailurePolicy() {
         boolean enforceable = draft.fence.isPresent() || draft.isSet(Directive.WATCHDOG);
-        return scalars.choice(Directive.ON_STOP_FAILURE, StopFailure.class)
+        return scalars.enumValue(Directive.ON_STOP_FAILURE, StopFailure.class)
                 .orElse(enforceable ? StopFailure.REBOOT : StopFailure.BLOCK);
     }
 
-    private AddressRules addressRules() {
+    private AddressRules buildAddressRules() {
         boolean take = scalars.isSetTo(Directive.ADDRESS_CONFLICT, "take");
         boolean any = scalars.isSetTo(Directive.DUAL_STACK, "any");
         return new AddressRules(
                 durationUnlessOff(
                         Directive.ADDRESS_PROBE,
-                        AddressRules.defaultProbe(
+                        AddressRules.defaultProbeDuration(
                                 scalars.duration(Directive.DEADTIME).orElseThrow())),
                 take ? AddressRules.Conflict.TAKE : AddressRules.Conflict.REFUSE,
                 any ? AddressRules.Families.ANY : AddressRules.Families.ALL,

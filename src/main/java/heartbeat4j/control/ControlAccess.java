@@ -24,22 +24,23 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
     }
 
     boolean isAllowed(ControlRequest request, SocketChannel client) {
-        return request.isReadOnly() || mayChange(request, client);
+        return request.isReadOnly() || maySendCommand(request, client);
     }
 
     /** Returns the answer as this client may see it: script output is only for root. */
-    ControlAnswer filter(ControlAnswer answer, SocketChannel client) {
+    ControlAnswer redactForClient(ControlAnswer answer, SocketChannel client) {
         return switch (answer) {
             case ControlAnswer.Ok(List<String> lines) ->
-                    new ControlAnswer.Ok(lines.stream().map(it -> filterLine(it, client)).toList());
+                    new ControlAnswer.Ok(
+                            lines.stream().map(it -> redactLineForClient(it, client)).toList());
             case ControlAnswer.Refused(String reason) ->
-                    new ControlAnswer.Refused(filterLine(reason, client));
+                    new ControlAnswer.Refused(redactLineForClient(reason, client));
             case ControlAnswer.Failed(String reason) ->
-                    new ControlAnswer.Failed(filterLine(reason, client));
+                    new ControlAnswer.Failed(redactLineForClient(reason, client));
         };
     }
 
-    private String filterLine(String line, SocketChannel client) {
+    private String redactLineForClient(String line, SocketChannel client) {
         if (!ScriptText.isMarked(line)) {
             return line;
         }
@@ -58,21 +59,22 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
         }
     }
 
-    private boolean mayChange(ControlRequest request, SocketChannel client) {
+    private boolean maySendCommand(ControlRequest request, SocketChannel client) {
         try {
             UnixDomainPrincipal peer = client.getOption(ExtendedSocketOptions.SO_PEERCRED);
-            return mayChange(request, peer.user().getName(), peer.group().getName());
+            return maySendCommand(request, peer.user().getName(), peer.group().getName());
         } catch (IOException e) {
             return false; // Deny if the credentials are unavailable.
         }
     }
 
-    boolean mayChange(ControlRequest request, String user, String primaryGroup) {
+    boolean maySendCommand(ControlRequest request, String user, String primaryGroup) {
         return users.contains(user)
-                || (isAllowedForGroup(request) && (primaryGroup.equals(group) || isMember(user)));
+                || (isAllowedForHaclient(request)
+                        && (primaryGroup.equals(group) || isListedInGroupFile(user)));
     }
 
-    private static boolean isAllowedForGroup(ControlRequest request) {
+    private static boolean isAllowedForHaclient(ControlRequest request) {
         return request instanceof ControlRequest.Standby
                 || request instanceof ControlRequest.Takeover
                 || request instanceof ControlRequest.Move
@@ -83,7 +85,7 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
      * Reads supplementary groups from the group file, because SO_PEERCRED reports only the primary
      * group. A group from a directory service therefore counts only as a primary group.
      */
-    private boolean isMember(String user) {
+    private boolean isListedInGroupFile(String user) {
         try {
             return Files.readAllLines(groupFile).stream()
                     .map(line -> line.split(":", -1))
@@ -94,8 +96,8 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
         }
     }
 
-    String refusal(ControlRequest request) {
-        String others = isAllowedForGroup(request) ? " and members of group " + group : "";
+    String permissionDeniedMessage(ControlRequest request) {
+        String others = isAllowedForHaclient(request) ? " and members of group " + group : "";
         return "only root" + others + " may do this; run it as root (sudo)";
     }
 }

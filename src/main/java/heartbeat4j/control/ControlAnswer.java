@@ -12,7 +12,7 @@ public sealed interface ControlAnswer {
             lines = List.copyOf(lines);
             for (String line : lines) {
                 // An empty line terminates the response, so none may occur inside it.
-                check(isLine(line), "answer line \"%s\"", line);
+                check(isSingleNonEmptyLine(line), "answer line \"%s\"", line);
             }
         }
 
@@ -24,14 +24,14 @@ public sealed interface ControlAnswer {
     /** The request is valid but was refused; it may succeed later. */
     record Refused(String reason) implements ControlAnswer {
         public Refused {
-            check(isLine(reason), "refusal \"%s\"", reason);
+            check(isSingleNonEmptyLine(reason), "refusal \"%s\"", reason);
         }
     }
 
     /** The request is invalid, or could not be carried out. */
     record Failed(String reason) implements ControlAnswer {
         public Failed {
-            check(isLine(reason), "error \"%s\"", reason);
+            check(isSingleNonEmptyLine(reason), "error \"%s\"", reason);
         }
     }
 
@@ -45,7 +45,7 @@ public sealed interface ControlAnswer {
     }
 
     /** The wire format of the response. */
-    default String text() {
+    default String toWireText() {
         return switch (this) {
             case Ok(List<String> lines) when lines.isEmpty() -> ReplyCode.OK.prefix() + "\n\n";
             case Ok(List<String> lines) ->
@@ -55,7 +55,7 @@ public sealed interface ControlAnswer {
         };
     }
 
-    private static boolean isLine(String text) {
+    private static boolean isSingleNonEmptyLine(String text) {
         return !text.isEmpty() && text.indexOf('\n') < 0;
     }
 }

@@ -39,7 +39,7 @@ public final class ControlClient {
     private ControlClient() {}
 
     /** The endpoint of the daemon or observer that listens on this socket. */
-    public static DaemonEndpoint at(Path socket) {
+    public static DaemonEndpoint endpointAt(Path socket) {
         return request -> send(socket, request);
     }
 
@@ -70,7 +70,9 @@ public final class ControlClient {
                                 () -> {
                                     try {
                                         preparation.run();
-                                        result.add(exchange(socket, request, prepared::countDown));
+                                        result.add(
+                                                sendAndReadResponse(
+                                                        socket, request, prepared::countDown));
                                     } finally {
                                         prepared.countDown();
                                     }
@@ -88,12 +90,13 @@ public final class ControlClient {
         return new ControlResult.Hung(timeout);
     }
 
-    private static ControlResult exchange(Path socket, ControlRequest request, Runnable prepared) {
+    private static ControlResult sendAndReadResponse(
+            Path socket, ControlRequest request, Runnable prepared) {
         if (Files.notExists(socket)) {
             return new ControlResult.NotRunning();
         }
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            ByteBuffer line = StandardCharsets.UTF_8.encode(request.line() + "\n");
+            ByteBuffer line = StandardCharsets.UTF_8.encode(request.toLine() + "\n");
             BufferedReader reader =
                     new BufferedReader(Channels.newReader(channel, StandardCharsets.UTF_8));
             UnixDomainSocketAddress daemon = UnixDomainSocketAddress.of(socket);

@@ -28,7 +28,7 @@ public interface ControlHandler {
      *
      * @param endpoint handles requests with that client's permissions
      */
-    default Optional<List<String>> run(
+    default Optional<List<String>> runCommandInProcess(
             CommandInvocation invocation, SocketChannel client, DaemonEndpoint endpoint)
             throws IOException {
         return Optional.empty();

@@ -56,7 +56,7 @@ public sealed interface ControlRequest {
         public static final Duration DRY_RUN_TIMEOUT = Duration.ofSeconds(40);
 
         public Fence {
-            check(NodeName.isValid(node) && isToken(node), "node name \"%s\"", node);
+            check(NodeName.isValid(node) && isSingleArgument(node), "node name \"%s\"", node);
         }
 
         @Override
@@ -76,8 +76,8 @@ public sealed interface ControlRequest {
         public static final long SECONDS_MAX = 10L * 365 * 86_400;
 
         public Move {
-            check(isToken(group), "group \"%s\"", group);
-            check(NodeName.isValid(node) && isToken(node), "node name \"%s\"", node);
+            check(isSingleArgument(group), "group \"%s\"", group);
+            check(NodeName.isValid(node) && isSingleArgument(node), "node name \"%s\"", node);
             check(0 <= seconds && seconds <= SECONDS_MAX, "%d seconds", seconds);
             check(reason.chars().noneMatch(c -> c < ' '), "reason \"%s\"", reason);
         }
@@ -86,7 +86,7 @@ public sealed interface ControlRequest {
     /** Clear the group's recorded failures on this node. */
     record Clear(String group) implements ControlRequest {
         public Clear {
-            check(isToken(group), "group \"%s\"", group);
+            check(isSingleArgument(group), "group \"%s\"", group);
         }
     }
 
@@ -105,8 +105,8 @@ public sealed interface ControlRequest {
         public Administer {
             check(AdminSetting.Kind.parse(kind).isPresent(), "kind \"%s\"", kind);
             check(0 <= seconds && seconds <= Move.SECONDS_MAX, "%d seconds", seconds);
-            check(isToken(user) && user.length() <= USER_MAX, "user \"%s\"", user);
-            check(target.isEmpty() || isToken(target), "target \"%s\"", target);
+            check(isSingleArgument(user) && user.length() <= USER_MAX, "user \"%s\"", user);
+            check(target.isEmpty() || isSingleArgument(target), "target \"%s\"", target);
         }
     }
 
@@ -124,7 +124,7 @@ public sealed interface ControlRequest {
         public static final int WEIGHT_MAX = 65_535;
 
         public Weigh {
-            check(isToken(server), "server \"%s\"", server);
+            check(isSingleArgument(server), "server \"%s\"", server);
             check(CONFIGURED <= weight && weight <= WEIGHT_MAX, "weight %d", weight);
             check(0 <= seconds && seconds <= Move.SECONDS_MAX, "%d seconds", seconds);
         }
@@ -154,7 +154,7 @@ public sealed interface ControlRequest {
     /** The value of one ha.cf directive. */
     record Parameter(String name) implements ControlRequest {
         public Parameter {
-            check(isToken(name), "parameter name \"%s\"", name);
+            check(isSingleArgument(name), "parameter name \"%s\"", name);
         }
     }
 
@@ -176,7 +176,7 @@ public sealed interface ControlRequest {
         public static final History INDEX = new History("", 0, 0);
 
         public History {
-            check(node.isEmpty() || isToken(node), "node name \"%s\"", node);
+            check(node.isEmpty() || isSingleArgument(node), "node name \"%s\"", node);
         }
     }
 
@@ -207,7 +207,7 @@ public sealed interface ControlRequest {
             case "accept-members" -> requireNoArguments(noArguments, command, new AcceptMembers());
             case "version" -> requireNoArguments(noArguments, command, new Version());
             case "ping" -> requireNoArguments(noArguments, command, new Ping());
-            case "standby", "takeover" -> parseScoped(tokens);
+            case "standby", "takeover" -> parseStandbyOrTakeover(tokens);
             case "parameter" ->
                     tokens.size() == 2
                             ? new Parsed.Valid(new Parameter(tokens.get(1)))
@@ -225,9 +225,9 @@ public sealed interface ControlRequest {
             case "fence" -> parseFence(tokens);
             case "debug" -> parseDebug(tokens);
             case "move" -> parseMove(line);
-            case "set" -> parseSet(tokens);
+            case "set" -> parseSettingChange(tokens);
             case "balancer" -> requireNoArguments(noArguments, command, new Balancer());
-            case "weigh" -> parseWeigh(tokens);
+            case "weigh" -> parseWeightOverride(tokens);
             case "history" -> parseHistory(tokens);
             default ->
                     new Parsed.Invalid(
@@ -247,7 +247,7 @@ public sealed interface ControlRequest {
                 : new Parsed.Invalid(command + " takes no argument");
     }
 
-    private static Parsed parseScoped(List<String> tokens) {
+    private static Parsed parseStandbyOrTakeover(List<String> tokens) {
         if (tokens.size() == 2) {
             var scope = ResourceScope.parse(tokens.get(1));
             if (scope.isPresent()) {
@@ -285,7 +285,7 @@ public sealed interface ControlRequest {
 
     private static Parsed parseHistory(List<String> tokens) {
         try {
-            if (tokens.size() == 4 && isToken(tokens.get(1))) {
+            if (tokens.size() == 4 && isSingleArgument(tokens.get(1))) {
                 return new Parsed.Valid(
                         new History(
                                 tokens.get(1),
@@ -308,7 +308,7 @@ public sealed interface ControlRequest {
         };
     }
 
-    private static Parsed parseWeigh(List<String> tokens) {
+    private static Parsed parseWeightOverride(List<String> tokens) {
         boolean valid =
                 tokens.size() == 4
                         && tokens.get(2).matches("-1|[0-9]{1,5}")
@@ -324,10 +324,10 @@ public sealed interface ControlRequest {
                 : new Parsed.Invalid("usage: weigh SERVER WEIGHT SECONDS");
     }
 
-    private static Parsed parseSet(List<String> tokens) {
+    private static Parsed parseSettingChange(List<String> tokens) {
         boolean valid =
                 (tokens.size() == 5 || tokens.size() == 6)
-                        && tokens.stream().allMatch(ControlRequest::isToken)
+                        && tokens.stream().allMatch(ControlRequest::isSingleArgument)
                         && AdminSetting.Kind.parse(tokens.get(1)).isPresent()
                         && tokens.get(2).matches("on|off")
                         && tokens.get(3).matches("[0-9]{1,9}")
@@ -363,11 +363,11 @@ public sealed interface ControlRequest {
     }
 
     /** The line that {@link #parse} reads, without its newline. */
-    default String line() {
+    default String toLine() {
         return switch (this) {
             case Status _ -> "status";
-            case Standby(ResourceScope scope) -> "standby " + scope.word();
-            case Takeover(ResourceScope scope) -> "takeover " + scope.word();
+            case Standby(ResourceScope scope) -> "standby " + scope.keyword();
+            case Takeover(ResourceScope scope) -> "takeover " + scope.keyword();
             case Snapshot _ -> "snapshot";
             case ScriptErrors _ -> "script-errors";
             case Stop _ -> "stop";
@@ -421,7 +421,7 @@ public sealed interface ControlRequest {
     }
 
     /** Whether the text can be sent as one argument: not empty, no spaces or control characters. */
-    static boolean isToken(String text) {
+    static boolean isSingleArgument(String text) {
         return !text.isEmpty() && text.chars().allMatch(c -> c > ' ' && c != 127);
     }
 

@@ -55,7 +55,7 @@ public final class ControlServer implements AutoCloseable {
             ControlAccess access,
             PeerUser uidReader) {
         try {
-            createDirectory(path);
+            createSocketDirectory(path);
             if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
                 switch (ControlClient.send(path, new ControlRequest.Ping(), OTHER_DAEMON_TIMEOUT)) {
                     case ControlResult.NotRunning _ -> Files.delete(path);
@@ -83,7 +83,7 @@ public final class ControlServer implements AutoCloseable {
     }
 
     /** Uses mode 0755, so that unprivileged users can query the status. */
-    private static void createDirectory(Path path) throws IOException {
+    private static void createSocketDirectory(Path path) throws IOException {
         Path directory = path.toAbsolutePath().getParent();
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
@@ -114,7 +114,7 @@ public final class ControlServer implements AutoCloseable {
         Thread.ofPlatform()
                 .daemon()
                 .name("control client")
-                .start(full ? session::reject : session::serve);
+                .start(full ? session::rejectOverClientLimit : session::serve);
     }
 
     private void evict(ControlSession session) {
@@ -125,7 +125,7 @@ public final class ControlServer implements AutoCloseable {
     private void disconnectIdleClients() {
         Duration interval = Durations.divide(limits.initialIdleTimeout(), 4);
         while (listener.isOpen()) {
-            UnixListener.pause(interval);
+            UnixListener.sleep(interval);
             sessions.forEach(ControlSession::closeIfIdle);
         }
     }

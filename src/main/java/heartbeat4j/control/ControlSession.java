@@ -89,7 +89,7 @@ final class ControlSession implements ConnectionSlot {
     }
 
     /** Rejects the client because the connection limit is reached. */
-    void reject() {
+    void rejectOverClientLimit() {
         try (client) {
             write(
                     new ControlAnswer.Failed(
@@ -104,19 +104,23 @@ final class ControlSession implements ConnectionSlot {
     private ControlAnswer handleLine(String line) throws IOException {
         Optional<CommandInvocation> invocation = CommandInvocation.parse(line);
         if (invocation.isPresent()) {
-            return handler.run(invocation.get(), client, request -> dispatch(request).toResult())
+            return handler.runCommandInProcess(
+                            invocation.get(),
+                            client,
+                            request -> authorizeAndDispatch(request).toResult())
                     .<ControlAnswer>map(ControlAnswer.Ok::new)
                     .orElseGet(() -> new ControlAnswer.Refused("cannot run inside the daemon"));
         }
         return switch (ControlRequest.parse(line)) {
             case ControlRequest.Parsed.Invalid(String reason) -> new ControlAnswer.Failed(reason);
-            case ControlRequest.Parsed.Valid(ControlRequest request) -> dispatch(request);
+            case ControlRequest.Parsed.Valid(ControlRequest request) ->
+                    authorizeAndDispatch(request);
         };
     }
 
-    private ControlAnswer dispatch(ControlRequest request) {
+    private ControlAnswer authorizeAndDispatch(ControlRequest request) {
         if (!access.isAllowed(request, client)) {
-            return new ControlAnswer.Refused(access.refusal(request));
+            return new ControlAnswer.Refused(access.permissionDeniedMessage(request));
         }
         CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
         handler.handle(
@@ -128,7 +132,8 @@ final class ControlSession implements ConnectionSlot {
                 });
         Duration timeout = limits.responseTimeout().plus(request.deviceTimeout());
         try {
-            return access.filter(answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS), client);
+            return access.redactForClient(
+                    answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS), client);
         } catch (TimeoutException e) {
             return new ControlAnswer.Failed(
                     "the daemon did not respond within " + timeout.toSeconds() + " s");
@@ -155,7 +160,7 @@ final class ControlSession implements ConnectionSlot {
     }
 
     private void write(ControlAnswer answer) throws IOException {
-        ByteBuffer bytes = StandardCharsets.UTF_8.encode(answer.text());
+        ByteBuffer bytes = StandardCharsets.UTF_8.encode(answer.toWireText());
         while (bytes.hasRemaining()) {
             client.write(bytes);
         }
@@ -173,7 +178,7 @@ final class ControlSession implements ConnectionSlot {
     void flushAndClose(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (responsePending && System.nanoTime() - deadline < 0) {
-            UnixListener.pause(Duration.ofMillis(1));
+            UnixListener.sleep(Duration.ofMillis(1));
         }
         close();
     }

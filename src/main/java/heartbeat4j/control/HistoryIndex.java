@@ -23,7 +23,7 @@ public record HistoryIndex(List<String> nodes, List<Group> groups) {
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         nodes.forEach(node -> lines.add(NODE + node));
-        groups.forEach(group -> lines.add(GROUP + group.name() + " " + group.line()));
+        groups.forEach(group -> lines.add(GROUP + group.name() + " " + group.toHaresourcesLine()));
         return lines;
     }
 
@@ -33,7 +33,7 @@ public record HistoryIndex(List<String> nodes, List<Group> groups) {
         List<Group> groups = new ArrayList<>();
         for (String line : lines) {
             String[] tokens = line.split(" +", 3);
-            if (line.startsWith(NODE) && ControlRequest.isToken(tokens[1])) {
+            if (line.startsWith(NODE) && ControlRequest.isSingleArgument(tokens[1])) {
                 nodes.add(tokens[1]);
             } else if (line.startsWith(GROUP) && tokens.length == 3) {
                 Group.parse(new GroupName(tokens[1]), tokens[2]).ifPresent(groups::add);

@@ -12,7 +12,7 @@ public final class Readiness {
      * To be called once, when the daemon serves. Without a waiting launcher ({@code heartbeat -f})
      * it does nothing.
      */
-    public static void report() {
+    public static void notifyLauncherAndDetach() {
         String file = System.getProperty("heartbeat.ready", "");
         if (file.isEmpty()) {
             return;

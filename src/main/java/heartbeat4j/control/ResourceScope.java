@@ -15,19 +15,19 @@ public enum ResourceScope {
 
     public static Optional<ResourceScope> parse(String word) {
         for (ResourceScope scope : values()) {
-            if (scope.word().equals(word)) {
+            if (scope.keyword().equals(word)) {
                 return Optional.of(scope);
             }
         }
         return Optional.empty();
     }
 
-    public String word() {
+    public String keyword() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /** The groups, from the viewpoint of the node that gives them up. */
-    public Holdings holdings() {
+    public Holdings toHoldings() {
         return switch (this) {
             case ALL -> Holdings.ALL;
             case LOCAL -> Holdings.LOCAL;

@@ -18,10 +18,10 @@ public record RuntimePaths(
         Path fifo) {
     public static RuntimePaths of(Map<String, String> environment) {
         String run = environment.getOrDefault("HA_RUN_DIR", "");
-        Path state = directory(environment, "HA_LIB_DIR", "/var/lib/heartbeat");
-        Path runDirectory = directory(environment, "HA_RUN_DIR", "/run/heartbeat");
+        Path state = directoryFromEnvironment(environment, "HA_LIB_DIR", "/var/lib/heartbeat");
+        Path runDirectory = directoryFromEnvironment(environment, "HA_RUN_DIR", "/run/heartbeat");
         return new RuntimePaths(
-                directory(environment, "HA_DIR", "/etc/ha.d"),
+                directoryFromEnvironment(environment, "HA_DIR", "/etc/ha.d"),
                 runDirectory.resolve("control"),
                 runDirectory.resolve("register"),
                 // By default the pid file is outside the run directory, as in Heartbeat. If
@@ -41,7 +41,7 @@ public record RuntimePaths(
     }
 
     /** An empty variable counts as unset, as in shell scripts. */
-    private static Path directory(
+    private static Path directoryFromEnvironment(
             Map<String, String> environment, String name, String defaultPath) {
         String value = environment.getOrDefault(name, "");
         return Path.of(value.isEmpty() ? defaultPath : value);

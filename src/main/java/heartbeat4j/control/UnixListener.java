@@ -58,7 +58,7 @@ public final class UnixListener implements AutoCloseable {
             try {
                 clients.onConnected(channel.accept());
             } catch (IOException e) {
-                pause(ACCEPT_RETRY);
+                sleep(ACCEPT_RETRY);
             }
         }
     }
@@ -68,7 +68,7 @@ public final class UnixListener implements AutoCloseable {
     }
 
     /** Sleeps on a socket thread; only the JVM interrupts these threads. */
-    static void pause(Duration time) {
+    static void sleep(Duration time) {
         try {
             Thread.sleep(time);
         } catch (InterruptedException e) {

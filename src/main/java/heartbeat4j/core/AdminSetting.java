@@ -113,11 +113,11 @@ public record AdminSetting(
         return new AdminSetting(changed, on, version, node, user, setAt, left, resources);
     }
 
-    public AdminSetting withVersion(long changed, NodeName issuer) {
+    public AdminSetting withVersionAndIssuer(long changed, NodeName issuer) {
         return new AdminSetting(key, on, changed, issuer, user, setAt, left, resources);
     }
 
-    public AdminSetting withLeft(Optional<Duration> changed) {
+    public AdminSetting withTimeLeft(Optional<Duration> changed) {
         return new AdminSetting(key, on, version, node, user, setAt, changed, resources);
     }
 

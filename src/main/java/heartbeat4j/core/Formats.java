@@ -29,12 +29,12 @@ public final class Formats {
     }
 
     /** {@code 1.250 s}, always with three decimals. */
-    public static String thousandths(long millis) {
+    public static String secondsWithMillis(long millis) {
         return String.format(Locale.ROOT, "%.3f s", millis / 1000.0);
     }
 
     /** {@code 1.3 s}, in tenths of a second; {@code 15 ms} below one tenth. */
-    public static String tenths(Duration duration) {
+    public static String roundedDuration(Duration duration) {
         long millis = duration.toMillis();
         if (0 < millis && millis < 100) {
             return millis + " ms";
@@ -43,7 +43,7 @@ public final class Formats {
     }
 
     /** {@code 20 s ago}; empty within the same second. */
-    public static String ago(Duration duration) {
+    public static String timeAgo(Duration duration) {
         long seconds = duration.toSeconds();
         if (seconds == 0) {
             return "";
@@ -58,7 +58,7 @@ public final class Formats {
     }
 
     /** Joins clauses with semicolons, omitting empty and repeated ones. */
-    public static String clauses(String... clauses) {
+    public static String joinClauses(String... clauses) {
         return Stream.of(clauses)
                 .filter(it -> !it.isEmpty())
                 .distinct()

@@ -65,7 +65,7 @@ public enum Holdings {
     }
 
     /** The same groups from the peer's viewpoint: local and foreign are exchanged. */
-    public Holdings swapped() {
+    public Holdings fromOtherViewpoint() {
         return of(includesForeign(), includesLocal());
     }
 
@@ -74,7 +74,7 @@ public enum Holdings {
     }
 
     /** Parses the argument of hb_takeover, from the taker's viewpoint; failback means local. */
-    public static Optional<Holdings> parseRequest(String word) {
+    public static Optional<Holdings> parseTakeoverScope(String word) {
         return word.equals("failback")
                 ? Optional.of(LOCAL)
                 : parse(word).filter(scope -> scope != NONE);

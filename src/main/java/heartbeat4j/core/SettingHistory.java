@@ -35,17 +35,17 @@ public record SettingHistory(long forgottenUpTo, SortedMap<NodeName, Long> seen)
      * Whether this history covers the setting. If it does and the store no longer contains the
      * setting, then the setting has ended.
      */
-    public boolean includes(AdminSetting setting) {
+    public boolean coversAsForgotten(AdminSetting setting) {
         return setting.version() <= Math.min(forgottenUpTo, seen.getOrDefault(setting.node(), -1L));
     }
 
-    public SettingHistory withSeen(NodeName node, long version) {
+    public SettingHistory withSeenVersion(NodeName node, long version) {
         SortedMap<NodeName, Long> raised = new TreeMap<>(seen);
         raised.merge(node, version, Math::max);
         return new SettingHistory(forgottenUpTo, raised);
     }
 
-    public SettingHistory withForgotten(long version) {
+    public SettingHistory withForgottenUpTo(long version) {
         return new SettingHistory(Math.max(forgottenUpTo, version), seen);
     }
 

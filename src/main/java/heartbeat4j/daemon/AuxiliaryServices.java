@@ -56,7 +56,7 @@ final class AuxiliaryServices {
                         runDirectory.resolve("respawn"),
                         stateDirectory.resolve("cores"),
                         context::log,
-                        this::reboot);
+                        this::tryReboot);
         this.routes = RouteBackups.start(context::isVirtualIp, context::log);
         this.takeoverCheck = new TakeoverCheck(context);
         programs.reapedOrphans().forEach(this::logOrphan);
@@ -72,7 +72,7 @@ final class AuxiliaryServices {
                                 orphan.gone() ? "has been terminated" : "cannot be killed"));
     }
 
-    private boolean reboot(String cause) {
+    private boolean tryReboot(String cause) {
         if (reboot.rebootNow(cause) instanceof Outcome.Failed(String reason)) {
             context.log(Level.CRIT, "Unable to force reboot: " + reason);
             return false;
@@ -91,7 +91,7 @@ final class AuxiliaryServices {
                 .daemon()
                 .start(
                         () -> {
-                            if (reboot(reason)) {
+                            if (tryReboot(reason)) {
                                 Runtime.getRuntime().halt(REBOOTING);
                             }
                         });
@@ -113,28 +113,28 @@ final class AuxiliaryServices {
     void onJoined() {
         if (!joined) {
             joined = true;
-            fencer.startMonitoring();
-            updatePrograms();
+            fencer.startPeriodicDeviceTests();
+            configureRespawnedPrograms();
             takeoverCheck.start();
         }
     }
 
-    private void updatePrograms() {
+    private void configureRespawnedPrograms() {
         programs.configure(
-                ConfigMapper.programs(context.configuration()),
-                context.environment().forResources());
+                ConfigMapper.respawnLines(context.configuration()),
+                context.scriptEnvironment().forResources());
     }
 
     /** Applies a reloaded configuration. */
     void applyConfiguration(Configuration old) {
         Configuration current = context.configuration();
         watchdog.onConfigurationChanged();
-        systemd.setDeadtime(context.configuration().timing().deadtime());
+        systemd.limitWatchdogToDeadtime(context.configuration().timing().deadtime());
         if (joined) {
             if (!current.fencing().equals(old.fencing())) {
-                fencer.startMonitoring();
+                fencer.startPeriodicDeviceTests();
             }
-            updatePrograms();
+            configureRespawnedPrograms();
             takeoverCheck.start();
         }
     }
@@ -143,20 +143,20 @@ final class AuxiliaryServices {
     void beginShutdown() {
         Configuration configuration = context.configuration();
         systemd.extendStopTimeout(
-                configuration.limits().raisedShutdownTime(configuration.groups()));
+                configuration.limits().shutdownTimeIfAboveDefault(configuration.groups()));
         programs.beginShutdown();
     }
 
-    List<StatusDocument.Helper> view(List<Status.Fence> pendingFences, Engine engine) {
+    List<StatusDocument.Helper> statusRows(List<Status.Fence> pendingFences, Engine engine) {
         List<StatusDocument.Helper> all = new ArrayList<>();
-        watchdog.view(engine.unarmedReason()).ifPresent(all::add);
-        fencer.view(pendingFences, engine.peers()).ifPresent(all::add);
-        programs.view().forEach(program -> all.add(view(program)));
-        all.addAll(takeoverCheck.view());
+        watchdog.currentStatusRow(engine.watchdogUnarmedReason()).ifPresent(all::add);
+        fencer.statusRow(pendingFences, engine.peers()).ifPresent(all::add);
+        programs.programStates().forEach(program -> all.add(programStatusRow(program)));
+        all.addAll(takeoverCheck.statusRows());
         return all;
     }
 
-    private static StatusDocument.Helper view(RespawnedPrograms.View program) {
+    private static StatusDocument.Helper programStatusRow(RespawnedPrograms.View program) {
         RespawnedPrograms.Line line = program.line();
         String name =
                 "%s %s %s"

@@ -59,7 +59,7 @@ final class ClassPreloader {
     /** Starts loading in the background, in parallel with the rest of the startup. */
     static ClassPreloader start() {
         ClassPreloader preloader = new ClassPreloader();
-        Thread.ofPlatform().daemon().name("provisions").start(preloader::load);
+        Thread.ofPlatform().daemon().name("provisions").start(preloader::loadDaemonClasses);
         return preloader;
     }
 
@@ -68,28 +68,28 @@ final class ClassPreloader {
         loaded.await();
     }
 
-    private void load() {
+    private void loadDaemonClasses() {
         try {
-            load(ClassPreloader::shouldPreload);
+            loadFromClassPath(ClassPreloader::shouldPreload);
         } finally {
             loaded.countDown();
         }
     }
 
     /** Loads the classes of the metrics listener on the calling thread. */
-    static void loadMonitoring() {
-        load(entry -> isClass(entry) && MONITORING.matcher(entry).lookingAt());
+    static void loadMetricsClasses() {
+        loadFromClassPath(entry -> isClass(entry) && MONITORING.matcher(entry).lookingAt());
     }
 
-    private static void load(Predicate<String> wanted) {
+    private static void loadFromClassPath(Predicate<String> wanted) {
         for (String entry : System.getProperty("java.class.path").split(":")) {
             if (entry.endsWith(".jar")) {
-                load(Path.of(entry), wanted);
+                loadFromJar(Path.of(entry), wanted);
             }
         }
     }
 
-    private static void load(Path file, Predicate<String> wanted) {
+    private static void loadFromJar(Path file, Predicate<String> wanted) {
         try (JarFile jar = new JarFile(file.toFile())) {
             jar.stream()
                     .map(entry -> entry.getName())

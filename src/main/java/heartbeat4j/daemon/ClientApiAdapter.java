@@ -64,7 +64,7 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
             switch (ClientSocket.open(
                     context.options().paths().clientSocket(),
                     this,
-                    ClientApiAdapter::credentials)) {
+                    ClientApiAdapter::readCredentials)) {
                 case OpenResult.Ready<ClientSocket>(ClientSocket opened) ->
                         socket = Optional.of(opened);
                 case OpenResult.Failed<ClientSocket>(String reason) ->
@@ -75,10 +75,10 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
     }
 
     void publish(Supplier<List<Field>> message, boolean changed) {
-        service.publish(message, changed);
+        service.deliverToSubscribers(message, changed);
     }
 
-    static ClientCredentials credentials(SocketChannel client) throws IOException {
+    static ClientCredentials readCredentials(SocketChannel client) throws IOException {
         PeerCredentials peer = PeerCredentials.of(client);
         return ClientCredentials.withNames(client, peer.pid(), peer.uid(), peer.gid());
     }
@@ -102,7 +102,7 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
         runOnLoop(
                 d -> {
                     d.onMessage(channel, message, onProcessed);
-                    resumeLater();
+                    scheduleDeferredMessages();
                 });
     }
 
@@ -131,7 +131,7 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
     }
 
     private void runOnLoop(Consumer<ClientApiService> work) {
-        context.loop().post(e -> runOnLoop(e, work));
+        context.eventLoop().post(e -> runOnLoop(e, work));
     }
 
     private void runOnLoop(Engine currentEngine, Consumer<ClientApiService> work) {
@@ -139,14 +139,14 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
         work.accept(service);
     }
 
-    private void resumeLater() {
+    private void scheduleDeferredMessages() {
         if (service.hasDeferredMessages()) {
-            context.loop()
+            context.eventLoop()
                     .schedule(
                             RESUME_DELAY,
                             currentEngine -> {
-                                runOnLoop(currentEngine, ClientApiService::resume);
-                                resumeLater();
+                                runOnLoop(currentEngine, ClientApiService::processDeferredMessages);
+                                scheduleDeferredMessages();
                             });
         }
     }
@@ -200,27 +200,27 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
 
     @Override
     public Optional<String> parameter(String name) {
-        return context.parameter(name);
+        return context.directiveValue(name);
     }
 
     @Override
     public NodeUuid uuid(NodeName node) {
-        return engine.uuid(node);
+        return engine.uuidOf(node);
     }
 
     @Override
     public int weight(NodeName node) {
-        return engine.weight(node);
+        return engine.weightOf(node);
     }
 
     @Override
     public String site(NodeName node) {
-        return engine.site(node);
+        return engine.siteOf(node);
     }
 
     @Override
     public List<String> builtInClients() {
-        boolean ipfail = context.configuration().ipfail() == Configuration.Ipfail.BUILT_IN;
+        boolean ipfail = context.configuration().ipfailMode() == Configuration.Ipfail.BUILT_IN;
         return ipfail ? List.of("ipfail") : List.of();
     }
 
@@ -231,11 +231,11 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
 
     @Override
     public boolean isCongested() {
-        return engine.isCongested();
+        return engine.hasAckBacklog();
     }
 
     @Override
-    public void send(List<Message.Text> texts) {
+    public void sendToCluster(List<Message.Text> texts) {
         engine.onScriptMessage(context.now(), texts);
     }
 
@@ -250,17 +250,17 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
     }
 
     @Override
-    public void signal(long pid, int number) {
+    public void signalProcess(long pid, int number) {
         Libc.signal(pid, number);
     }
 
     @Override
     public void enqueue(Runnable work) {
-        context.loop().postAsync(e -> runOnLoop(e, _ -> work.run()));
+        context.eventLoop().postWithoutBlocking(e -> runOnLoop(e, _ -> work.run()));
     }
 
     @Override
-    public void announce(Notice notice) {
+    public void logNotice(Notice notice) {
         Log.write(notice);
     }
 }

@@ -20,65 +20,67 @@ final class CommandEvents {
         boolean dryRun = request instanceof ControlRequest.Fence fence && fence.dryRun();
         return request.isReadOnly() || dryRun
                 ? Optional.empty()
-                : Optional.of(event(request, groups));
+                : Optional.of(toHistoryEvent(request, groups));
     }
 
-    private static HistoryEvent event(ControlRequest request, List<Group> groups) {
+    private static HistoryEvent toHistoryEvent(ControlRequest request, List<Group> groups) {
         return switch (request) {
             case ControlRequest.Standby _, ControlRequest.Takeover _ ->
-                    command("hb_" + request.line());
+                    commandEvent("hb_" + request.toLine());
             case ControlRequest.Move it ->
-                    command("ha move")
-                            .withGroup(group(groups, it.group()))
+                    commandEvent("ha move")
+                            .withGroup(resolveGroupName(groups, it.group()))
                             .withPeer(NodeName.of(it.node()).text())
-                            .withDetail((it.reason() + expiry(it.seconds())).strip());
+                            .withDetail((it.reason() + expirySuffix(it.seconds())).strip());
             case ControlRequest.Clear(String group) ->
-                    command("ha clear").withGroup(group(groups, group));
+                    commandEvent("ha clear").withGroup(resolveGroupName(groups, group));
             case ControlRequest.Fence it ->
-                    command("ha fence").withPeer(NodeName.of(it.node()).text());
+                    commandEvent("ha fence").withPeer(NodeName.of(it.node()).text());
             case ControlRequest.ConfirmFence(String node) ->
-                    command("ha fence-confirm").withPeer(NodeName.of(node).text());
+                    commandEvent("ha fence-confirm").withPeer(NodeName.of(node).text());
             case ControlRequest.Administer it ->
-                    setting(it, groups).withDetail(expiry(it.seconds()).strip());
+                    adminSettingEvent(it, groups).withDetail(expirySuffix(it.seconds()).strip());
             case ControlRequest.Weigh it ->
-                    command(
+                    commandEvent(
                                     it.weight() == ControlRequest.Weigh.CONFIGURED
                                             ? "ha director: configured weight for " + it.server()
                                             : "ha director: weight %d for %s"
                                                     .formatted(it.weight(), it.server()))
-                            .withDetail(expiry(it.seconds()).strip());
-            case ControlRequest.AcceptMembers _ -> command("ha accept-members");
-            case ControlRequest.Restart _ -> command("ha restart");
+                            .withDetail(expirySuffix(it.seconds()).strip());
+            case ControlRequest.AcceptMembers _ -> commandEvent("ha accept-members");
+            case ControlRequest.Restart _ -> commandEvent("ha restart");
             // Several commands send the others, such as stop and reload.
-            default -> command(request.line());
+            default -> commandEvent(request.toLine());
         };
     }
 
-    private static HistoryEvent setting(ControlRequest.Administer it, List<Group> groups) {
-        String group = it.target().isEmpty() ? "" : group(groups, it.target());
+    private static HistoryEvent adminSettingEvent(
+            ControlRequest.Administer it, List<Group> groups) {
+        String group = it.target().isEmpty() ? "" : resolveGroupName(groups, it.target());
         return switch (AdminSetting.Kind.parse(it.kind()).orElseThrow()) {
             case STANDBY ->
-                    command(it.on() ? "ha standby" : "ha online")
+                    commandEvent(it.on() ? "ha standby" : "ha online")
                             .withPeer(
                                     NodeName.isValid(it.target())
                                             ? NodeName.of(it.target()).text()
                                             : "");
-            case DISABLED -> command(it.on() ? "ha disable" : "ha enable").withGroup(group);
+            case DISABLED -> commandEvent(it.on() ? "ha disable" : "ha enable").withGroup(group);
             case MAINTENANCE ->
-                    command(it.on() ? "ha maintenance on" : "ha maintenance off").withGroup(group);
+                    commandEvent(it.on() ? "ha maintenance on" : "ha maintenance off")
+                            .withGroup(group);
         };
     }
 
-    private static HistoryEvent command(String text) {
+    private static HistoryEvent commandEvent(String text) {
         return HistoryEvent.of(EventKind.COMMAND).withSubject(text);
     }
 
-    private static String group(List<Group> groups, String typed) {
+    private static String resolveGroupName(List<Group> groups, String typed) {
         List<Group> found = GroupFinder.findMatches(groups, typed);
         return found.size() == 1 ? found.getFirst().name().text() : typed;
     }
 
-    private static String expiry(long seconds) {
+    private static String expirySuffix(long seconds) {
         return seconds == 0 ? "" : " (for " + seconds + " s)";
     }
 }

@@ -21,7 +21,7 @@ record ConfigOnDisk(ConfigResult files, Optional<Problem> error) {
         ConfigResult files = ConfigReader.read(directory, Optional.empty());
         return new ConfigOnDisk(
                 files,
-                ConfigReader.reloadError(directory, files, context.configuration().policy()));
+                ConfigReader.findReloadError(directory, files, context.configuration().policy()));
     }
 
     /** Empty if there is an error. */

@@ -43,11 +43,12 @@ final class ConfigReloader {
                 .start(
                         () -> {
                             ConfigOnDisk disk = ConfigOnDisk.read(context);
-                            context.loop().post(engine -> reply.accept(apply(engine, disk)));
+                            context.eventLoop()
+                                    .post(engine -> reply.accept(applyOrRefuse(engine, disk)));
                         });
     }
 
-    private ControlAnswer apply(Engine engine, ConfigOnDisk disk) {
+    private ControlAnswer applyOrRefuse(Engine engine, ConfigOnDisk disk) {
         List<Problem> problems = disk.files().problems();
         ConfigProblemLog.log(
                 problems,
@@ -55,9 +56,9 @@ final class ConfigReloader {
                         .anyMatch(it -> Heartbeat3Notes.areRelevantTo(it.version())));
         ControlAnswer answer =
                 disk.usableConfiguration()
-                        .map(changed -> activate(engine, changed))
+                        .map(changed -> applyConfiguration(engine, changed))
                         .orElseGet(() -> refuse(disk.error().orElseThrow().toString()));
-        components.diskCheck().recordReload(disk, answer);
+        components.configFileMonitor().recordReload(disk, answer);
         return answer instanceof ControlAnswer.Ok ? successReply(problems) : answer;
     }
 
@@ -81,20 +82,21 @@ final class ConfigReloader {
         return new ControlAnswer.Refused(reason);
     }
 
-    private ControlAnswer activate(Engine engine, Configuration changed) {
+    private ControlAnswer applyConfiguration(Engine engine, Configuration changed) {
         Configuration old = context.configuration();
         StartupSettings startup = StartupSettings.of(old);
         EngineConfig engineConfig =
                 ConfigMapper.engineConfig(changed, uuid, context.options().manageResources());
         CommandResult prepared =
                 CommandResult.runUnless(
-                        startup.reloadRefusal(changed, components.services().watchdog().isOpen()),
-                        () -> engine.prepareReload(context.now(), engineConfig.policy()));
+                        startup.reloadRefusal(
+                                changed, components.auxiliaryServices().watchdog().isOpen()),
+                        () -> engine.prepareNodeListChange(context.now(), engineConfig.policy()));
         if (prepared instanceof CommandResult.Refused(String reason)) {
             return refuse(reason);
         }
         LinkSet links = components.links();
-        PingLinks pings = components.pings();
+        PingLinks pings = components.pingLinks();
         if (!changed.media().equals(old.media())) {
             LinkSet before = links;
             LinkSet after = components.createLinks(changed);
@@ -118,11 +120,11 @@ final class ConfigReloader {
                                 pingsBefore.close();
                             });
         }
-        startup.deferredChanges(changed)
+        startup.restartRequiredWarnings(changed)
                 .forEach(warning -> context.log(Notice.Level.WARN, warning));
         components.applyConfiguration(changed, links, pings);
-        components.services().applyConfiguration(old);
-        components.addresses().onConfigurationChanged();
+        components.auxiliaryServices().applyConfiguration(old);
+        components.vipManager().onConfigurationChanged();
         components.health().onConfigurationChanged();
         components.director().applyConfiguration();
         components.metrics().applyConfiguration();

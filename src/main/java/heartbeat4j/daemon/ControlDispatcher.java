@@ -46,12 +46,15 @@ final class ControlDispatcher implements ControlHandler {
     public void handle(
             ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
         if (request instanceof ControlRequest.History query) {
-            reply.accept(components.history().answer(query, SocketUser.isPrivileged(client)));
+            reply.accept(
+                    components
+                            .historyService()
+                            .answerQuery(query, SocketUser.isPrivileged(client)));
         } else if (request instanceof ControlRequest.RestartCheck) {
             // It changes nothing, so the history does not record it.
             handle(request, reply);
         } else {
-            handle(request, components.history().record(request, client, reply));
+            handle(request, components.historyService().recordCommand(request, client, reply));
         }
     }
 
@@ -61,29 +64,31 @@ final class ControlDispatcher implements ControlHandler {
             case ControlRequest.Status _ -> requestStatus(reply);
             case ControlRequest.Standby standby ->
                     submitCommand(
-                            new Event.OperatorCommand.Standby(standby.scope().holdings()), reply);
+                            new Event.OperatorCommand.Standby(standby.scope().toHoldings()), reply);
             case ControlRequest.Takeover takeover ->
                     submitCommand(
-                            new Event.OperatorCommand.Takeover(takeover.scope().word()), reply);
+                            new Event.OperatorCommand.Takeover(takeover.scope().keyword()), reply);
             case ControlRequest.Stop _ ->
-                    context.loop()
+                    context.eventLoop()
                             .post(
                                     engine -> {
-                                        components.stop(engine, "requested by an operator");
+                                        components.beginShutdown(
+                                                engine, "requested by an operator");
                                         reply.accept(ControlAnswer.Ok.of("stopping"));
                                     });
-            case ControlRequest.Restart(int seconds) -> restart(seconds, reply);
+            case ControlRequest.Restart(int seconds) -> requestRestart(seconds, reply);
             case ControlRequest.RestartCheck _ -> checkRestart(reply);
-            case ControlRequest.Snapshot _ -> reply.accept(snapshots.answer());
+            case ControlRequest.Snapshot _ -> reply.accept(snapshots.answerRequest());
             case ControlRequest.ScriptErrors _ ->
-                    reply.accept(new ControlAnswer.Ok(effects.resources().errorOutput()));
+                    reply.accept(
+                            new ControlAnswer.Ok(effects.resourceExecutor().failedScriptOutput()));
             case ControlRequest.Reload _ -> reloadHandler.handle(reply);
             case ControlRequest.AcceptMembers _ ->
                     submitCommand(new Event.OperatorCommand.AcceptMembers(), reply);
             case ControlRequest.ConfirmFence(String node) ->
                     submitCommand(new Event.OperatorCommand.ConfirmFence(NodeName.of(node)), reply);
             case ControlRequest.Fence(String node, boolean dryRun) ->
-                    fence(NodeName.of(node), dryRun, reply);
+                    handleFenceRequest(NodeName.of(node), dryRun, reply);
             case ControlRequest.Move(String group, String node, long seconds, String reason) ->
                     submitCommand(
                             new Event.OperatorCommand.Move(
@@ -96,27 +101,27 @@ final class ControlDispatcher implements ControlHandler {
                     submitCommand(new Event.OperatorCommand.Clear(new GroupName(group)), reply);
             case ControlRequest.Administer command ->
                     submitCommand(toAdministerCommand(command), reply);
-            case ControlRequest.Balancer _ -> components.director().view(reply);
+            case ControlRequest.Balancer _ -> components.director().replyWithStatus(reply);
             case ControlRequest.Weigh operatorCommand ->
                     components.director().overrideWeight(operatorCommand, reply);
             case ControlRequest.Parameter(String name) ->
-                    context.loop().post(_ -> reply.accept(parameter(name)));
+                    context.eventLoop().post(_ -> reply.accept(parameterAnswer(name)));
             case ControlRequest.History query ->
-                    reply.accept(components.history().answer(query, false));
+                    reply.accept(components.historyService().answerQuery(query, false));
             case ControlRequest.Debug(int step) -> reply.accept(adjustDebugLevel(step));
             case ControlRequest.Version _ -> reply.accept(ControlAnswer.Ok.of(Version.text()));
             case ControlRequest.Ping _ ->
-                    context.loop().post(_ -> reply.accept(ControlAnswer.Ok.of("pong")));
+                    context.eventLoop().post(_ -> reply.accept(ControlAnswer.Ok.of("pong")));
         }
     }
 
     @Override
-    public Optional<List<String>> run(
+    public Optional<List<String>> runCommandInProcess(
             CommandInvocation call, SocketChannel client, DaemonEndpoint endpoint)
             throws IOException {
         CommandCaller caller =
                 new CommandCaller(
-                        ClientApiAdapter.credentials(client), endpoint, effects.clients());
+                        ClientApiAdapter.readCredentials(client), endpoint, effects.clientApi());
         return context.options().commands().run(call, caller);
     }
 
@@ -130,17 +135,18 @@ final class ControlDispatcher implements ControlHandler {
                 effects.wallSeconds());
     }
 
-    private void fence(NodeName node, boolean dryRun, Consumer<ControlAnswer> reply) {
+    private void handleFenceRequest(NodeName node, boolean dryRun, Consumer<ControlAnswer> reply) {
         if (dryRun) {
-            context.loop()
+            context.eventLoop()
                     .post(
                             engine ->
                                     components
-                                            .services()
+                                            .auxiliaryServices()
                                             .fencer()
                                             .dryRun(
                                                     node,
-                                                    engine.fenceAdvice(context.now(), node),
+                                                    engine.explainFenceDecision(
+                                                            context.now(), node),
                                                     reply));
         } else {
             submitCommand(new Event.OperatorCommand.Fence(node), reply);
@@ -149,40 +155,50 @@ final class ControlDispatcher implements ControlHandler {
 
     private void submitCommand(
             Event.OperatorCommand operatorCommand, Consumer<ControlAnswer> reply) {
-        context.loop()
+        context.eventLoop()
                 .post(
                         engine ->
                                 engine.onOperatorCommand(
-                                        context.now(), effects.register(reply), operatorCommand));
+                                        context.now(),
+                                        effects.registerReplyCallback(reply),
+                                        operatorCommand));
     }
 
-    private void restart(int seconds, Consumer<ControlAnswer> reply) {
+    private void requestRestart(int seconds, Consumer<ControlAnswer> reply) {
         Optional<String> obstacle =
-                RestartPrecheck.hostObstacle(context)
-                        .or(() -> RestartPrecheck.configObstacle(context));
+                RestartPrecheck.hostRefusalReason(context)
+                        .or(() -> RestartPrecheck.configRefusalReason(context));
         if (obstacle.isPresent()) {
             reply.accept(new ControlAnswer.Refused(obstacle.get()));
         } else {
-            context.loop()
-                    .post(e -> e.requestRestart(context.now(), effects.register(reply), seconds));
+            context.eventLoop()
+                    .post(
+                            e ->
+                                    e.requestRestart(
+                                            context.now(),
+                                            effects.registerReplyCallback(reply),
+                                            seconds));
         }
     }
 
     /** The files are examined here, so that a slow disk does not delay the event loop. */
     private void checkRestart(Consumer<ControlAnswer> reply) {
-        Optional<String> hostObstacle = RestartPrecheck.hostObstacle(context);
-        Optional<String> configObstacle = RestartPrecheck.configObstacle(context);
-        context.loop()
-                .post(engine -> reply.accept(restartVerdict(engine, hostObstacle, configObstacle)));
+        Optional<String> hostObstacle = RestartPrecheck.hostRefusalReason(context);
+        Optional<String> configObstacle = RestartPrecheck.configRefusalReason(context);
+        context.eventLoop()
+                .post(
+                        engine ->
+                                reply.accept(
+                                        restartCheckAnswer(engine, hostObstacle, configObstacle)));
     }
 
     /** Changed or invalid files only require a failover first, if another node can take over. */
-    private ControlAnswer restartVerdict(
+    private ControlAnswer restartCheckAnswer(
             Engine engine, Optional<String> hostObstacle, Optional<String> configObstacle) {
         boolean lastOwner = engine.restartRules().isLastPossibleOwner(context.now());
         Optional<String> obstacle =
                 hostObstacle
-                        .or(() -> engine.restartRules().obstacle(context.now()))
+                        .or(() -> engine.restartRules().refusalReason(context.now()))
                         .or(() -> configObstacle.filter(_ -> lastOwner));
         if (obstacle.isPresent()) {
             return new ControlAnswer.Refused(obstacle.get());
@@ -194,16 +210,18 @@ final class ControlDispatcher implements ControlHandler {
         if (statusRequests.add(reply)) {
             // This must not use post(): an interrupt would lose the event, and all later requests
             // wait for it.
-            context.loop().postAsync(engine -> statusRequests.answerAll(() -> status(engine)));
+            context.eventLoop()
+                    .postWithoutBlocking(
+                            engine -> statusRequests.answerAll(() -> statusAnswer(engine)));
         }
     }
 
-    private ControlAnswer status(Engine engine) {
-        return ControlAnswer.Ok.of(StatusJson.write(components.status(engine)));
+    private ControlAnswer statusAnswer(Engine engine) {
+        return ControlAnswer.Ok.of(StatusJson.write(components.buildStatus(engine)));
     }
 
-    private ControlAnswer parameter(String name) {
-        return context.parameter(name)
+    private ControlAnswer parameterAnswer(String name) {
+        return context.directiveValue(name)
                 .<ControlAnswer>map(ControlAnswer.Ok::of)
                 .orElseGet(() -> new ControlAnswer.Refused("parameter " + name + " is not set"));
     }

@@ -65,7 +65,7 @@ public final class Daemon {
 
     /** Runs until the daemon has stopped; returns the exit code of the process. */
     public static int run(DaemonOptions options) {
-        return DaemonProcess.run(options, process -> new Daemon(options, process).start());
+        return DaemonProcess.run(options, process -> new Daemon(options, process).startAndRun());
     }
 
     /** The pid of the running daemon, whether heartbeat4j or Heartbeat 3. */
@@ -83,12 +83,12 @@ public final class Daemon {
         return PidFile.isHeartbeat3(pid, mainClass);
     }
 
-    private int start() throws StartRefusal, InterruptedException {
+    private int startAndRun() throws StartRefusal, InterruptedException {
         ConfigResult.Accepted files = readConfiguration();
         Configuration configuration = files.configuration();
         process.claimPidFile(
                 options.paths().pidFile(), "heartbeat: already running", "ha restart --stop");
-        process.logTo(LogSetup.asConfigured(options, configuration));
+        process.replaceJournal(LogSetup.openConfiguredJournal(options, configuration));
         logStart(files);
         createDirectories();
         NodeUuid uuid = loadUuid(configuration);
@@ -96,42 +96,43 @@ public final class Daemon {
         DaemonComponents components = new DaemonComponents(context, process.systemd());
         RealEffects effects = new RealEffects(context, components);
         Generation generation =
-                effects.nextGeneration(Generation.UNKNOWN).orElseThrow(StartRefusal::alreadyLogged);
+                effects.allocateNextGeneration(Generation.UNKNOWN)
+                        .orElseThrow(StartRefusal::alreadyLogged);
         process.log(INFO, "Heartbeat generation: " + generation);
-        components.history().recorder().onDaemonStarted(generation.number(), Version.text());
-        closeAtEnd(components, effects);
-        components.addresses().onConfigurationChanged();
+        components.historyService().recorder().onDaemonStarted(generation.number(), Version.text());
+        registerCloseables(components, effects);
+        components.vipManager().onConfigurationChanged();
         startLinks(components);
         ConfigReloader reloader = new ConfigReloader(context, components, uuid);
         openControlChannels(context, components, effects, reloader);
-        listenToSignals(context, components, reloader);
-        process.closeAtEnd(components.metrics());
+        installSignalHandlers(context, components, reloader);
+        process.closeOnExit(components.metrics());
         components.metrics().start();
-        process.closeAtEnd(components.diskCheck());
-        components.diskCheck().start();
+        process.closeOnExit(components.configFileMonitor());
+        components.configFileMonitor().start();
         // All slow steps come before the engine first reads the clock.
         enableRealtime(context);
-        components.services().watchdog().open();
+        components.auxiliaryServices().watchdog().open();
         NetworkEventDispatcher network =
                 new NetworkEventDispatcher(
                         context,
                         components.interfaces(),
                         components.leases(),
-                        components.addresses(),
+                        components.vipManager(),
                         components.health());
-        process.closeAtEnd(network);
+        process.closeOnExit(network);
         network.start();
         components.health().onConfigurationChanged();
         components.director().applyConfiguration();
-        List<Group> leftRunning = components.markers().readAll(configuration.groups());
-        List<AddressEvent> adopted = components.leases().adopt(leftRunning);
+        List<Group> leftRunning = components.groupMarkers().readAll(configuration.groups());
+        List<AddressEvent> adopted = components.leases().adoptLeftoverAddresses(leftRunning);
         process.reportReady();
         if (process.systemd().notifyReady() instanceof Outcome.Failed(String reason)) {
             process.log(WARN, reason);
         }
-        process.systemd().setDeadtime(configuration.timing().deadtime());
+        process.systemd().limitWatchdogToDeadtime(configuration.timing().deadtime());
         Engine engine =
-                Engine.begin(
+                Engine.create(
                         context.now(),
                         ConfigMapper.engineConfig(configuration, uuid, options.manageResources()),
                         generation,
@@ -152,21 +153,21 @@ public final class Daemon {
         }
     }
 
-    private void closeAtEnd(DaemonComponents components, RealEffects effects) {
-        process.closeAtEnd(components.history().history());
+    private void registerCloseables(DaemonComponents components, RealEffects effects) {
+        process.closeOnExit(components.historyService().history());
         // Closed when every message that peers wait for has been sent.
-        process.closeAtEnd(components.health());
-        process.closeAtEnd(components.director());
-        process.closeAtEnd(() -> components.links().close());
-        process.closeAtEnd(components.serialLinks());
-        process.closeAtEnd(() -> components.pings().close());
+        process.closeOnExit(components.health());
+        process.closeOnExit(components.director());
+        process.closeOnExit(() -> components.links().close());
+        process.closeOnExit(components.serialLinks());
+        process.closeOnExit(() -> components.pingLinks().close());
         // Closed after the respawned programs, which would report the lost connection.
-        process.closeAtEnd(effects.clients());
-        process.closeAtEnd(() -> components.silentPeers().close());
-        process.closeAtEnd(() -> components.services().close());
-        process.closeAtEnd(() -> components.leases().close());
-        process.closeAtEnd(effects.resources());
-        process.closeAtEnd(components.addresses());
+        process.closeOnExit(effects.clientApi());
+        process.closeOnExit(() -> components.silentPeerDiagnosis().close());
+        process.closeOnExit(() -> components.auxiliaryServices().close());
+        process.closeOnExit(() -> components.leases().close());
+        process.closeOnExit(effects.resourceExecutor());
+        process.closeOnExit(components.vipManager());
     }
 
     private int runEventLoop(
@@ -176,25 +177,25 @@ public final class Daemon {
             Configuration configuration)
             throws InterruptedException {
         new HostProblemRelay(context, components).schedule();
-        context.loop()
+        context.eventLoop()
                 .run(
                         engine,
-                        components.services().watchdog()::feed,
+                        components.auxiliaryServices().watchdog()::feed,
                         () -> {
-                            notifyWatchdog(context);
-                            components.sampleGroups(engine);
+                            pingSystemdWatchdog(context);
+                            components.sampleGroupPlacements(engine);
                         });
-        components.services().watchdog().disarm();
+        components.auxiliaryServices().watchdog().closeDeviceOnExit();
         process.systemd().notifyStopping();
         process.log(INFO, configuration.self() + " Heartbeat shutdown complete.");
         return 0;
     }
 
-    private void notifyWatchdog(DaemonContext context) {
+    private void pingSystemdWatchdog(DaemonContext context) {
         process.systemd().pingWatchdog(context.now(), reason -> process.log(WARN, reason));
     }
 
-    private void checkReadable() throws StartRefusal {
+    private void requireReadableConfigFiles() throws StartRefusal {
         Path directory = options.paths().configuration();
         for (String name :
                 List.of(ConfigFiles.HA_CF, ConfigFiles.AUTHKEYS, ConfigFiles.HARESOURCES)) {
@@ -209,7 +210,7 @@ public final class Daemon {
     }
 
     private ConfigResult.Accepted readConfiguration() throws StartRefusal {
-        checkReadable();
+        requireReadableConfigFiles();
         ConfigResult checked = ConfigReader.read(options.paths().configuration(), Optional.empty());
         return switch (checked) {
             case ConfigResult.Rejected(List<Problem> problems) -> {
@@ -237,7 +238,7 @@ public final class Daemon {
         if (configuration.daemon().uuidFrom() == Configuration.Source.NODENAME) {
             return UuidFile.fromNodeName(configuration.self().text());
         }
-        return switch (new UuidFile(options.paths().state().resolve("hb_uuid")).read()) {
+        return switch (new UuidFile(options.paths().state().resolve("hb_uuid")).readOrCreate()) {
             case UuidFile.Identity.Known(NodeUuid uuid, Optional<String> notice) -> {
                 notice.ifPresent(text -> process.log(WARN, text));
                 yield uuid;
@@ -249,7 +250,7 @@ public final class Daemon {
 
     private static void startLinks(DaemonComponents components) throws StartRefusal {
         components.serialLinks().applyConfiguration();
-        boolean fatal = !components.pings().start().isEmpty();
+        boolean fatal = !components.pingLinks().start().isEmpty();
         for (LinkSet.Unopened unopened : components.links().start()) {
             fatal |= unopened.failure().kind().isFatalAtStart();
         }
@@ -265,29 +266,33 @@ public final class Daemon {
             RealEffects effects,
             ConfigReloader reloader)
             throws StartRefusal {
-        process.require(
+        process.requireOpenAndRegister(
                 ControlServer.open(
                         options.paths().controlSocket(),
                         new ControlDispatcher(context, components, effects, reloader),
                         client -> PeerCredentials.of(client).uid()));
-        process.require(
+        process.requireOpenAndRegister(
                 Fifo.open(
                         options.paths().fifo(),
-                        texts -> context.loop().post(e -> e.onScriptMessage(context.now(), texts)),
+                        texts ->
+                                context.eventLoop()
+                                        .post(e -> e.onScriptMessage(context.now(), texts)),
                         warning -> process.log(WARN, warning)));
         // The history starts last, so that a daemon that refuses to start records no event.
-        components.history().history().start();
+        components.historyService().history().start();
     }
 
-    private void listenToSignals(
+    private void installSignalHandlers(
             DaemonContext context, DaemonComponents components, ConfigReloader reloader) {
-        process.handleSignal(
+        process.installSignalHandler(
                 Signals.Name.TERM,
-                () -> context.loop().post(engine -> components.stop(engine, "signal TERM")));
-        process.handleSignal(Signals.Name.HUP, () -> reloader.reload(_ -> {}));
-        process.handleSignal(Signals.Name.INT, () -> {});
-        process.handleSignal(Signals.Name.USR1, () -> adjustDebugLevel(1));
-        process.handleSignal(Signals.Name.USR2, () -> adjustDebugLevel(-1));
+                () ->
+                        context.eventLoop()
+                                .post(engine -> components.beginShutdown(engine, "signal TERM")));
+        process.installSignalHandler(Signals.Name.HUP, () -> reloader.reload(_ -> {}));
+        process.installSignalHandler(Signals.Name.INT, () -> {});
+        process.installSignalHandler(Signals.Name.USR1, () -> adjustDebugLevel(1));
+        process.installSignalHandler(Signals.Name.USR2, () -> adjustDebugLevel(-1));
     }
 
     private void adjustDebugLevel(int step) {
@@ -299,10 +304,10 @@ public final class Daemon {
 
     /** Called on the event loop's thread, whose latency decides whether heartbeats are on time. */
     private void enableRealtime(DaemonContext context) {
-        if (context.priority().isEmpty()) {
+        if (context.realtimePriority().isEmpty()) {
             return;
         }
-        int priority = context.priority().getAsInt();
+        int priority = context.realtimePriority().getAsInt();
         for (Outcome outcome :
                 List.of(
                         Libc.setRealtimePriority(priority),

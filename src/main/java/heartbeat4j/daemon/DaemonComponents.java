@@ -90,7 +90,7 @@ final class DaemonComponents implements LinkListener {
         runner =
                 new ScriptRunner(
                         context.options().paths().state(), runDirectory.resolve("scripts"));
-        runner.reapedOrphans().forEach(context::logOrphan);
+        runner.reapedOrphans().forEach(context::logOrphanedScript);
         hooks =
                 new HookRunner(
                         etc.resolve("rc.d"),
@@ -123,7 +123,7 @@ final class DaemonComponents implements LinkListener {
 
     @Override
     public void onThreadStart() {
-        context.enableRealtime();
+        context.makeCurrentThreadRealtime();
     }
 
     private void logHookFailure(HookRunner.Report report) {
@@ -139,17 +139,17 @@ final class DaemonComponents implements LinkListener {
 
     LinkSet createLinks(Configuration changed) {
         return new LinkSet(
-                ConfigMapper.media(changed),
+                ConfigMapper.udpMedia(changed),
                 new LinkDevices(context::isVirtualIp),
                 this,
                 () -> context.now().nanos());
     }
 
     PingLinks createPingLinks(Configuration changed) {
-        return new PingLinks(ConfigMapper.pings(changed), context.loop(), context::now);
+        return new PingLinks(ConfigMapper.pingTargets(changed), context.eventLoop(), context::now);
     }
 
-    ScriptRunner runner() {
+    ScriptRunner scriptRunner() {
         return runner;
     }
 
@@ -157,15 +157,15 @@ final class DaemonComponents implements LinkListener {
         return hooks;
     }
 
-    GroupMarkerFiles markers() {
+    GroupMarkerFiles groupMarkers() {
         return markers;
     }
 
-    GenerationFile generations() {
+    GenerationFile generationFile() {
         return generations;
     }
 
-    AuxiliaryServices services() {
+    AuxiliaryServices auxiliaryServices() {
         return services;
     }
 
@@ -181,7 +181,7 @@ final class DaemonComponents implements LinkListener {
         return metrics;
     }
 
-    DiskCheck diskCheck() {
+    DiskCheck configFileMonitor() {
         return diskCheck;
     }
 
@@ -189,11 +189,11 @@ final class DaemonComponents implements LinkListener {
         return leases;
     }
 
-    VipManager addresses() {
+    VipManager vipManager() {
         return vips;
     }
 
-    HistoryService history() {
+    HistoryService historyService() {
         return history;
     }
 
@@ -201,7 +201,7 @@ final class DaemonComponents implements LinkListener {
         return interfaces;
     }
 
-    SilentPeerDiagnosis silentPeers() {
+    SilentPeerDiagnosis silentPeerDiagnosis() {
         return silentPeers;
     }
 
@@ -209,7 +209,7 @@ final class DaemonComponents implements LinkListener {
         return links;
     }
 
-    void send(byte[] packet) {
+    void sendOnUdpLinks(byte[] packet) {
         lastSent = Optional.of(packet);
         links.send(packet);
     }
@@ -218,7 +218,7 @@ final class DaemonComponents implements LinkListener {
         return serialLinks;
     }
 
-    PingLinks pings() {
+    PingLinks pingLinks() {
         return pings;
     }
 
@@ -231,7 +231,7 @@ final class DaemonComponents implements LinkListener {
     }
 
     /** On the loop's thread. */
-    void stop(Engine engine, String reason) {
+    void beginShutdown(Engine engine, String reason) {
         // Before the groups stop, which may take long.
         systemd.notifyStopping();
         services.beginShutdown();
@@ -251,8 +251,8 @@ final class DaemonComponents implements LinkListener {
         }
         LinkName link = new LinkName(packet.link());
         boolean queued =
-                context.loop()
-                        .offer(
+                context.eventLoop()
+                        .offerPacket(
                                 packet.sender(),
                                 bytes.length,
                                 engine ->
@@ -261,7 +261,9 @@ final class DaemonComponents implements LinkListener {
                                                 bytes,
                                                 link,
                                                 packet.sender().getHostAddress(),
-                                                result -> diagnose(result, packet.sender())));
+                                                result ->
+                                                        notifySilentPeerDiagnosis(
+                                                                result, packet.sender())));
         if (!queued) {
             String from = packet.sender().getHostAddress();
             onPacketDropped(
@@ -270,7 +272,7 @@ final class DaemonComponents implements LinkListener {
     }
 
     /** On the loop's thread. */
-    private void diagnose(SignedMessageCodec.Result result, InetAddress sender) {
+    private void notifySilentPeerDiagnosis(SignedMessageCodec.Result result, InetAddress sender) {
         switch (result) {
             case SignedMessageCodec.Result.Accepted(Message message) ->
                     silentPeers.onMessage(message, sender);
@@ -310,74 +312,77 @@ final class DaemonComponents implements LinkListener {
     // ---- status ----
 
     /** On the loop's thread, in each iteration. */
-    void sampleGroups(Engine engine) {
-        groupAges.sample(context.now(), now -> observeGroups(engine, now));
+    void sampleGroupPlacements(Engine engine) {
+        groupAges.sample(context.now(), now -> recordPlacements(engine, now));
     }
 
-    private List<GroupPlacement> observeGroups(Engine engine, Moment now) {
-        List<GroupPlacement> placements = engine.placements(now);
-        history().recorder().observePlacements(now, placements);
+    private List<GroupPlacement> recordPlacements(Engine engine, Moment now) {
+        List<GroupPlacement> placements = engine.groupPlacements(now);
+        historyService().recorder().observePlacements(now, placements);
         return placements;
     }
 
-    StatusDocument status(Engine engine) {
+    StatusDocument buildStatus(Engine engine) {
         Moment now = context.now();
         Status status = engine.status(now);
         List<StatusDocument.Counters> linkCounters =
-                linkCounts().entrySet().stream()
+                packetCountsByLink().entrySet().stream()
                         .map(e -> new StatusDocument.Counters(e.getKey(), e.getValue()))
                         .toList();
         StatusDocument.DaemonState daemonState =
                 new StatusDocument.DaemonState(
                         Version.text(),
                         ProcessHandle.current().pid(),
-                        parameters(),
+                        configParameters(),
                         linkCounters,
-                        helpers(status.fences(), engine),
+                        helperStatusRows(status.fences(), engine),
                         director().summary(),
-                        vips.view(engine),
+                        vips.statusRows(engine),
                         health.scheduler()::millisUntilNextRun,
                         health.notifyStatuses(),
                         counters.nonZeroCounts(),
-                        ignoredCounts(engine));
-        groupAges.update(now, observeGroups(engine, now));
+                        ignoredMessageCounts(engine));
+        groupAges.update(now, recordPlacements(engine, now));
         return StatusDocument.of(status, now, daemonState, groupAges);
     }
 
-    List<StatusDocument.Helper> helpers(List<Status.Fence> pendingFences, Engine engine) {
-        List<StatusDocument.Helper> helpers = new ArrayList<>(services.view(pendingFences, engine));
-        helpers.addAll(metrics.view().stream().toList());
-        helpers.addAll(diskCheck.view());
+    List<StatusDocument.Helper> helperStatusRows(List<Status.Fence> pendingFences, Engine engine) {
+        List<StatusDocument.Helper> helpers =
+                new ArrayList<>(services.statusRows(pendingFences, engine));
+        helpers.addAll(metrics.statusRow().stream().toList());
+        helpers.addAll(diskCheck.statusRows());
         return helpers;
     }
 
-    private SortedMap<String, Long> ignoredCounts(Engine engine) {
-        SortedMap<String, Long> ignored = new TreeMap<>(engine.ignoredCounts());
+    private SortedMap<String, Long> ignoredMessageCounts(Engine engine) {
+        SortedMap<String, Long> ignored = new TreeMap<>(engine.ignoredMessageCounts());
         if (loopedBack.get() > 0) {
             ignored.merge(Membership.OWN_PACKET, loopedBack.get(), Long::sum);
         }
         return ignored;
     }
 
-    private SortedMap<String, String> parameters() {
+    private SortedMap<String, String> configParameters() {
         return new TreeMap<>(context.configuration().parameters());
     }
 
     /** The packets dropped since startup, by reason. */
-    Counters counters() {
+    Counters dropCounters() {
         return counters;
     }
 
     /** The packet counters of each link. */
-    private Map<String, SortedMap<String, Long>> linkCounts() {
+    private Map<String, SortedMap<String, Long>> packetCountsByLink() {
         Map<String, SortedMap<String, Long>> all = new TreeMap<>();
-        links.links().forEach(link -> all.put(link.toString(), values(link.counts())));
-        serialLinks.counts().forEach((line, counts) -> all.put(line, values(counts)));
-        pings.counts().forEach((line, counts) -> all.put(line, values(counts)));
+        links.links().forEach(link -> all.put(link.toString(), countsByName(link.packetCounts())));
+        serialLinks
+                .packetCountsByLink()
+                .forEach((line, counts) -> all.put(line, countsByName(counts)));
+        pings.packetCountsByLink().forEach((line, counts) -> all.put(line, countsByName(counts)));
         return all;
     }
 
-    private static SortedMap<String, Long> values(LinkCounts counts) {
+    private static SortedMap<String, Long> countsByName(LinkCounts counts) {
         SortedMap<String, Long> values = new TreeMap<>();
         values.put("sent", counts.sent());
         values.put("received", counts.received());

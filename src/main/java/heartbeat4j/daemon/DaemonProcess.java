@@ -33,7 +33,7 @@ public final class DaemonProcess {
 
     private DaemonProcess(DaemonOptions options) {
         this.options = options;
-        journal = LogSetup.beforeConfiguration(options);
+        journal = LogSetup.openStartupJournal(options);
         JournalProvider.install(journal);
     }
 
@@ -47,7 +47,8 @@ public final class DaemonProcess {
     /** Runs the work, closes its resources in reverse order and returns the exit code. */
     public static int run(DaemonOptions options, Work work) {
         // Before the log is opened, which already makes native calls.
-        Optional<String> unsupported = Architecture.refusal(System.getProperty("os.arch"));
+        Optional<String> unsupported =
+                Architecture.unsupportedReason(System.getProperty("os.arch"));
         if (unsupported.isPresent()) {
             System.err.println("heartbeat: " + unsupported.get());
             return Daemon.EXIT_CONFIGURATION;
@@ -86,7 +87,7 @@ public final class DaemonProcess {
     }
 
     /** Replaces the startup log with the configured one. */
-    public void logTo(Journal configured) {
+    public void replaceJournal(Journal configured) {
         journal.close();
         journal = configured;
         JournalProvider.install(journal);
@@ -105,16 +106,16 @@ public final class DaemonProcess {
      */
     public void claimPidFile(Path pidFile, String message, String stopCommand) throws StartRefusal {
         switch (PidFile.claim(pidFile, options.mainClass())) {
-            case PidFile.Claim.Claimed(PidFile file) -> closeAtEnd(file);
+            case PidFile.Claim.Claimed(PidFile file) -> closeOnExit(file);
             case PidFile.Claim.AlreadyRunning(long pid) ->
-                    throw alreadyRunning(message + " [pid " + pid + "].", stopCommand);
+                    throw alreadyRunningRefusal(message + " [pid " + pid + "].", stopCommand);
             case PidFile.Claim.Failed(String reason) ->
                     throw new StartRefusal(Daemon.EXIT_FAILED, ERROR, reason);
         }
     }
 
-    private StartRefusal alreadyRunning(String message, String stopCommand) {
-        if (!systemd.isPresent()) {
+    private StartRefusal alreadyRunningRefusal(String message, String stopCommand) {
+        if (!systemd.isRunningUnderSystemd()) {
             return new StartRefusal(0, INFO, message);
         }
         String advice = " systemd did not start it. Stop it with \"%s\", then start the unit.";
@@ -123,10 +124,11 @@ public final class DaemonProcess {
     }
 
     /** Registers a required socket or pipe; refuses to start if it could not be opened. */
-    public void require(OpenResult<? extends AutoCloseable> socket) throws StartRefusal {
+    public void requireOpenAndRegister(OpenResult<? extends AutoCloseable> socket)
+            throws StartRefusal {
         switch (socket) {
             case OpenResult.Ready<? extends AutoCloseable>(AutoCloseable ready) ->
-                    closeAtEnd(ready);
+                    closeOnExit(ready);
             case OpenResult.Failed<? extends AutoCloseable>(String reason) ->
                     throw new StartRefusal(Daemon.EXIT_FAILED, ERROR, reason);
         }
@@ -135,17 +137,17 @@ public final class DaemonProcess {
     /** Reports that startup is complete; from now on an upgrade may replace the jars. */
     public void reportReady() throws InterruptedException {
         preloader.await();
-        Readiness.report();
+        Readiness.notifyLauncherAndDetach();
     }
 
-    public void closeAtEnd(AutoCloseable closeable) {
+    public void closeOnExit(AutoCloseable closeable) {
         closeables.push(closeable);
     }
 
     /** Handles a signal on a new thread, so that the handler may block. */
-    public void handleSignal(Signals.Name signal, Runnable handler) {
+    public void installSignalHandler(Signals.Name signal, Runnable handler) {
         Runnable asyncHandler = () -> Thread.ofPlatform().daemon().start(handler);
-        if (Signals.handle(signal, asyncHandler) instanceof Outcome.Failed(String reason)) {
+        if (Signals.installHandler(signal, asyncHandler) instanceof Outcome.Failed(String reason)) {
             log(WARN, reason);
         }
     }

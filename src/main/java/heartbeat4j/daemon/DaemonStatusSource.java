@@ -36,7 +36,7 @@ final class DaemonStatusSource implements StatusSource {
     @Override
     public CompletableFuture<NodeState> requestNodeState() {
         CompletableFuture<NodeState> answer = new CompletableFuture<>();
-        context.loop().postAsync(engine -> read(engine, answer));
+        context.eventLoop().postWithoutBlocking(engine -> completeWithNodeState(engine, answer));
         return answer;
     }
 
@@ -44,19 +44,19 @@ final class DaemonStatusSource implements StatusSource {
      * After a stall the core still owns groups that a peer has taken over, until its timers have
      * run. The loop runs them before it handles an event that is queued now.
      */
-    private void read(Engine engine, CompletableFuture<NodeState> answer) {
+    private void completeWithNodeState(Engine engine, CompletableFuture<NodeState> answer) {
         // A takeover needs a stall of at least half of deadtime.
         Duration overdueMax = Durations.divide(context.configuration().timing().deadtime(), 4);
         if (now().hasReached(engine.wakeAt().plus(overdueMax))) {
-            context.loop().postAsync(later -> read(later, answer));
+            context.eventLoop().postWithoutBlocking(later -> completeWithNodeState(later, answer));
             return;
         }
         try {
             answer.complete(
                     new NodeState(
-                            components.status(engine),
+                            components.buildStatus(engine),
                             context.configuration().groups(),
-                            engine.isSilent(),
+                            engine.areHeartbeatsSuspended(),
                             context.configuration().parameter(Directive.CLUSTER).orElse(""),
                             context.configuration().quorum().witnesses()));
         } catch (RuntimeException e) {
@@ -67,11 +67,11 @@ final class DaemonStatusSource implements StatusSource {
 
     @Override
     public CompletableFuture<List<DirectorView.Service>> requestVirtualServices() {
-        return components.director().services();
+        return components.director().requestServiceViews();
     }
 
     @Override
     public List<Failover> failovers() {
-        return components.history().history().recentFailovers();
+        return components.historyService().history().recentFailovers();
     }
 }

@@ -60,29 +60,31 @@ final class DiskCheck implements AutoCloseable {
     DiskCheck(DaemonContext context, DirectorManager director) {
         this.context = context;
         this.director = director;
-        validatedAttributes = attributes();
+        validatedAttributes = readConfigFileAttributes();
     }
 
     void start() {
         long seconds = INTERVAL.toSeconds();
-        var _ = executor.scheduleWithFixedDelay(this::check, seconds, seconds, TimeUnit.SECONDS);
+        var _ =
+                executor.scheduleWithFixedDelay(
+                        this::checkFilesAndStateDirectory, seconds, seconds, TimeUnit.SECONDS);
     }
 
-    private void check() {
+    private void checkFilesAndStateDirectory() {
         rounds++;
         boolean full = rounds % ROUNDS_PER_FULL_CHECK == 0;
         Optional<String> unwritable =
                 WriteProbe.stateUnwritableReason(
                         context.options().paths(), full || stateFinding.isPresent());
-        context.loop().post(_ -> reportState(unwritable));
+        context.eventLoop().post(_ -> updateStateDirectoryFinding(unwritable));
         director.validateChangedFiles();
-        List<Map<String, Object>> attributes = attributes();
+        List<Map<String, Object>> attributes = readConfigFileAttributes();
         if (full || configurationFinding.isPresent() || !attributes.equals(validatedAttributes)) {
-            validate(attributes);
+            validateConfigFiles(attributes);
         }
     }
 
-    private List<Map<String, Object>> attributes() {
+    private List<Map<String, Object>> readConfigFileAttributes() {
         Path directory = context.options().paths().configuration();
         return FILES.stream().map(directory::resolve).map(DiskCheck::attributesOf).toList();
     }
@@ -97,16 +99,16 @@ final class DiskCheck implements AutoCloseable {
     }
 
     /** Discards the result if the files were edited or reloaded meanwhile. */
-    private void validate(List<Map<String, Object>> attributes) {
+    private void validateConfigFiles(List<Map<String, Object>> attributes) {
         int reloadsBefore = reloads.get();
         ConfigOnDisk disk = ConfigOnDisk.read(context);
-        if (attributes.equals(attributes())) {
+        if (attributes.equals(readConfigFileAttributes())) {
             validatedAttributes = attributes;
-            context.loop()
+            context.eventLoop()
                     .post(
                             _ -> {
                                 if (reloads.get() == reloadsBefore) {
-                                    reportConfiguration(disk);
+                                    updateConfigurationFinding(disk);
                                 }
                             });
         }
@@ -119,15 +121,15 @@ final class DiskCheck implements AutoCloseable {
                 disk.error().isEmpty() && answer instanceof ControlAnswer.Refused(String reason)
                         ? Optional.of("the reload was refused: " + reason)
                         : Optional.empty();
-        reportConfiguration(disk);
+        updateConfigurationFinding(disk);
     }
 
-    private void reportConfiguration(ConfigOnDisk disk) {
+    private void updateConfigurationFinding(ConfigOnDisk disk) {
         if (disk.usableConfiguration().filter(this::isAlwaysReloadable).isPresent()) {
             refusedChange = Optional.empty();
         }
         Optional<String> found =
-                disk.error().map(DiskCheck::describePosition).or(() -> refusedChange);
+                disk.error().map(DiskCheck::describeErrorLocation).or(() -> refusedChange);
         if (found.isPresent() && !found.equals(configurationFinding)) {
             String cause = disk.error().map(Problem::toString).orElse(found.get());
             context.log(Notice.Level.WARN, "The configuration on disk is unusable: " + cause);
@@ -145,13 +147,13 @@ final class DiskCheck implements AutoCloseable {
     }
 
     /** Any user may read the status, and the text of an error may quote a password. */
-    private static String describePosition(Problem error) {
+    private static String describeErrorLocation(Problem error) {
         return error.file()
                 + " has an error"
                 + (error.line() == 0 ? "" : " in line " + error.line());
     }
 
-    private void reportState(Optional<String> found) {
+    private void updateStateDirectoryFinding(Optional<String> found) {
         if (found.isPresent() && stateFinding.isEmpty()) {
             context.log(Notice.Level.WARN, "The state directory is not writable: " + found.get());
         } else if (found.isEmpty() && stateFinding.isPresent()) {
@@ -161,10 +163,13 @@ final class DiskCheck implements AutoCloseable {
     }
 
     /** One row for each finding. */
-    List<StatusDocument.Helper> view() {
+    List<StatusDocument.Helper> statusRows() {
         List<StatusDocument.Helper> rows = new ArrayList<>();
         configurationFinding
-                .or(() -> director.refusedFile().map(file -> "the load balancer refuses " + file))
+                .or(
+                        () ->
+                                director.firstUnloadableFile()
+                                        .map(file -> "the load balancer refuses " + file))
                 .map(
                         reason ->
                                 new StatusDocument.Helper(

@@ -60,7 +60,7 @@ final class HistoryService {
                         context.options().paths().state(),
                         line -> context.log(Notice.Level.WARN, line));
         this.recorder = new StepRecorder(history);
-        this.exchange = new PeerHistoryExchange(self, this::redactedPage, this::send);
+        this.exchange = new PeerHistoryExchange(self, this::redactedPage, this::sendOutOfBand);
     }
 
     History history() {
@@ -74,15 +74,16 @@ final class HistoryService {
 
     /** On any thread. */
     void onAddressAnnounced(Resource address) {
-        context.runLater(() -> history.runGuarded(() -> recorder.onAddressAnnounced(address)));
+        context.runOnEventLoop(
+                () -> history.runCatchingErrors(() -> recorder.onAddressAnnounced(address)));
     }
 
     private String redactedPage(long seconds, long before) {
-        return history.redactedPage(seconds, before, context.configuration().groups());
+        return history.encodeRedactedPage(seconds, before, context.configuration().groups());
     }
 
-    private void send(List<Message.Text> fields) {
-        context.loop().post(engine -> engine.sendOutOfBand(context.now(), MESSAGE, fields));
+    private void sendOutOfBand(List<Message.Text> fields) {
+        context.eventLoop().post(engine -> engine.sendOutOfBand(context.now(), MESSAGE, fields));
     }
 
     /** Handles an out-of-band message from a peer, on the loop's thread. */
@@ -90,18 +91,18 @@ final class HistoryService {
         if (message.body().equals(MESSAGE)) {
             String peer = message.header().source().text();
             long generation = message.header().generation().number();
-            history.runGuarded(() -> exchange.onMessage(peer, generation, message.extra()));
+            history.runCatchingErrors(() -> exchange.onMessage(peer, generation, message.extra()));
         }
     }
 
     /** Records a request that changes state; returns the callback that also records a refusal. */
-    Consumer<ControlAnswer> record(
+    Consumer<ControlAnswer> recordCommand(
             ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
         List<HistoryEvent> command = new ArrayList<>();
-        history.runGuarded(
+        history.runCatchingErrors(
                 () ->
                         CommandEvents.of(request, context.configuration().groups())
-                                .map(it -> it.withUser(SocketUser.name(client)))
+                                .map(it -> it.withUser(SocketUser.displayName(client)))
                                 .ifPresent(command::add));
         if (command.isEmpty()) {
             return reply;
@@ -133,7 +134,7 @@ final class HistoryService {
      *
      * @param privileged the client may read script output and removed resources' arguments
      */
-    ControlAnswer answer(ControlRequest.History request, boolean privileged) {
+    ControlAnswer answerQuery(ControlRequest.History request, boolean privileged) {
         if (request.node().isEmpty()) {
             return new ControlAnswer.Ok(index().lines());
         }
@@ -147,9 +148,9 @@ final class HistoryService {
                 return local
                         ? ControlAnswer.Ok.of(
                                 privileged
-                                        ? history.page(request.seconds(), request.before())
+                                        ? history.encodePage(request.seconds(), request.before())
                                         : redactedPage(request.seconds(), request.before()))
-                        : fetch(request);
+                        : fetchFromPeer(request);
             } finally {
                 permit.release();
             }
@@ -166,9 +167,11 @@ final class HistoryService {
                 Stream.concat(Stream.of(self), all).distinct().toList(), configuration.groups());
     }
 
-    private ControlAnswer fetch(ControlRequest.History request) throws InterruptedException {
+    private ControlAnswer fetchFromPeer(ControlRequest.History request)
+            throws InterruptedException {
         CompletableFuture<Optional<String>> obstacle = new CompletableFuture<>();
-        context.loop().post(engine -> obstacle.complete(obstacle(engine, request.node())));
+        context.eventLoop()
+                .post(engine -> obstacle.complete(peerUnavailableReason(engine, request.node())));
         Optional<String> reason =
                 obstacle.completeOnTimeout(
                                 Optional.of("the local event loop does not respond"),
@@ -178,21 +181,22 @@ final class HistoryService {
         if (reason.isPresent()) {
             return new ControlAnswer.Refused(reason.get());
         }
-        return exchange.fetch(request.node(), request.seconds(), request.before(), FETCH_TIMEOUT)
-                .filter(ControlRequest::isToken)
+        return exchange.fetchPage(
+                        request.node(), request.seconds(), request.before(), FETCH_TIMEOUT)
+                .filter(ControlRequest::isSingleArgument)
                 .<ControlAnswer>map(ControlAnswer.Ok::of)
                 .orElseGet(() -> new ControlAnswer.Refused("it did not respond"));
     }
 
     /** Why that node is not queried. */
-    private static Optional<String> obstacle(Engine engine, String node) {
+    private static Optional<String> peerUnavailableReason(Engine engine, String node) {
         Optional<Peer> peer =
                 engine.peers().stream().filter(it -> it.name().text().equals(node)).findFirst();
-        if (peer.filter(Peer::isAlive).filter(it -> !it.hasDeparted()).isEmpty()) {
+        if (peer.filter(Peer::isAlive).filter(it -> !it.hasShutDownCleanly()).isEmpty()) {
             return Optional.of("it is down or unreachable");
         }
         String version = peer.get().version();
-        return PeerVersion.predatesAdvertising(version)
+        return PeerVersion.predatesVersionField(version)
                 ? Optional.of("it runs version " + version + ", which keeps no history")
                 : Optional.empty();
     }

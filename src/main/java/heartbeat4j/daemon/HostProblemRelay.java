@@ -26,17 +26,17 @@ final class HostProblemRelay {
     }
 
     void schedule() {
-        context.loop().schedule(INTERVAL, this::relay);
+        context.eventLoop().schedule(INTERVAL, this::relayWorstProblem);
     }
 
-    private void relay(Engine engine) {
+    private void relayWorstProblem(Engine engine) {
         // Each node reports its pending fencing operations itself.
         List<StatusProblem> problems =
                 HostProblems.of(
                         context.configuration().self().text(),
-                        components.helpers(List.of(), engine),
+                        components.helperStatusRows(List.of(), engine),
                         components.director().summary(),
-                        components.addresses().view(engine),
+                        components.vipManager().statusRows(engine),
                         components.health().notifyStatuses());
         Optional<HostProblem> worst =
                 problems.stream()
@@ -47,7 +47,8 @@ final class HostProblemRelay {
                                                 it.code().id(),
                                                 it.severity() == StatusProblem.Severity.CRITICAL));
         var result =
-                new Event.HostExamined(worst, components.services().takeoverCheck().groupsAtRisk());
+                new Event.HostExamined(
+                        worst, components.auxiliaryServices().takeoverCheck().groupsAtRisk());
         if (!result.equals(relayed)) {
             relayed = result;
             engine.onHostExamined(context.now(), result);

@@ -25,18 +25,18 @@ public final class LinkDevices implements Devices {
     }
 
     @Override
-    public Optional<Device> find(String name) throws IOException {
+    public Optional<Device> findByName(String name) throws IOException {
         try (Netlink netlink = Netlink.open()) {
-            List<InterfaceState> all = netlink.interfaces().orThrow();
+            List<InterfaceState> all = netlink.listInterfaces().orThrow();
             Optional<InterfaceState> found =
-                    InterfaceState.findByName(name, all).map(it -> it.ipInterface(all));
+                    InterfaceState.findByName(name, all).map(it -> it.topmostMasterOrSelf(all));
             return found.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(device(found.get(), netlink.addresses().orThrow()));
+                    : Optional.of(toDevice(found.get(), netlink.listAddresses().orThrow()));
         }
     }
 
-    private static Device device(InterfaceState state, List<InterfaceAddress> all) {
+    private static Device toDevice(InterfaceState state, List<InterfaceAddress> all) {
         List<Device.Address> own =
                 all.stream()
                         .filter(a -> a.index() == state.index() && a.isUsable())
@@ -51,12 +51,13 @@ public final class LinkDevices implements Devices {
     }
 
     @Override
-    public void bind(DatagramChannel socket, Device device) throws IOException {
+    public void bindToDevice(DatagramChannel socket, Device device) throws IOException {
         Libc.bindToDevice(socket, device.name());
     }
 
     @Override
-    public void join(DatagramChannel socket, InetAddress group, Device device) throws IOException {
+    public void joinMulticastGroup(DatagramChannel socket, InetAddress group, Device device)
+            throws IOException {
         MulticastGroup.join(socket, group, device.index());
     }
 }

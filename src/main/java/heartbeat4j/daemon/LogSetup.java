@@ -27,7 +27,7 @@ public final class LogSetup {
     private LogSetup() {}
 
     /** Logs to standard error only, until ha.cf has been read. */
-    static Journal beforeConfiguration(DaemonOptions options) {
+    static Journal openStartupJournal(DaemonOptions options) {
         return new Journal(
                 new JournalSettings(
                         identity(DAEMON),
@@ -40,9 +40,9 @@ public final class LogSetup {
     }
 
     /** Standard error is written too, unless the systemd journal would get each line twice. */
-    static Journal asConfigured(DaemonOptions options, Configuration configuration) {
+    static Journal openConfiguredJournal(DaemonOptions options, Configuration configuration) {
         Configuration.Logging logging = configuration.logging();
-        Optional<Syslog> syslog = syslog(logging, DAEMON);
+        Optional<Syslog> syslog = openSyslog(logging, DAEMON);
         return new Journal(
                 new JournalSettings(
                         identity(DAEMON),
@@ -58,7 +58,7 @@ public final class LogSetup {
      * The observer logs under its own name and to its own file, so that its lines cannot be
      * mistaken for those of the daemon.
      */
-    public static Journal forObserver(DaemonOptions options, Configuration configuration) {
+    public static Journal openObserverJournal(DaemonOptions options, Configuration configuration) {
         Configuration.Logging logging = configuration.logging();
         LogIdentity identity = identity(OBSERVER);
         return new Journal(
@@ -66,14 +66,14 @@ public final class LogSetup {
                         identity,
                         logging.logfile().map(file -> Path.of(file + "-observe")),
                         Optional.empty(),
-                        syslog(logging, OBSERVER),
+                        openSyslog(logging, OBSERVER),
                         true,
                         Math.max(logging.debug(), options.debug())),
                 InstantSource.system());
     }
 
     /** Uses the facility of ha.cf, or {@code daemon} without any log directive, as logd does. */
-    private static Optional<Syslog> syslog(Configuration.Logging logging, String program) {
+    private static Optional<Syslog> openSyslog(Configuration.Logging logging, String program) {
         boolean unconfigured =
                 logging.facility().isEmpty()
                         && logging.logfile().isEmpty()

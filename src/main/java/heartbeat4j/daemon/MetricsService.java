@@ -47,7 +47,7 @@ final class MetricsService implements AutoCloseable {
     /** Applies the configuration before the event loop runs, and before jars may be replaced. */
     void start() {
         if (configuredAddress().isPresent()) {
-            update();
+            reconcileListener();
             applyConfiguration();
         }
     }
@@ -61,34 +61,34 @@ final class MetricsService implements AutoCloseable {
             long millis = RETRY.toMillis();
             var _ =
                     created.scheduleWithFixedDelay(
-                            this::update, millis, millis, TimeUnit.MILLISECONDS);
+                            this::reconcileListener, millis, millis, TimeUnit.MILLISECONDS);
             worker = Optional.of(created);
         }
-        worker.ifPresent(it -> it.execute(this::update));
+        worker.ifPresent(it -> it.execute(this::reconcileListener));
     }
 
     private Optional<ListenAddress> configuredAddress() {
         return context.configuration().daemon().metrics();
     }
 
-    private synchronized void update() {
+    private synchronized void reconcileListener() {
         Optional<ListenAddress> wanted = configuredAddress();
         if (!wanted.equals(address)) {
-            stop();
+            stopListener();
             address = wanted;
             view = Optional.empty();
         }
         if (address.isPresent() && server.isEmpty() && !closed) {
-            open(address.get());
+            startListener(address.get());
         }
     }
 
-    private void open(ListenAddress listenAddress) {
+    private void startListener(ListenAddress listenAddress) {
         try {
             if (takeovers.isEmpty()) {
-                ClassPreloader.loadMonitoring();
+                ClassPreloader.loadMetricsClasses();
                 TakeoverStatistics created = new TakeoverStatistics();
-                components.history().history().addListener(created);
+                components.historyService().history().addListener(created);
                 takeovers = Optional.of(created);
             }
             MonitoringServer opened =
@@ -97,7 +97,7 @@ final class MetricsService implements AutoCloseable {
                             DaemonStatusSource.of(context, components),
                             takeovers.orElseThrow());
             server = Optional.of(opened);
-            context.loop().observeTimerDelay(opened::recordLoopDelay);
+            context.eventLoop().setTimerDelayObserver(opened::recordLoopDelay);
             context.prioritizeOtherThreads();
             view =
                     Optional.of(
@@ -126,9 +126,9 @@ final class MetricsService implements AutoCloseable {
         }
     }
 
-    private void stop() {
+    private void stopListener() {
         if (server.isPresent()) {
-            context.loop().observeTimerDelay(_ -> {});
+            context.eventLoop().setTimerDelayObserver(_ -> {});
             server.get().close();
             server = Optional.empty();
             context.log(
@@ -137,7 +137,7 @@ final class MetricsService implements AutoCloseable {
     }
 
     /** The listener's row in the status; does not block. */
-    Optional<StatusDocument.Helper> view() {
+    Optional<StatusDocument.Helper> statusRow() {
         return view;
     }
 
@@ -145,6 +145,6 @@ final class MetricsService implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         worker.ifPresent(ScheduledExecutorService::shutdown);
-        stop();
+        stopListener();
     }
 }

@@ -49,7 +49,7 @@ final class NetworkEventDispatcher implements AutoCloseable {
                     Optional.of(
                             NetlinkMonitor.start(
                                     event ->
-                                            context.loop()
+                                            context.eventLoop()
                                                     .post(engine -> dispatch(engine, event))));
         } catch (IOException e) {
             context.log(
@@ -66,15 +66,15 @@ final class NetworkEventDispatcher implements AutoCloseable {
             case NetworkEvent.AddressAdded(InterfaceAddress address) ->
                     onAddressAdded(engine, address);
             case NetworkEvent.MasterChanged(InterfaceState state) -> {
-                logMaster(state);
-                stranded.remove(engine.managedAddresses(), knownInterfaces().all());
+                logBridgeOrBondMembership(state);
+                stranded.startRemoval(engine.managedAddresses(), knownInterfaces().all());
                 knownInterfaces().update(state);
             }
             case NetworkEvent.AddressRemoved(InterfaceAddress address) ->
                     leases.onAddressRemoved(
                             engine,
                             address,
-                            knownInterfaces().name(address),
+                            knownInterfaces().interfaceNameOf(address),
                             knownInterfaces().all());
             case NetworkEvent.InterfaceAdded(InterfaceState state) -> {
                 knownInterfaces().update(state);
@@ -88,9 +88,9 @@ final class NetworkEventDispatcher implements AutoCloseable {
                 reportCarrier(engine, state, state.carrier());
             }
             case NetworkEvent.Resync(String _, var all, var addresses) -> {
-                replaceInterfaces(engine, all);
+                resyncInterfaces(engine, all);
                 all.forEach(state -> reportCarrier(engine, state, state.carrier()));
-                leases.reconcile(engine, addresses, all);
+                leases.reportMissingAddresses(engine, addresses, all);
             }
             case NetworkEvent.InterfaceUp(InterfaceState state) -> {
                 knownInterfaces().update(state);
@@ -106,31 +106,35 @@ final class NetworkEventDispatcher implements AutoCloseable {
             }
             case NetworkEvent.AddressChanged _, NetworkEvent.MacChanged _ -> {}
         }
-        vips.handle(event);
-        health.handle(event);
+        vips.onNetworkEvent(event);
+        health.onNetworkEvent(event);
     }
 
     private void onAddressAdded(Engine engine, InterfaceAddress address) {
         List<InterfaceState> all = knownInterfaces().all();
-        leases.onAddressAdded(engine, address, knownInterfaces().name(address), all);
+        leases.onAddressAdded(engine, address, knownInterfaces().interfaceNameOf(address), all);
         // A start may have chosen the interface just before it became a port.
         if (context.isVirtualIp(address.address())
-                && all.stream().anyMatch(it -> it.index() == address.index() && it.isPort())) {
-            stranded.remove(engine.managedAddresses(), all);
+                && all.stream()
+                        .anyMatch(it -> it.index() == address.index() && it.isBridgeOrBondPort())) {
+            stranded.startRemoval(engine.managedAddresses(), all);
         }
     }
 
-    private void replaceInterfaces(Engine engine, List<InterfaceState> all) {
+    private void resyncInterfaces(Engine engine, List<InterfaceState> all) {
         List<InterfaceState> before =
                 knownInterfaces().all().isEmpty() ? all : knownInterfaces().all();
         knownInterfaces().replaceAll(all);
-        all.stream().filter(InterfaceState::isPort).forEach(this::logMaster);
-        if (Stream.concat(before.stream(), all.stream()).anyMatch(InterfaceState::isPort)) {
-            stranded.remove(engine.managedAddresses(), before);
+        all.stream()
+                .filter(InterfaceState::isBridgeOrBondPort)
+                .forEach(this::logBridgeOrBondMembership);
+        if (Stream.concat(before.stream(), all.stream())
+                .anyMatch(InterfaceState::isBridgeOrBondPort)) {
+            stranded.startRemoval(engine.managedAddresses(), before);
         }
     }
 
-    private void logMaster(InterfaceState state) {
+    private void logBridgeOrBondMembership(InterfaceState state) {
         boolean carriesLink =
                 context.configuration().media().stream()
                         .flatMap(medium -> medium.link().stream())
@@ -141,8 +145,8 @@ final class NetworkEventDispatcher implements AutoCloseable {
                     "Interface %s is %s bridge or bond port; its links and virtual IPs use %s"
                             .formatted(
                                     state,
-                                    state.isPort() ? "a" : "no longer a",
-                                    state.ipInterface(knownInterfaces().all())));
+                                    state.isBridgeOrBondPort() ? "a" : "no longer a",
+                                    state.topmostMasterOrSelf(knownInterfaces().all())));
         }
     }
 

@@ -38,13 +38,17 @@ final class PingLinks implements AutoCloseable, PingListener {
         for (PingTarget target : targets) {
             PingLink link =
                     new PingLink(
-                            target, identifier, PingLinks::open, this, () -> clock.get().nanos());
+                            target,
+                            identifier,
+                            PingLinks::openEchoSocket,
+                            this,
+                            () -> clock.get().nanos());
             links.putIfAbsent(NodeName.of(target.name()), link);
         }
     }
 
     /** Adapts an ICMP socket to the interface that the links use. */
-    private static EchoSocket open(ProtocolFamily family) throws IOException {
+    private static EchoSocket openEchoSocket(ProtocolFamily family) throws IOException {
         IcmpSocket socket = IcmpSocket.open(family == StandardProtocolFamily.INET6);
         return new EchoSocket() {
             @Override
@@ -80,9 +84,9 @@ final class PingLinks implements AutoCloseable, PingListener {
         }
     }
 
-    Map<String, LinkCounts> counts() {
+    Map<String, LinkCounts> packetCountsByLink() {
         Map<String, LinkCounts> counts = new LinkedHashMap<>();
-        links.values().forEach(link -> counts.put(link.toString(), link.counts()));
+        links.values().forEach(link -> counts.put(link.toString(), link.packetCounts()));
         return counts;
     }
 
@@ -90,7 +94,7 @@ final class PingLinks implements AutoCloseable, PingListener {
     public void onReply(PingLink link, InetAddress from, byte[] packet) {
         NodeName node = NodeName.of(link.name());
         boolean queued =
-                loop.offer(
+                loop.offerPacket(
                         from,
                         packet.length,
                         engine -> engine.onPingReply(clock.get(), node, packet));

@@ -35,20 +35,20 @@ final class RealAddressEffects implements AddressEffects {
     @Override
     public void execute(AddressAction.Command command) {
         switch (command) {
-            case AddressAction.Probe it -> components.addresses().probe(it);
-            case AddressAction.Query it -> resources.query(it);
-            case AddressAction.Add it -> resources.add(it);
-            case AddressAction.Remove it -> resources.remove(it);
-            case AddressAction.Announce it -> components.addresses().announce(it);
+            case AddressAction.Probe it -> components.vipManager().startConflictProbe(it);
+            case AddressAction.Query it -> resources.queryAddresses(it);
+            case AddressAction.Add it -> resources.addAddresses(it);
+            case AddressAction.Remove it -> resources.removeAddresses(it);
+            case AddressAction.Announce it -> components.vipManager().updateAnnouncedAddresses(it);
             case AddressAction.Renew it -> components.leases().renew(it);
-            case AddressAction.Extend it -> components.leases().extend(it);
-            case AddressAction.Drop it -> components.leases().drop(it);
+            case AddressAction.Extend it -> components.leases().extendForRestart(it);
+            case AddressAction.Drop it -> components.leases().removeAddresses(it);
         }
     }
 
     @Override
-    public Optional<Vip> vip(Resource resource) {
-        return components.addresses().resolve(resource).map(VipManager::vip);
+    public Optional<Vip> parseVip(Resource resource) {
+        return components.vipManager().resolve(resource).map(VipManager::toVip);
     }
 
     @Override
@@ -58,7 +58,7 @@ final class RealAddressEffects implements AddressEffects {
 
     @Override
     public Optional<String> interfaceDownReason(Vip vip) {
-        return components.interfaces().adminDownReason(components.addresses().resolve(vip));
+        return components.interfaces().adminDownReason(components.vipManager().resolve(vip));
     }
 
     @Override
@@ -71,7 +71,9 @@ final class RealAddressEffects implements AddressEffects {
         statusHooks.add(started);
         var _ =
                 ended.whenComplete(
-                        (_, _) -> context.loop().postAsync(it -> onHookEnded(it, started)));
+                        (_, _) ->
+                                context.eventLoop()
+                                        .postWithoutBlocking(it -> onHookEnded(it, started)));
     }
 
     private void onHookEnded(Engine engine, Moment started) {

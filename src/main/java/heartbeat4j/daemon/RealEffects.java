@@ -77,7 +77,7 @@ final class RealEffects implements Effects {
     private final PeerGenerationsFile peerGenerations;
     private final AdminStateFile adminState;
     private final MembersFile members;
-    private final Message.Text version = PeerVersion.advertise(Version.text());
+    private final Message.Text version = PeerVersion.toMessageField(Version.text());
     private long lastRequest;
     private long lastGeneration;
 
@@ -97,29 +97,29 @@ final class RealEffects implements Effects {
         this.peerGenerations = new PeerGenerationsFile(state, writer, errors);
         this.adminState = new AdminStateFile(state, writer, errors);
         this.members = new MembersFile(state, writer, errors);
-        this.clients = new ClientApiAdapter(context, components::status);
+        this.clients = new ClientApiAdapter(context, components::buildStatus);
         this.resources =
                 new ResourceExecutor(
                         context,
-                        components.runner(),
-                        components.addresses(),
+                        components.scriptRunner(),
+                        components.vipManager(),
                         components.leases(),
                         components.director());
         this.addresses = new RealAddressEffects(context, components, resources);
     }
 
-    ClientApiAdapter clients() {
+    ClientApiAdapter clientApi() {
         return clients;
     }
 
-    ResourceExecutor resources() {
+    ResourceExecutor resourceExecutor() {
         return resources;
     }
 
     @Override
     public void transmit(byte[] packet) {
-        components.send(packet);
-        components.silentPeers().onPacketSent(packet);
+        components.sendOnUdpLinks(packet);
+        components.silentPeerDiagnosis().onPacketSent(packet);
     }
 
     @Override
@@ -130,16 +130,16 @@ final class RealEffects implements Effects {
 
     @Override
     public void ping(NodeName node, byte[] packet) {
-        components.pings().send(node, packet);
+        components.pingLinks().send(node, packet);
     }
 
     @Override
-    public void run(Action.RunScript job) {
+    public void runScript(Action.RunScript job) {
         resources.run(job);
     }
 
     @Override
-    public void abort(JobId job) {
+    public void abortScript(JobId job) {
         resources.abort(job);
     }
 
@@ -149,67 +149,67 @@ final class RealEffects implements Effects {
 
     @Override
     public void markGroupHeld(Group line) {
-        components.markers().write(line).ifPresent(this::warn);
+        components.groupMarkers().write(line).ifPresent(this::warn);
     }
 
     @Override
     public void markGroupReleased(GroupName group) {
-        components.markers().remove(group);
+        components.groupMarkers().remove(group);
     }
 
     @Override
     public void expectTakeover(List<GroupName> groups, Moment from) {
-        components.director().prepareForStart();
+        components.director().prepareForTakeover();
     }
 
     @Override
     public void expectHandover(List<GroupName> groups) {
-        components.director().prepareForStart();
+        components.director().prepareForTakeover();
     }
 
     @Override
     public void fence(Action.Fence attempt) {
-        components.services().fencer().fence(attempt);
+        components.auxiliaryServices().fencer().fence(attempt);
     }
 
     @Override
     public void cancelFence(FenceId attempt) {
-        components.services().fencer().cancel(attempt);
+        components.auxiliaryServices().fencer().cancel(attempt);
     }
 
     @Override
     public Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
-        return components.services().watchdog().feedForSelfFence(feed);
+        return components.auxiliaryServices().watchdog().feedForSelfFence(feed);
     }
 
     @Override
     public void endSelfFence() {
-        components.services().watchdog().endSelfFence();
+        components.auxiliaryServices().watchdog().endSelfFence();
     }
 
     @Override
     public void keepWatchdogArmed() {
-        components.services().watchdog().keepArmed();
+        components.auxiliaryServices().watchdog().keepArmedOnExit();
     }
 
     @Override
     public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {
-        peerGenerations.store(generations);
+        peerGenerations.storeAsync(generations);
     }
 
     @Override
     public SortedMap<NodeName, Generation> storedPeerGenerations() {
-        return peerGenerations.get();
+        return peerGenerations.lastStored();
     }
 
     @Override
     public void storeAdminState(AdminState state) {
-        adminState.store(state, wallSeconds());
+        adminState.storeAsync(state, wallSeconds());
     }
 
     @Override
     public AdminState storedAdminState() {
-        return adminState.get(wallSeconds());
+        return adminState.stateAt(wallSeconds());
     }
 
     @Override
@@ -229,13 +229,13 @@ final class RealEffects implements Effects {
         if (promised) {
             members.store(state);
         } else {
-            members.storeLater(state);
+            members.storeAsync(state);
         }
     }
 
     @Override
     public MemberState storedMembers() {
-        return members.get();
+        return members.lastStoredState();
     }
 
     private TakeoverWaitFile takeoverWaitFile() {
@@ -253,7 +253,8 @@ final class RealEffects implements Effects {
     @Override
     public Optional<RestartState> takeRestartState() {
         return restartStateFile()
-                .take(writer -> usesClockGenerations() || writer.number() + 1 == lastGeneration);
+                .readAndDelete(
+                        writer -> usesClockGenerations() || writer.number() + 1 == lastGeneration);
     }
 
     private RestartStateFile restartStateFile() {
@@ -267,39 +268,40 @@ final class RealEffects implements Effects {
 
     @Override
     public void reboot(String reason) {
-        components.services().rebootAndHalt(reason);
+        components.auxiliaryServices().rebootAndHalt(reason);
     }
 
     @Override
-    public List<Message.Text> heartbeatFields() {
-        return Stream.concat(components.addresses().heartbeatFields().stream(), Stream.of(version))
+    public List<Message.Text> extraHeartbeatFields() {
+        return Stream.concat(
+                        components.vipManager().macHeartbeatFields().stream(), Stream.of(version))
                 .toList();
     }
 
     @Override
     public void onHeartbeatSent(OptionalInt lease) {
         components.leases().onHeartbeatSent(context.now(), lease);
-        components.addresses().onHeartbeatSent();
-        components.services().watchdog().feed();
+        components.vipManager().onHeartbeatSent();
+        components.auxiliaryServices().watchdog().feed();
         members.retryFailedWrite(context.now());
     }
 
     @Override
-    public AddressEffects addresses() {
+    public AddressEffects addressEffects() {
         return addresses;
     }
 
     @Override
     public void observePeers(List<Peer> peers) {
-        components.addresses().observePeers(peers);
-        components.silentPeers().probe(peers);
+        components.vipManager().recordLivePeerAddresses(peers);
+        components.silentPeerDiagnosis().probeIfDue(peers);
     }
 
     @Override
     public void onJoined() {
         // Open the socket before starting the programs that may sign on to it.
         clients.open();
-        components.services().onJoined();
+        components.auxiliaryServices().onJoined();
         components.health().onJoined();
         // All long-lived threads exist by now.
         context.prioritizeOtherThreads();
@@ -320,7 +322,7 @@ final class RealEffects implements Effects {
         }
         switch (components
                 .hooks()
-                .notify(type, context.environment().forMessage(texts, variables))) {
+                .queueHook(type, context.scriptEnvironment().forMessageHook(texts, variables))) {
             case HookRunner.Answer.Queued(Path _, CompletionStage<ScriptResult> ended) -> {
                 if (type.equals("status") && "dead".equals(texts.get("st"))) {
                     addresses.trackStatusHook(ended);
@@ -343,23 +345,23 @@ final class RealEffects implements Effects {
 
     @Override
     public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
-        components.history().recorder().onStep(now, input, changes, actions);
+        components.historyService().recorder().onStep(now, input, changes, actions);
     }
 
     @Override
     public void onOutOfBandMessage(Message message) {
-        components.history().onOutOfBandMessage(message);
+        components.historyService().onOutOfBandMessage(message);
     }
 
     /** Registers the callback for a request that the engine answers later. */
-    RequestId register(Consumer<ControlAnswer> callback) {
+    RequestId registerReplyCallback(Consumer<ControlAnswer> callback) {
         RequestId request = new RequestId(++lastRequest);
         pendingReplies.put(request, callback);
         return request;
     }
 
     @Override
-    public void reply(RequestId request, boolean accepted, String text) {
+    public void replyToOperator(RequestId request, boolean accepted, String text) {
         Consumer<ControlAnswer> callback = pendingReplies.remove(request);
         if (callback != null) {
             callback.accept(accepted ? ControlAnswer.Ok.of(text) : new ControlAnswer.Refused(text));
@@ -377,12 +379,12 @@ final class RealEffects implements Effects {
     }
 
     @Override
-    public Optional<Generation> nextGeneration(Generation floor) {
+    public Optional<Generation> allocateNextGeneration(Generation floor) {
         if (usesClockGenerations()) {
             lastGeneration = Math.max(wallSeconds(), Math.max(lastGeneration, floor.number()) + 1);
             return Optional.of(new Generation(lastGeneration));
         }
-        return switch (components.generations().next(wallSeconds(), floor)) {
+        return switch (components.generationFile().allocateNext(wallSeconds(), floor)) {
             case GenerationFile.Next.Stored(Generation generation, Optional<String> notice) -> {
                 notice.ifPresent(this::warn);
                 lastGeneration = generation.number();
@@ -411,8 +413,8 @@ final class RealEffects implements Effects {
     }
 
     @Override
-    public void leaveRunning(Moment until) {
-        components.services().beginShutdown();
+    public void exitLeavingResourcesRunning(Moment until) {
+        components.auxiliaryServices().beginShutdown();
         components.health().beginShutdown();
         components.director().keepRulesOnClose();
         log(

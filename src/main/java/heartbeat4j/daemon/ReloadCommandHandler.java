@@ -21,10 +21,10 @@ final class ReloadCommandHandler {
     ReloadCommandHandler(DaemonContext context, ConfigReloader reloader) {
         this.context = context;
         this.reloader = reloader;
-        lastModified = modifiedTime();
+        lastModified = haCfModifiedTime();
     }
 
-    private Optional<FileTime> modifiedTime() {
+    private Optional<FileTime> haCfModifiedTime() {
         Path file = context.options().paths().configuration().resolve(ConfigFiles.HA_CF);
         try {
             return Optional.of(Files.getLastModifiedTime(file));
@@ -48,7 +48,7 @@ final class ReloadCommandHandler {
 
     /** On the loop's thread. */
     private void logReloaded() {
-        Optional<FileTime> modified = modifiedTime();
+        Optional<FileTime> modified = haCfModifiedTime();
         context.log(
                 Level.INFO,
                 modified.equals(lastModified)

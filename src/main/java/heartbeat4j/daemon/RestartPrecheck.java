@@ -20,7 +20,7 @@ final class RestartPrecheck {
     private RestartPrecheck() {}
 
     /** Returns why the next daemon could not start on this host, even with valid files. */
-    static Optional<String> hostObstacle(DaemonContext context) {
+    static Optional<String> hostRefusalReason(DaemonContext context) {
         RuntimePaths paths = context.options().paths();
         Configuration current = context.configuration();
         Configuration next =
@@ -29,12 +29,12 @@ final class RestartPrecheck {
                         ? accepted.configuration()
                         : current;
         return StartRequirements.unwritableReason(paths, next)
-                .or(() -> StartRequirements.unavailablePort(current, next))
+                .or(() -> StartRequirements.portUnavailableReason(current, next))
                 .map(reason -> "heartbeat could not start again: " + reason);
     }
 
     /** Returns why resources must not be left running for the next daemon, if there is a reason. */
-    static Optional<String> configObstacle(DaemonContext context) {
+    static Optional<String> configRefusalReason(DaemonContext context) {
         return switch (ConfigReader.read(
                 context.options().paths().configuration(), Optional.empty())) {
             case ConfigResult.Rejected(List<Problem> problems) ->
@@ -46,11 +46,12 @@ final class RestartPrecheck {
                                             .map(Problem::toString)
                                             .orElse("see ha check"));
             case ConfigResult.Accepted accepted ->
-                    incompatibleChange(context.configuration(), accepted.configuration());
+                    findIncompatibleChange(context.configuration(), accepted.configuration());
         };
     }
 
-    private static Optional<String> incompatibleChange(Configuration current, Configuration next) {
+    private static Optional<String> findIncompatibleChange(
+            Configuration current, Configuration next) {
         if (!current.policy().nodes().equals(next.policy().nodes())) {
             return Optional.of(
                     "the node list in ha.cf differs from that of the running"

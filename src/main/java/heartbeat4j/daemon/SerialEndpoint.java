@@ -51,7 +51,7 @@ final class SerialEndpoint implements SerialLink.Owner {
 
     @Override
     public void onThreadStart() {
-        context.enableRealtime();
+        context.makeCurrentThreadRealtime();
     }
 
     @Override
@@ -64,7 +64,7 @@ final class SerialEndpoint implements SerialLink.Owner {
             }
 
             @Override
-            public boolean write(byte[] bytes) throws IOException {
+            public boolean writeAtBaudRate(byte[] bytes) throws IOException {
                 return port.write(bytes);
             }
 
@@ -76,28 +76,28 @@ final class SerialEndpoint implements SerialLink.Owner {
     }
 
     @Override
-    public Optional<byte[]> encode(byte[] body) {
-        return codec().sealClassic(body);
+    public Optional<byte[]> encodeSigned(byte[] body) {
+        return newCodec().signInClassicFormat(body);
     }
 
     /** A codec is not thread-safe, and a reload may change the keys. */
-    private SignedMessageCodec codec() {
+    private SignedMessageCodec newCodec() {
         return ConfigMapper.codec(context.configuration());
     }
 
     @Override
-    public Duration delayMax() {
+    public Duration packetDelayMax() {
         return Durations.divide(context.configuration().timing().deadtime(), 4);
     }
 
     @Override
     public void onPacket(byte[] packet) {
-        switch (codec().open(packet)) {
+        switch (newCodec().verifyAndDecodePacket(packet)) {
             case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
                     drops.onDropped(name, reason, text + " (or the line is noisy)");
             case SignedMessageCodec.Result.Accepted(Message message) -> {
-                if (isFresh(message)) {
-                    deliver(packet);
+                if (acceptIfFresh(message)) {
+                    postToEventLoop(packet);
                 } else {
                     drops.onDropped(
                             name,
@@ -108,7 +108,7 @@ final class SerialEndpoint implements SerialLink.Owner {
         }
     }
 
-    private boolean isFresh(Message message) {
+    private boolean acceptIfFresh(Message message) {
         if (filters.size() > SENDERS_MAX) {
             filters.clear();
         }
@@ -124,13 +124,13 @@ final class SerialEndpoint implements SerialLink.Owner {
         return filters.computeIfAbsent(
                         header.source(),
                         _ -> new StalePacketFilter(now, System.currentTimeMillis()))
-                .accept(now, stamp, Durations.multiply(delayMax(), 2));
+                .accept(now, stamp, Durations.multiply(packetDelayMax(), 2));
     }
 
-    private void deliver(byte[] packet) {
+    private void postToEventLoop(byte[] packet) {
         Consumer<Engine> arrival =
                 engine -> engine.onPacket(context.now(), packet, name, medium.device());
-        if (!context.loop().offer(name, packet.length, arrival)) {
+        if (!context.eventLoop().offerPacket(name, packet.length, arrival)) {
             drops.onDropped(name, DropReason.FLOODED, "it exceeds its share of the receive queue");
         }
     }

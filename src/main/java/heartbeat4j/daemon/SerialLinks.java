@@ -58,9 +58,9 @@ final class SerialLinks implements AutoCloseable {
     }
 
     /** The packet counters by line of ha.cf. */
-    Map<String, LinkCounts> counts() {
+    Map<String, LinkCounts> packetCountsByLink() {
         Map<String, LinkCounts> all = new LinkedHashMap<>();
-        links.forEach((medium, link) -> all.put("serial " + medium.device(), link.counts()));
+        links.forEach((medium, link) -> all.put("serial " + medium.device(), link.packetCounts()));
         return all;
     }
 

@@ -67,9 +67,9 @@ final class SilentPeerDiagnosis implements AutoCloseable {
     }
 
     /** Probes the silent peers if that is due; called with each heartbeat. */
-    void probe(List<Peer> peers) {
+    void probeIfDue(List<Peer> peers) {
         Moment now = context.now();
-        Duration threshold = context.configuration().timing().keepalives(MISSED_HEARTBEATS);
+        Duration threshold = context.configuration().timing().keepaliveIntervals(MISSED_HEARTBEATS);
         Map<NodeName, List<String>> silent = new TreeMap<>();
         for (Peer peer : peers) {
             if (peer.isSilentFor(now, threshold)) {
@@ -81,15 +81,15 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         }
         nextProbeAt = now.plus(PROBE_INTERVAL);
         byte[] last = lastPacket;
-        List<Medium> media = ConfigMapper.media(context.configuration());
+        List<Medium> media = ConfigMapper.udpMedia(context.configuration());
         List<NodeName> others = context.configuration().peers();
         executor.execute(
                 () ->
                         silent.forEach(
                                 (node, sources) ->
-                                        probe(
+                                        probeAddresses(
                                                 node,
-                                                hostsOf(node, sources, others, media),
+                                                candidateAddresses(node, sources, others, media),
                                                 media,
                                                 last)));
     }
@@ -100,7 +100,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         NodeName node = hosts.get(from);
         if (node != null && now.hasReached(nextReportAt)) {
             nextReportAt = now.plus(REPORT_INTERVAL);
-            executor.execute(() -> report(node, HostEvidence.OTHER_KEY, ""));
+            executor.execute(() -> reportHostEvidence(node, HostEvidence.OTHER_KEY, ""));
         }
     }
 
@@ -111,13 +111,14 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         boolean unknownNode = !context.configuration().nodes().contains(source);
         if (unknownNode && node != null && context.now().hasReached(nextReportAt)) {
             nextReportAt = context.now().plus(REPORT_INTERVAL);
-            executor.execute(() -> report(node, HostEvidence.OTHER_NAME, source.text()));
+            executor.execute(
+                    () -> reportHostEvidence(node, HostEvidence.OTHER_NAME, source.text()));
         }
     }
 
     // ---- on the probe thread ----
 
-    private void probe(
+    private void probeAddresses(
             NodeName node, Set<InetAddress> candidates, List<Medium> media, byte[] packet) {
         String port = media.isEmpty() ? "694" : String.valueOf(media.getFirst().port());
         for (InetAddress host : candidates) {
@@ -125,29 +126,30 @@ final class SilentPeerDiagnosis implements AutoCloseable {
             boolean unicast = media.stream().anyMatch(Medium.Ucast.class::isInstance);
             if (unicast
                     && isPortClosed(new InetSocketAddress(host, Integer.parseInt(port)), packet)) {
-                report(node, HostEvidence.PORT_CLOSED, port);
+                reportHostEvidence(node, HostEvidence.PORT_CLOSED, port);
             } else if (isReachable(host)) {
-                report(node, HostEvidence.ANSWERS, port);
+                reportHostEvidence(node, HostEvidence.ANSWERS, port);
             }
         }
     }
 
-    private void report(NodeName node, HostEvidence evidence, String detail) {
-        context.loop().post(engine -> engine.onHostSeen(context.now(), node, evidence, detail));
+    private void reportHostEvidence(NodeName node, HostEvidence evidence, String detail) {
+        context.eventLoop()
+                .post(engine -> engine.onHostSeen(context.now(), node, evidence, detail));
     }
 
     /** The node's earlier source addresses; else its ucast targets; else its resolved name. */
-    private Set<InetAddress> hostsOf(
+    private Set<InetAddress> candidateAddresses(
             NodeName node, List<String> sources, List<NodeName> others, List<Medium> media) {
-        Set<InetAddress> known = new LinkedHashSet<>(VipManager.parseSources(sources));
+        Set<InetAddress> known = new LinkedHashSet<>(VipManager.parseSourceAddresses(sources));
         if (!known.isEmpty()) {
             return known;
         }
-        List<InetAddress> named = resolveRemote(node.text());
+        List<InetAddress> named = resolveNonLocalAddresses(node.text());
         Set<InetAddress> found = new LinkedHashSet<>();
         for (Medium medium : media) {
             if (medium instanceof Medium.Ucast ucast) {
-                resolveRemote(ucast.host()).stream()
+                resolveNonLocalAddresses(ucast.host()).stream()
                         .filter(host -> others.size() == 1 || named.contains(host))
                         .forEach(found::add);
             }
@@ -157,7 +159,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
     }
 
     /** Resolves a name, leaving out the addresses of this host. */
-    private static List<InetAddress> resolveRemote(String name) {
+    private static List<InetAddress> resolveNonLocalAddresses(String name) {
         List<InetAddress> remote = new ArrayList<>();
         try {
             for (InetAddress address : InetAddress.getAllByName(name)) {

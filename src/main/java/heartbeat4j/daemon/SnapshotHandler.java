@@ -32,15 +32,15 @@ final class SnapshotHandler {
     }
 
     /** Blocks, so it must be called on the thread of a control session. */
-    ControlAnswer answer() {
+    ControlAnswer answerRequest() {
         if (!slots.tryAcquire()) {
             return new ControlAnswer.Refused("other snapshots are being taken; try again");
         }
         try {
             CompletableFuture<Optional<PlanInput>> captured = new CompletableFuture<>();
-            context.loop().post(engine -> capture(engine, captured));
+            context.eventLoop().post(engine -> capture(engine, captured));
             return captured.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-                    .<ControlAnswer>map(it -> ControlAnswer.Ok.of(it.write()))
+                    .<ControlAnswer>map(it -> ControlAnswer.Ok.of(it.toJson()))
                     .orElseGet(
                             () ->
                                     new ControlAnswer.Refused(
@@ -61,21 +61,21 @@ final class SnapshotHandler {
 
     private void capture(Engine engine, CompletableFuture<Optional<PlanInput>> captured) {
         try {
-            captured.complete(input(engine));
+            captured.complete(buildPlanInput(engine));
         } catch (RuntimeException e) {
             // Capturing changes nothing, so a query that any user may send need not end the daemon.
             captured.completeExceptionally(e);
         }
     }
 
-    private Optional<PlanInput> input(Engine engine) {
-        return engine.snapshot(context.now())
+    private Optional<PlanInput> buildPlanInput(Engine engine) {
+        return engine.clusterSnapshot(context.now())
                 .map(
                         snapshot ->
                                 new PlanInput(
                                         snapshot,
                                         StartupSettings.of(context.configuration()),
-                                        components.services().watchdog().isOpen(),
+                                        components.auxiliaryServices().watchdog().isOpen(),
                                         context.options().manageResources()));
     }
 }

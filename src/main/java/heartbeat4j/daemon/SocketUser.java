@@ -23,11 +23,11 @@ final class SocketUser {
     private SocketUser() {}
 
     /** Such as "root", or "alice (sudo)". Only root's environment is trusted. */
-    static String name(SocketChannel client) {
+    static String displayName(SocketChannel client) {
         try {
             PeerCredentials peer = PeerCredentials.of(client);
             Optional<String> sudo = peer.uid() == 0 ? sudoUser(peer.pid()) : Optional.empty();
-            return sudo.isPresent() ? sudo.get() + " (sudo)" : account(client);
+            return sudo.isPresent() ? sudo.get() + " (sudo)" : peerUserName(client);
         } catch (IOException _) {
             return "an unknown user";
         }
@@ -37,13 +37,13 @@ final class SocketUser {
     static boolean isPrivileged(SocketChannel client) {
         try {
             return PeerCredentials.of(client).uid() == 0
-                    || account(client).equals(System.getProperty("user.name"));
+                    || peerUserName(client).equals(System.getProperty("user.name"));
         } catch (IOException _) {
             return false;
         }
     }
 
-    private static String account(SocketChannel client) throws IOException {
+    private static String peerUserName(SocketChannel client) throws IOException {
         return client.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
     }
 

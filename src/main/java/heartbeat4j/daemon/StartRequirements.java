@@ -32,9 +32,9 @@ public final class StartRequirements {
     }
 
     /** Why a UDP port that only the next configuration uses could not be opened. */
-    static Optional<String> unavailablePort(Configuration current, Configuration next) {
-        List<Integer> open = ports(current);
-        for (int port : ports(next)) {
+    static Optional<String> portUnavailableReason(Configuration current, Configuration next) {
+        List<Integer> open = udpPorts(current);
+        for (int port : udpPorts(next)) {
             if (open.contains(port)) {
                 continue;
             }
@@ -50,11 +50,11 @@ public final class StartRequirements {
         return Optional.empty();
     }
 
-    private static List<Integer> ports(Configuration configuration) {
-        return configuration.media().stream().flatMap(it -> port(it).stream()).toList();
+    private static List<Integer> udpPorts(Configuration configuration) {
+        return configuration.media().stream().flatMap(it -> udpPort(it).stream()).toList();
     }
 
-    private static Optional<Integer> port(MediumConfig medium) {
+    private static Optional<Integer> udpPort(MediumConfig medium) {
         return switch (medium) {
             case MediumConfig.Bcast it -> Optional.of(it.port());
             case MediumConfig.Ucast it -> Optional.of(it.port());

@@ -90,7 +90,7 @@ public final class Problems {
     }
 
     /** Whether further errors are only counted, so that costly suggestions can be skipped. */
-    public boolean isFull() {
+    public boolean hasReachedErrorLimit() {
         return errors.size() >= errorsMax;
     }
 
@@ -108,13 +108,13 @@ public final class Problems {
     }
 
     /** Returns the problems within the limits, by position. */
-    public List<Problem> retained() {
+    public List<Problem> sortedWithinLimits() {
         return Stream.concat(errors.stream(), remarks.stream()).sorted().toList();
     }
 
-    /** Returns {@link #retained}, followed by a note that counts any dropped problems. */
-    public List<Problem> sorted() {
-        List<Problem> sorted = new ArrayList<>(retained());
+    /** Returns {@link #sortedWithinLimits}, followed by a note that counts any dropped problems. */
+    public List<Problem> toSortedList() {
+        List<Problem> sorted = new ArrayList<>(sortedWithinLimits());
         if (droppedCount > 0) {
             String text = droppedCount + " more problems are not shown; fix these first";
             sorted.add(new Problem(mainFile, 0, Severity.NOTE, text));

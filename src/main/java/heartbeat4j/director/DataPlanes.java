@@ -41,7 +41,7 @@ final class DataPlanes implements DataPlane {
     private final Set<String> active = new HashSet<>();
     private List<String> notes = List.of();
 
-    /** No file uses nftables, and the next {@link #apply} removes its state. */
+    /** No file uses nftables, and the next {@link #applyDistributions} removes its state. */
     private boolean nftablesObsolete;
 
     DataPlanes(DirectorContext context, Supplier<DataPlane> nftablesFactory) {
@@ -62,8 +62,8 @@ final class DataPlanes implements DataPlane {
                 active.stream()
                         .filter(name -> files.get(name).dataPlane() != next.get(name).dataPlane())
                         .toList();
-        moved.forEach(name -> planeOf(name).deactivate(name));
-        logChoices(next);
+        moved.forEach(name -> planeOf(name).deactivateFile(name));
+        logDataPlaneChoices(next);
         files = next;
         ipvsServices =
                 filesOf(DataPlaneKind.IPVS).values().stream()
@@ -82,10 +82,10 @@ final class DataPlanes implements DataPlane {
                                 || Files.exists(nftablesMarker)
                                 || Files.exists(context.sysctlFile()));
         planes.forEach((kind, plane) -> plane.configure(filesOf(kind)));
-        moved.forEach(name -> planeOf(name).activate(name));
+        moved.forEach(name -> planeOf(name).activateFile(name));
     }
 
-    private void logChoices(Map<String, DirectorFile> next) {
+    private void logDataPlaneChoices(Map<String, DirectorFile> next) {
         List<String> fallbacks = new ArrayList<>();
         next.forEach(
                 (name, file) -> {
@@ -125,7 +125,7 @@ final class DataPlanes implements DataPlane {
     }
 
     @Override
-    public void apply(List<TrafficDistribution> distributions) {
+    public void applyDistributions(List<TrafficDistribution> distributions) {
         // This must come first: removing the nftables state may turn off IP forwarding, which IPVS
         // then turns on again.
         removeObsoleteNftables();
@@ -134,7 +134,8 @@ final class DataPlanes implements DataPlane {
                         .collect(
                                 Collectors.partitioningBy(
                                         it -> ipvsServices.contains(it.service().virtual())));
-        planes.forEach((kind, plane) -> plane.apply(byIpvs.get(kind == DataPlaneKind.IPVS)));
+        planes.forEach(
+                (kind, plane) -> plane.applyDistributions(byIpvs.get(kind == DataPlaneKind.IPVS)));
     }
 
     private void removeObsoleteNftables() {
@@ -143,7 +144,7 @@ final class DataPlanes implements DataPlane {
             try (DataPlane plane =
                     Optional.ofNullable(planes.remove(DataPlaneKind.NFTABLES))
                             .orElseGet(nftablesFactory)) {
-                plane.remove();
+                plane.removeKernelState();
             }
             updateNftablesMarker(false);
         }
@@ -155,26 +156,26 @@ final class DataPlanes implements DataPlane {
     }
 
     @Override
-    public void adopt(String file) {
+    public void adoptActiveFile(String file) {
         active.add(file);
-        planeOf(file).adopt(file);
+        planeOf(file).adoptActiveFile(file);
     }
 
     @Override
-    public void prepare() {
-        planes.values().forEach(DataPlane::prepare);
+    public void prepareForTakeover() {
+        planes.values().forEach(DataPlane::prepareForTakeover);
     }
 
     @Override
-    public void activate(String file) {
+    public void activateFile(String file) {
         active.add(file);
-        planeOf(file).activate(file);
+        planeOf(file).activateFile(file);
     }
 
     @Override
-    public void deactivate(String file) {
+    public void deactivateFile(String file) {
         active.remove(file);
-        planeOf(file).deactivate(file);
+        planeOf(file).deactivateFile(file);
     }
 
     @Override
@@ -190,9 +191,9 @@ final class DataPlanes implements DataPlane {
     }
 
     @Override
-    public void remove() {
+    public void removeKernelState() {
         removeObsoleteNftables();
-        planes.values().forEach(DataPlane::remove);
+        planes.values().forEach(DataPlane::removeKernelState);
         updateNftablesMarker(false);
     }
 

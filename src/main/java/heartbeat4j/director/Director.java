@@ -168,17 +168,19 @@ public final class Director implements AutoCloseable {
                                                                                 serviceServer,
                                                                                 reason)))),
                         files);
-        adopted.forEach(dataPlaneWorker::adopt);
+        adopted.forEach(dataPlaneWorker::adoptActiveFile);
         this.fileWorker = new FileWorker(context);
         this.emailAlerts =
                 new EmailAlerts(
-                        new Mailer(), it -> dataPlaneWorker.snapshot().owns(it), context.log());
+                        new Mailer(),
+                        it -> dataPlaneWorker.snapshot().isServiceActive(it),
+                        context.log());
         this.overrides = new WeightOverrides(context.overridesFile(), System::currentTimeMillis);
         this.healthTracker = new ServerHealthTracker(file);
         this.nextHousekeeping = context.clock().get();
         this.initialChecksDeadline = nextHousekeeping.plus(INITIAL_CHECKS_MAX);
         this.thread = Thread.ofPlatform().daemon().name("director").unstarted(this::run);
-        events.add(this::loadOverrides);
+        events.add(this::loadWeightOverrides);
         events.add(() -> schedule.configure(now(), file));
         thread.start();
     }
@@ -222,36 +224,38 @@ public final class Director implements AutoCloseable {
         boolean housekeepingDue = now.hasReached(nextHousekeeping);
         if (housekeepingDue) {
             nextHousekeeping = now.plus(HOUSEKEEPING_INTERVAL);
-            applyOverrides();
-            fileWorker.poll(files, servers -> events.add(() -> onMaintenanceScan(servers)));
+            applyWeightOverrides();
+            fileWorker.startPollIfIdle(
+                    files, servers -> events.add(() -> onMaintenanceScan(servers)));
             emailAlerts.sendDueAlerts(now, healthTracker);
-            commands.startFallbacks(healthTracker.downServices());
-            reportStale(schedule.staleChecks(now));
+            commands.startPendingFallbackCommands(healthTracker.downServices());
+            updateStaleResultWarning(schedule.staleChecks(now));
         }
         hasUncheckedServers = healthTracker.hasUncheckedServers();
         boolean complete = maintenanceScanned && !hasUncheckedServers;
         boolean overdue =
-                now.hasReached(initialChecksDeadline) && checkSupervisor.problem().isEmpty();
+                now.hasReached(initialChecksDeadline) && checkSupervisor.processFailure().isEmpty();
         if (complete || overdue || dataPlaneWorker.snapshot().applied()) {
-            dataPlaneWorker.apply(files, healthTracker.distributions());
+            dataPlaneWorker.requestApply(files, healthTracker.distributions());
         }
         publishedDistributions = healthTracker.distributions();
     }
 
     private void startCheck(ServerCheck check) {
-        ServerCheck variant = schedule.nextVariant(check);
-        Consumer<CheckResult> callback = result -> events.add(() -> onResult(check, result));
+        ServerCheck variant = schedule.nextCheckToRun(check);
+        Consumer<CheckResult> callback = result -> events.add(() -> onCheckResult(check, result));
         if (variant instanceof ServerCheck.Program || variant instanceof ServerCheck.Fixed) {
             probeRunner.run(variant, callback);
         } else {
-            checkSupervisor.run(variant, callback);
+            checkSupervisor.submitCheck(variant, callback);
         }
     }
 
-    private void reportStale(Set<ServerCheck> overdue) {
-        List<Endpoint> servers = healthTracker.servers(overdue);
+    private void updateStaleResultWarning(Set<ServerCheck> overdue) {
+        List<Endpoint> servers = healthTracker.serversCheckedBy(overdue);
         Optional<String> before = staleResultWarning;
-        staleResultWarning = servers.isEmpty() ? Optional.empty() : Optional.of(staleText(servers));
+        staleResultWarning =
+                servers.isEmpty() ? Optional.empty() : Optional.of(describeStaleResults(servers));
         if (staleResultWarning.isPresent() && before.isEmpty()) {
             context.log().warn(staleResultWarning.get());
         } else if (staleResultWarning.isEmpty() && before.isPresent()) {
@@ -259,7 +263,7 @@ public final class Director implements AutoCloseable {
         }
     }
 
-    private static String staleText(List<Endpoint> servers) {
+    private static String describeStaleResults(List<Endpoint> servers) {
         String more = servers.size() == 1 ? "" : " and " + (servers.size() - 1) + " more servers";
         return "stale health check result for %s%s: none within checkinterval plus the timeout;"
                         .formatted(servers.getFirst(), more)
@@ -267,30 +271,30 @@ public final class Director implements AutoCloseable {
     }
 
     /** Restores the weight overrides that were saved before a restart. */
-    private void loadOverrides() {
+    private void loadWeightOverrides() {
         try {
-            overrides.read(now());
+            overrides.loadStateFile(now());
         } catch (IOException e) {
             context.log().warn("cannot restore the saved weight overrides: " + e);
         }
-        applyOverrides();
+        applyWeightOverrides();
     }
 
     /** Applies weight overrides that were added, changed or have expired. */
-    private void applyOverrides() {
+    private void applyWeightOverrides() {
         Map<String, WeightOverride> wanted = overrides.activeAt(now());
         if (!wanted.equals(appliedOverrides)) {
             appliedOverrides = wanted;
             Map<Endpoint, WeightOverride> matching = new HashMap<>();
-            for (Endpoint server : servers()) {
+            for (Endpoint server : realServerEndpoints()) {
                 Optional.ofNullable(wanted.get(server.toString()))
                         .ifPresent(override -> matching.put(server, override));
             }
-            report(healthTracker.setOverrides(matching));
+            publishServiceEvents(healthTracker.setWeightOverrides(matching));
         }
     }
 
-    private Set<Endpoint> servers() {
+    private Set<Endpoint> realServerEndpoints() {
         Set<Endpoint> servers = new LinkedHashSet<>();
         healthTracker
                 .file()
@@ -299,10 +303,10 @@ public final class Director implements AutoCloseable {
         return servers;
     }
 
-    private void onResult(ServerCheck check, CheckResult result) {
+    private void onCheckResult(ServerCheck check, CheckResult result) {
         schedule.onCheckFinished(check, result);
         schedule.recordResultTime(now(), check);
-        report(healthTracker.onResult(now(), check, result));
+        publishServiceEvents(healthTracker.onCheckResult(now(), check, result));
     }
 
     /**
@@ -323,23 +327,23 @@ public final class Director implements AutoCloseable {
                         .flatMap(distribution -> distribution.members().stream())
                         .anyMatch(m -> m.weight() > 0 && !m.endpoint().equals(endpoint));
         if (hasOtherServers
-                && dataPlaneWorker.snapshot().owns(serviceServer.service().virtual())
+                && dataPlaneWorker.snapshot().isServiceActive(serviceServer.service().virtual())
                 && !(check instanceof ServerCheck.Fixed)) {
-            report(
+            publishServiceEvents(
                     healthTracker.onPassiveFailure(
                             now(), check, new CheckResult(false, reason, Duration.ZERO)));
             schedule.runEarly(now(), check);
         }
     }
 
-    private void report(List<ServiceEvent> changes) {
+    private void publishServiceEvents(List<ServiceEvent> changes) {
         boolean starting =
                 !now().hasReached(initialChecksDeadline) && healthTracker.hasUncheckedServers();
-        report(starting ? State.STARTING : State.RUNNING, changes);
+        publishServiceEvents(starting ? State.STARTING : State.RUNNING, changes);
     }
 
-    private void report(State state, List<ServiceEvent> changes) {
-        emailAlerts.report(state, changes);
+    private void publishServiceEvents(State state, List<ServiceEvent> changes) {
+        emailAlerts.queueServerAlerts(state, changes);
         List<ServiceEvent> upEvents = changes.stream().filter(ServiceEvent::isServiceUp).toList();
         boolean logEach = upEvents.size() <= LOGGED_SERVICES_MAX;
         changes.stream()
@@ -357,7 +361,7 @@ public final class Director implements AutoCloseable {
 
     private void onMaintenanceScan(Set<Endpoint> servers) {
         maintenanceScanned = true;
-        report(healthTracker.setServersInMaintenance(servers));
+        publishServiceEvents(healthTracker.setServersInMaintenance(servers));
     }
 
     private void applyConfiguration(Map<String, DirectorFile> changed) {
@@ -367,15 +371,16 @@ public final class Director implements AutoCloseable {
         }
         files = changed;
         DirectorFile file = DirectorFile.merge(changed.values());
-        report(State.RELOADING, healthTracker.reconfigure(file));
+        publishServiceEvents(State.RELOADING, healthTracker.reconfigure(file));
         appliedOverrides = Map.of();
-        applyOverrides();
+        applyWeightOverrides();
         schedule.configure(now(), file);
         changed.forEach(
                 (name, newFile) -> {
                     if (!newFile.equals(before.get(name))) {
                         context.log().info("reloaded " + name);
-                        newFile.callback().ifPresent(c -> commands.run(c, List.of(name)));
+                        newFile.callback()
+                                .ifPresent(c -> commands.runInBackground(c, List.of(name)));
                     }
                 });
     }
@@ -400,12 +405,12 @@ public final class Director implements AutoCloseable {
         if (closed) {
             abandon.run();
         } else {
-            events.add(() -> perform(work, result));
+            events.add(() -> runRequest(work, result));
         }
         return result;
     }
 
-    private <T> void perform(Supplier<CompletableFuture<T>> work, CompletableFuture<T> result) {
+    private <T> void runRequest(Supplier<CompletableFuture<T>> work, CompletableFuture<T> result) {
         if (stopping) {
             // An activation would restore the rules that the shutdown removes.
             return;
@@ -429,8 +434,8 @@ public final class Director implements AutoCloseable {
      * Prepares for virtual IPs that may move here soon. Stale connections are flushed now: a flush
      * after the move could delete a new connection, whose next packet would go to another server.
      */
-    public void prepare() {
-        dataPlaneWorker.prepare();
+    public void prepareForTakeover() {
+        dataPlaneWorker.prepareForTakeover();
     }
 
     /**
@@ -438,29 +443,29 @@ public final class Director implements AutoCloseable {
      *
      * @return the error, or empty on success
      */
-    public CompletableFuture<Optional<String>> activate(String name) {
+    public CompletableFuture<Optional<String>> activateFile(String name) {
         return submitAsync(
                 Optional.of("the load balancer has shut down"),
-                () -> dataPlaneWorker.activate(name, files, healthTracker.distributions()));
+                () -> dataPlaneWorker.activateFile(name, files, healthTracker.distributions()));
     }
 
     /** Deactivates a file whose virtual IPs are leaving this node. */
-    public CompletableFuture<Optional<String>> deactivate(String name) {
+    public CompletableFuture<Optional<String>> deactivateFile(String name) {
         return submitAsync(
                 Optional.empty(),
                 () -> {
-                    if (isActive(name) && files.containsKey(name)) {
-                        emailAlerts.reportStopped(context.name(), files.get(name).services());
+                    if (isFileActive(name) && files.containsKey(name)) {
+                        emailAlerts.queueStopAlerts(context.name(), files.get(name).services());
                     }
-                    return dataPlaneWorker.deactivate(name).thenApply(_ -> Optional.empty());
+                    return dataPlaneWorker.deactivateFile(name).thenApply(_ -> Optional.empty());
                 });
     }
 
-    public CompletableFuture<Boolean> owns(String name) {
-        return submit(false, () -> isActive(name));
+    public CompletableFuture<Boolean> queryFileActive(String name) {
+        return submit(false, () -> isFileActive(name));
     }
 
-    private boolean isActive(String name) {
+    private boolean isFileActive(String name) {
         return dataPlaneWorker.snapshot().active().containsKey(name);
     }
 
@@ -471,13 +476,13 @@ public final class Director implements AutoCloseable {
      * @param override empty to restore the configured weight
      * @return the matching real servers
      */
-    public CompletableFuture<List<String>> setOverride(
+    public CompletableFuture<List<String>> setWeightOverride(
             String server, Optional<WeightOverride> override) {
         return submit(
                 List.of(),
                 () -> {
                     List<Endpoint> matching =
-                            servers().stream()
+                            realServerEndpoints().stream()
                                     .filter(
                                             it ->
                                                     it.toString().equals(server)
@@ -487,8 +492,8 @@ public final class Director implements AutoCloseable {
                     List<String> names = matching.stream().map(Endpoint::toString).toList();
                     names.forEach(name -> overrides.set(name, override));
                     if (!names.isEmpty()) {
-                        onOverridesChanged(names, "");
-                        sendOverrides();
+                        onWeightOverridesChanged(names, "");
+                        sendWeightOverrides();
                     }
                     return names;
                 });
@@ -498,21 +503,21 @@ public final class Director implements AutoCloseable {
      * @param originSuffix a log suffix that names the node where the override was set; empty for
      *     this node
      */
-    private void onOverridesChanged(List<String> servers, String originSuffix) {
+    private void onWeightOverridesChanged(List<String> servers, String originSuffix) {
         for (String server : servers) {
             String what = overrides.describe(now(), server);
             context.log().info(what + " by operator command" + originSuffix);
         }
-        applyOverrides();
-        fileWorker.save(overrides, overrides.stateLines(now()));
+        applyWeightOverrides();
+        fileWorker.saveWeightOverrides(overrides, overrides.pruneAndEncodeState(now()));
     }
 
     /** Sends all weight overrides to the peers, which may not have them. */
-    public void advertiseOverrides() {
-        events.add(this::sendOverrides);
+    public void advertiseWeightOverrides() {
+        events.add(this::sendWeightOverrides);
     }
 
-    private void sendOverrides() {
+    private void sendWeightOverrides() {
         List<String> all = overrides.encode(now());
         if (!all.isEmpty()) {
             context.sendOverrides().accept(all);
@@ -520,12 +525,12 @@ public final class Director implements AutoCloseable {
     }
 
     /** Merges the weight overrides received from a peer. */
-    public void receiveOverrides(String node, List<String> entries) {
+    public void mergePeerWeightOverrides(String node, List<String> entries) {
         events.add(
                 () -> {
                     List<String> changes = overrides.merge(now(), entries);
                     if (!changes.isEmpty()) {
-                        onOverridesChanged(changes, " on " + node);
+                        onWeightOverridesChanged(changes, " on " + node);
                     }
                 });
     }
@@ -537,10 +542,15 @@ public final class Director implements AutoCloseable {
         return new Summary(
                 distributions.size(),
                 distributions.stream()
-                        .filter(distribution -> !distribution.isServed())
+                        .filter(distribution -> !distribution.isServedByRealServers())
                         .map(distribution -> distribution.service().virtual().toString())
                         .toList(),
-                status.error().or(() -> checkSupervisor.problem().filter(_ -> hasUncheckedServers)),
+                status.error()
+                        .or(
+                                () ->
+                                        checkSupervisor
+                                                .processFailure()
+                                                .filter(_ -> hasUncheckedServers)),
                 problems(),
                 status.notes());
     }
@@ -548,18 +558,18 @@ public final class Director implements AutoCloseable {
     /** May be called on any thread. */
     private List<String> problems() {
         List<String> problems = new ArrayList<>(dataPlaneWorker.snapshot().status().warnings());
-        checkSupervisor.problem().ifPresent(problems::add);
+        checkSupervisor.processFailure().ifPresent(problems::add);
         staleResultWarning.ifPresent(problems::add);
         return problems;
     }
 
-    public CompletableFuture<DirectorView> view() {
+    public CompletableFuture<DirectorView> requestView() {
         return submit(
                 new DirectorView("", false, "", List.of(), List.of(), List.of(), List.of()),
                 () -> {
                     List<DirectorView.File> all =
                             files.keySet().stream()
-                                    .map(name -> new DirectorView.File(name, isActive(name)))
+                                    .map(name -> new DirectorView.File(name, isFileActive(name)))
                                     .toList();
                     return new DirectorView(
                             String.join(", ", files.keySet()),
@@ -582,7 +592,7 @@ public final class Director implements AutoCloseable {
                     new DirectorView.Service(
                             service.virtual().toString(),
                             service.scheduler(),
-                            distribution.isServed(),
+                            distribution.isServedByRealServers(),
                             distribution
                                     .fallback()
                                     .map(VirtualService.Fallback::toString)
@@ -601,23 +611,23 @@ public final class Director implements AutoCloseable {
 
     private DirectorView.Server serverView(
             TrafficDistribution distribution, RealServer server, int weight) {
-        Optional<Streak> streak = healthTracker.streak(server);
+        Optional<Streak> streak = healthTracker.resultStreak(server);
         return new DirectorView.Server(
                 server.endpoint().toString(),
                 server.forward().word(),
                 weight,
-                isFull(distribution.service(), server)
+                isAtConnectionLimit(distribution.service(), server)
                         ? "full"
                         : healthTracker.displayState(distribution.service(), server),
                 Stream.of(
-                                streak.map(s -> ServerHealthTracker.reason(s, server)),
+                                streak.map(s -> ServerHealthTracker.describeStreak(s, server)),
                                 healthTracker.agentReport(server).describe())
                         .flatMap(Optional::stream)
                         .collect(Collectors.joining("; ")),
                 streak.map(s -> now().since(s.at()).toMillis()).orElse(-1L));
     }
 
-    private boolean isFull(VirtualService service, RealServer server) {
+    private boolean isAtConnectionLimit(VirtualService service, RealServer server) {
         return dataPlaneWorker
                 .snapshot()
                 .status()
@@ -641,7 +651,10 @@ public final class Director implements AutoCloseable {
                         ended.complete(null);
                     } else {
                         commands.runShutdownCommands(healthTracker.upServices());
-                        var _ = dataPlaneWorker.remove().thenAccept(_ -> ended.complete(null));
+                        var _ =
+                                dataPlaneWorker
+                                        .removeKernelState()
+                                        .thenAccept(_ -> ended.complete(null));
                     }
                 });
         try {

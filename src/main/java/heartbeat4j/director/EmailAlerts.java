@@ -61,7 +61,7 @@ final class EmailAlerts implements AutoCloseable {
         this.log = log;
     }
 
-    void report(State state, List<ServiceEvent> events) {
+    void queueServerAlerts(State state, List<ServiceEvent> events) {
         for (ServiceEvent event : events) {
             AlertSettings alerts = event.service().alerts();
             if (event.kind() == ServiceEvent.Kind.SERVER
@@ -75,7 +75,7 @@ final class EmailAlerts implements AutoCloseable {
     }
 
     /** Queues an alert that this node has stopped balancing these services. */
-    void reportStopped(String node, List<VirtualService> services) {
+    void queueStopAlerts(String node, List<VirtualService> services) {
         for (VirtualService service : services) {
             if (service.alerts().isEnabledIn(State.STOPPING)) {
                 queuedLines
@@ -116,7 +116,7 @@ final class EmailAlerts implements AutoCloseable {
         Moment last = lastAlerted.putIfAbsent(key, now);
         if (last != null && now.hasReached(last.plus(repeatInterval))) {
             lastAlerted.put(key, now);
-            String reason = tracker.streak(server).map(it -> ": " + it.last()).orElse("");
+            String reason = tracker.resultStreak(server).map(it -> ": " + it.last()).orElse("");
             queuedLines
                     .computeIfAbsent(service.alerts(), _ -> new ArrayList<>())
                     .add(
@@ -150,7 +150,7 @@ final class EmailAlerts implements AutoCloseable {
                                         log.warn(
                                                 "cannot send email alert: "
                                                         + CheckResult.sanitize(
-                                                                ProbeRunner.describe(e)));
+                                                                ProbeRunner.describeFailure(e)));
                                     }
                                 }));
     }

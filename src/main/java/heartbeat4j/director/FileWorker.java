@@ -41,12 +41,12 @@ final class FileWorker implements AutoCloseable {
      *
      * @param inMaintenance receives the servers named in a maintenance directory, on another thread
      */
-    void poll(Map<String, DirectorFile> files, Consumer<Set<Endpoint>> inMaintenance) {
+    void startPollIfIdle(Map<String, DirectorFile> files, Consumer<Set<Endpoint>> inMaintenance) {
         if (!polling.getAndSet(true)) {
             worker.execute(
                     () -> {
                         try {
-                            inMaintenance.accept(poll(files));
+                            inMaintenance.accept(pollConfigAndMaintenanceFiles(files));
                         } finally {
                             polling.set(false);
                         }
@@ -54,7 +54,7 @@ final class FileWorker implements AutoCloseable {
         }
     }
 
-    private Set<Endpoint> poll(Map<String, DirectorFile> files) {
+    private Set<Endpoint> pollConfigAndMaintenanceFiles(Map<String, DirectorFile> files) {
         Set<Endpoint> inMaintenance = new LinkedHashSet<>();
         files.forEach(
                 (name, file) -> {
@@ -90,11 +90,11 @@ final class FileWorker implements AutoCloseable {
     }
 
     /** Saves the weight overrides for the next daemon. */
-    void save(WeightOverrides overrides, List<String> lines) {
+    void saveWeightOverrides(WeightOverrides overrides, List<String> lines) {
         worker.execute(
                 () -> {
                     try {
-                        overrides.write(lines);
+                        overrides.writeStateFile(lines);
                     } catch (IOException e) {
                         context.log().warn("cannot save weight overrides for the next start: " + e);
                     }

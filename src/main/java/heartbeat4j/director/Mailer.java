@@ -158,10 +158,10 @@ final class Mailer {
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
         // A write to a full pipe has no timeout, so another thread does it.
-        FutureTask<Void> input = new FutureTask<>(() -> write(process, mail));
+        FutureTask<Void> input = new FutureTask<>(() -> writeToSendmail(process, mail));
         Thread.ofPlatform().daemon().name("mail-input").start(input);
         try {
-            await(process, input);
+            awaitSendmail(process, input);
         } catch (TimeoutException e) {
             throw new IOException(sendmail + " timed out after " + timeout.toSeconds() + " s", e);
         } catch (ExecutionException e) {
@@ -175,14 +175,14 @@ final class Mailer {
         }
     }
 
-    private static Void write(Process process, String mail) throws IOException {
+    private static Void writeToSendmail(Process process, String mail) throws IOException {
         try (Writer in = process.outputWriter(StandardCharsets.UTF_8)) {
             in.write(mail.replace("\r\n", "\n"));
         }
         return null;
     }
 
-    private void await(Process process, FutureTask<Void> input)
+    private void awaitSendmail(Process process, FutureTask<Void> input)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         long deadline = System.nanoTime() + timeout.toNanos();
         if (!process.waitFor(timeout)) {

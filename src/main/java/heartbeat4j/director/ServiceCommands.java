@@ -52,14 +52,15 @@ final class ServiceCommands implements AutoCloseable {
         service.fallbackCommand()
                 .ifPresent(command -> runFallbackCommand(command, service, event.warning()));
         QuorumCommands commands = service.quorumCommands();
-        (event.warning() ? commands.down() : commands.up()).ifPresent(c -> run(c, List.of()));
+        (event.warning() ? commands.down() : commands.up())
+                .ifPresent(c -> runInBackground(c, List.of()));
     }
 
     /**
      * Starts the fallback command of services that were never up, or got the command by a reload.
      * Their quorum was not lost, so {@code quorum_down} does not run.
      */
-    void startFallbacks(List<VirtualService> down) {
+    void startPendingFallbackCommands(List<VirtualService> down) {
         for (VirtualService service : down) {
             VirtualService before = inFallback.get(service.virtual());
             if (service.fallbackCommand().isPresent()
@@ -81,21 +82,27 @@ final class ServiceCommands implements AutoCloseable {
         List<String> arguments = List.of(start ? "start" : "stop", virtual, protocol);
         lastFallbackThreads.values().removeIf(thread -> !thread.isAlive());
         Optional<Thread> previous = Optional.ofNullable(lastFallbackThreads.get(service.virtual()));
-        lastFallbackThreads.put(service.virtual(), runAfter(previous, command, arguments));
+        lastFallbackThreads.put(
+                service.virtual(), startAfterPrevious(previous, command, arguments));
     }
 
     /** Runs a command in the background. */
-    void run(String command, List<String> arguments) {
-        runAfter(Optional.empty(), command, arguments);
+    void runInBackground(String command, List<String> arguments) {
+        startAfterPrevious(Optional.empty(), command, arguments);
     }
 
-    private Thread runAfter(Optional<Thread> previous, String command, List<String> arguments) {
+    private Thread startAfterPrevious(
+            Optional<Thread> previous, String command, List<String> arguments) {
         running.removeIf(thread -> !thread.isAlive());
-        running.add(Thread.ofPlatform().daemon().start(() -> runNow(previous, command, arguments)));
+        running.add(
+                Thread.ofPlatform()
+                        .daemon()
+                        .start(() -> awaitPreviousAndRun(previous, command, arguments)));
         return running.getLast();
     }
 
-    private void runNow(Optional<Thread> previous, String command, List<String> arguments) {
+    private void awaitPreviousAndRun(
+            Optional<Thread> previous, String command, List<String> arguments) {
         try {
             if (previous.isPresent()) {
                 var _ = previous.get().join(PREDECESSOR_WAIT_MAX);
@@ -123,7 +130,7 @@ final class ServiceCommands implements AutoCloseable {
                 .map(VirtualService::quorumCommands)
                 .filter(QuorumCommands::downOnShutdown)
                 .flatMap(commands -> commands.down().stream())
-                .forEach(command -> run(command, List.of()));
+                .forEach(command -> runInBackground(command, List.of()));
     }
 
     /** Waits for running commands, which would otherwise end with the daemon. */

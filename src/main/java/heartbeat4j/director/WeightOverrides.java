@@ -112,7 +112,7 @@ final class WeightOverrides {
      */
     List<String> merge(Moment now, List<String> lines) {
         return lines.stream()
-                .filter(line -> merge(now, line, 0))
+                .filter(line -> mergeEntry(now, line, 0))
                 .map(line -> line.split(" ")[0])
                 .toList();
     }
@@ -127,7 +127,7 @@ final class WeightOverrides {
                         : server + " was set to weight " + override.weight();
     }
 
-    private boolean merge(Moment now, String line, long baseSeconds) {
+    private boolean mergeEntry(Moment now, String line, long baseSeconds) {
         Matcher entry = ENTRY.matcher(line);
         if (!entry.matches()) {
             return false;
@@ -156,7 +156,7 @@ final class WeightOverrides {
     // --- on disk -------------------------------------------------------------------------------
 
     /** Drops old inactive entries and returns the lines of the state file. */
-    List<String> stateLines(Moment now) {
+    List<String> pruneAndEncodeState(Moment now) {
         long cutoffMillis = wallMillis.getAsLong() - RETENTION.toMillis();
         Map<String, WeightOverride> active = activeAt(now);
         entries.entrySet()
@@ -168,16 +168,16 @@ final class WeightOverrides {
     }
 
     /** May be called on any thread. */
-    void write(List<String> stateLines) throws IOException {
+    void writeStateFile(List<String> stateLines) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
         Files.write(temporary, stateLines);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    void read(Moment now) throws IOException {
+    void loadStateFile(Moment now) throws IOException {
         if (Files.exists(file)) {
             long baseSeconds = wallMillis.getAsLong() / 1000;
-            Files.readAllLines(file).forEach(line -> merge(now, line, baseSeconds));
+            Files.readAllLines(file).forEach(line -> mergeEntry(now, line, baseSeconds));
         }
     }
 }

@@ -26,7 +26,7 @@ final class ClientNotifications {
     }
 
     /** The fields of Heartbeat's local ifstat message, which scripts rely on. */
-    static List<Message.Text> linkTexts(NodeName node, LinkName link, boolean up) {
+    static List<Message.Text> linkStatusFields(NodeName node, LinkName link, boolean up) {
         return List.of(
                 new Message.Text("t", "ifstat"),
                 new Message.Text("node", node.text()),
@@ -34,7 +34,7 @@ final class ClientNotifications {
                 new Message.Text("st", up ? "up" : "dead"));
     }
 
-    static List<Field> of(List<Message.Text> texts) {
+    static List<Field> toFields(List<Message.Text> texts) {
         return texts.stream().map(text -> Field.text(text.name(), text.value())).toList();
     }
 }

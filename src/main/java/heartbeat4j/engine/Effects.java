@@ -49,10 +49,10 @@ public interface Effects {
      * Runs a resource script; the result goes to {@link Engine#onScriptFinished}. The group is
      * marked as running before a start.
      */
-    void run(Action.RunScript job);
+    void runScript(Action.RunScript job);
 
     /** Aborts that call, unless it has ended; its result is delivered as usual. */
-    default void abort(JobId job) {}
+    default void abortScript(JobId job) {}
 
     /** Records for the next daemon that these resources of the group may be running. */
     default void markGroupHeld(Group line) {}
@@ -134,13 +134,13 @@ public interface Effects {
     void onHeartbeatSent(OptionalInt lease);
 
     /** Executes everything that concerns virtual IPs, including their jobs. */
-    AddressEffects addresses();
+    AddressEffects addressEffects();
 
     /** The membership table after each heartbeat; not to be kept or read on other threads. */
     default void observePeers(List<Peer> peers) {}
 
     /** The host's own heartbeat fields, sent in addition to those of the core. */
-    default List<Message.Text> heartbeatFields() {
+    default List<Message.Text> extraHeartbeatFields() {
         return List.of();
     }
 
@@ -171,7 +171,7 @@ public interface Effects {
     /** Handles a peer's message from {@link Engine#sendOutOfBand}; it may be a replay. */
     default void onOutOfBandMessage(Message message) {}
 
-    void reply(RequestId request, boolean accepted, String text);
+    void replyToOperator(RequestId request, boolean accepted, String text);
 
     void log(Notice notice);
 
@@ -179,7 +179,7 @@ public interface Effects {
     void onPacketDropped(LinkName link, DropReason reason, String text);
 
     /** A generation above the floor and every earlier one, stored durably; empty on failure. */
-    Optional<Generation> nextGeneration(Generation floor);
+    Optional<Generation> allocateNextGeneration(Generation floor);
 
     /** Unix seconds; no timeout depends on it. */
     long wallSeconds();
@@ -192,7 +192,7 @@ public interface Effects {
      *
      * @param until when the leases of the virtual IPs are to expire
      */
-    void leaveRunning(Moment until);
+    void exitLeavingResourcesRunning(Moment until);
 
     /** Exits the process after all groups are released. */
     void exit(String reason);

@@ -74,7 +74,7 @@ public final class Engine implements EventLoop.Driven {
 
     private boolean watchdogChanged;
 
-    /** Stored by {@link #prepareReload}, for the reload that follows it. */
+    /** Stored by {@link #prepareNodeListChange}, for the reload that follows it. */
     private Optional<Generation> preparedGeneration = Optional.empty();
 
     private Engine(EngineConfig config, Effects effects, Node node) {
@@ -83,7 +83,8 @@ public final class Engine implements EventLoop.Driven {
         this.codec = new SignedMessageCodec(config.keyring(), config.encodingOptions());
         this.node = node;
         this.addresses =
-                new AddressMachine(effects.addresses(), node, config.policy(), config.addresses());
+                new AddressMachine(
+                        effects.addressEffects(), node, config.policy(), config.addresses());
     }
 
     /**
@@ -92,7 +93,7 @@ public final class Engine implements EventLoop.Driven {
      * @param generation already stored durably
      * @param leftRunning the groups that a previous daemon marked as possibly running
      */
-    public static Engine begin(
+    public static Engine create(
             Moment now,
             EngineConfig config,
             Generation generation,
@@ -105,17 +106,17 @@ public final class Engine implements EventLoop.Driven {
                         config.uuid(),
                         generation,
                         leftRunning,
-                        PreviousGeneration.stored(effects.storedTakeoverWait()),
+                        PreviousGeneration.ofStoredTakeoverWait(effects.storedTakeoverWait()),
                         config.placement());
         node.onDaemonStarted(now, effects.wallSeconds());
-        node.restore(
+        node.restorePersistentState(
                 now,
                 effects.storedPeerGenerations(),
                 effects.storedAdminState(),
                 effects.storedMembers());
         effects.takeRestartState()
                 .filter(it -> !now.hasReached(it.until()))
-                .ifPresent(node::inherit);
+                .ifPresent(node::resumeAfterPlannedRestart);
         return new Engine(config, effects, node);
     }
 
@@ -134,7 +135,7 @@ public final class Engine implements EventLoop.Driven {
             LinkName link,
             String sender,
             Consumer<SignedMessageCodec.Result> resultListener) {
-        SignedMessageCodec.Result decoded = codec.open(packet);
+        SignedMessageCodec.Result decoded = codec.verifyAndDecodePacket(packet);
         resultListener.accept(decoded);
         switch (decoded) {
             case SignedMessageCodec.Result.Accepted(Message message) -> {
@@ -143,7 +144,7 @@ public final class Engine implements EventLoop.Driven {
                             link, DropReason.UNUSABLE, "message [" + type + "]: " + reason);
                 }
 
-                if (isRelevant(message)) {
+                if (isSequencedOrForThisNode(message)) {
                     step(now, new Event.MessageArrived(message, link, Optional.of(sender)));
                 } else if (isOutOfBand(message.header())) {
                     effects.onOutOfBandMessage(message);
@@ -158,7 +159,7 @@ public final class Engine implements EventLoop.Driven {
      * Filters out unnumbered messages for other nodes. In a large cluster most packets are such
      * acknowledgements, and without a sequence number they do not even reveal a lost packet.
      */
-    private boolean isRelevant(Message message) {
+    private boolean isSequencedOrForThisNode(Message message) {
         Message.Header header = message.header();
         return header.sequence() != 0
                 || header.destination().map(config.policy().self()::equals).orElse(true);
@@ -176,7 +177,7 @@ public final class Engine implements EventLoop.Driven {
      * @param type must begin with {@code NS_}
      */
     public void sendOutOfBand(Moment now, Body.Custom type, List<Message.Text> fields) {
-        if (!ended && !node.isSilent()) {
+        if (!ended && !node.areHeartbeatsSuspended()) {
             Message.Header header =
                     new Message.Header(
                             config.policy().self(),
@@ -185,7 +186,7 @@ public final class Engine implements EventLoop.Driven {
                             node.generation(),
                             0,
                             "",
-                            config.policy().ttl(),
+                            config.policy().packetTtl(),
                             NO_NODE,
                             NodeUuid.UNKNOWN);
             send(now, new Message(header, type, fields));
@@ -199,20 +200,22 @@ public final class Engine implements EventLoop.Driven {
 
     /** Handles a ping node's echo reply, which carries the status sent in that node's name. */
     public void onPingReply(Moment now, NodeName node, byte[] packet) {
-        switch (codec.open(packet)) {
+        switch (codec.verifyAndDecodePacket(packet)) {
             case SignedMessageCodec.Result.Accepted(Message message)
                     when message.body() instanceof Body.PingStatus
                             && message.header().source().equals(node) ->
                     step(now, new Event.PingReplied(node, message.extra()));
             case SignedMessageCodec.Result.Accepted _ ->
                     effects.onPacketDropped(
-                            linkTo(node), DropReason.UNUSABLE, "not a ping status of " + node);
+                            pingLinkName(node),
+                            DropReason.UNUSABLE,
+                            "not a ping status of " + node);
             case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
-                    effects.onPacketDropped(linkTo(node), reason, text);
+                    effects.onPacketDropped(pingLinkName(node), reason, text);
         }
     }
 
-    private static LinkName linkTo(NodeName pingNode) {
+    private static LinkName pingLinkName(NodeName pingNode) {
         return new LinkName(pingNode.text());
     }
 
@@ -317,7 +320,7 @@ public final class Engine implements EventLoop.Driven {
     }
 
     /** Must precede a {@link #reload} with other nodes. */
-    public CommandResult prepareReload(Moment now, Policy changed) {
+    public CommandResult prepareNodeListChange(Moment now, Policy changed) {
         if (changed.nodes().equals(config.policy().nodes())) {
             return CommandResult.accepted();
         }
@@ -325,11 +328,11 @@ public final class Engine implements EventLoop.Driven {
         if (ended) {
             return CommandResult.accepted();
         }
-        Optional<String> obstacle = node.nodeChangeObstacle(changed);
+        Optional<String> obstacle = node.nodeListChangeObstacle(changed);
         if (obstacle.isPresent()) {
             return CommandResult.refused(obstacle.get());
         }
-        preparedGeneration = effects.nextGeneration(node.generationFloor());
+        preparedGeneration = effects.allocateNextGeneration(node.generationFloor());
         return preparedGeneration.isPresent()
                 ? CommandResult.accepted()
                 : CommandResult.refused(
@@ -343,7 +346,10 @@ public final class Engine implements EventLoop.Driven {
         codec.reconfigure(changed.keyring(), changed.encodingOptions());
         if (preparedGeneration.isPresent()) {
             Node previous =
-                    replaceNode(now, preparedGeneration.get(), node.state().equals(Peer.ACTIVE));
+                    switchToNewGeneration(
+                            now,
+                            preparedGeneration.get(),
+                            node.advertisedState().equals(Peer.ACTIVE));
             preparedGeneration = Optional.empty();
             node.adoptGroupsFrom(now, previous);
             effects.log(
@@ -364,34 +370,34 @@ public final class Engine implements EventLoop.Driven {
     }
 
     /** Unknown until a message from that node has been received. */
-    public NodeUuid uuid(NodeName name) {
-        return node.uuid(name);
+    public NodeUuid uuidOf(NodeName name) {
+        return node.uuidOf(name);
     }
 
-    public int weight(NodeName name) {
-        return node.weight(name);
+    public int weightOf(NodeName name) {
+        return node.weightOf(name);
     }
 
-    public String site(NodeName name) {
-        return node.site(name);
+    public String siteOf(NodeName name) {
+        return node.siteOf(name);
     }
 
     /** Client programs should wait before they send more. */
-    public boolean isCongested() {
-        return node.isCongested();
+    public boolean hasAckBacklog() {
+        return node.hasAckBacklog();
     }
 
     public Status status(Moment now) {
         return node.status(now);
     }
 
-    public List<GroupPlacement> placements(Moment now) {
-        return node.placements(now);
+    public List<GroupPlacement> groupPlacements(Moment now) {
+        return node.groupPlacements(now);
     }
 
-    /** See {@link Node#snapshot}. */
-    public Optional<ClusterSnapshot> snapshot(Moment now) {
-        return node.snapshot(now);
+    /** See {@link Node#clusterSnapshot}. */
+    public Optional<ClusterSnapshot> clusterSnapshot(Moment now) {
+        return node.clusterSnapshot(now);
     }
 
     public List<Vip> managedAddresses() {
@@ -402,25 +408,25 @@ public final class Engine implements EventLoop.Driven {
         return addresses.status(vip);
     }
 
-    /** See {@link Node#unarmedReason}. */
-    public Optional<String> unarmedReason() {
-        return node.unarmedReason();
+    /** See {@link Node#watchdogUnarmedReason}. */
+    public Optional<String> watchdogUnarmedReason() {
+        return node.watchdogUnarmedReason();
     }
 
     /** A sentence that states whether that node would be fenced automatically now. */
-    public String fenceAdvice(Moment now, NodeName name) {
-        return node.fenceAdvice(now, name);
+    public String explainFenceDecision(Moment now, NodeName name) {
+        return node.explainFenceDecision(now, name);
     }
 
     /** Whether heartbeats are suspended while this node stops groups that peers took over. */
     @Override
-    public boolean isSilent() {
-        return node.isSilent();
+    public boolean areHeartbeatsSuspended() {
+        return node.areHeartbeatsSuspended();
     }
 
     /** The signed messages that this generation has ignored, counted by reason. */
-    public SortedMap<String, Long> ignoredCounts() {
-        return node.ignoredCounts();
+    public SortedMap<String, Long> ignoredMessageCounts() {
+        return node.ignoredMessageCounts();
     }
 
     @Override
@@ -433,9 +439,9 @@ public final class Engine implements EventLoop.Driven {
             return;
         }
         List<Action> actions = node.step(now, event);
-        effects.onStep(now, event, node.changes(), actions);
+        effects.onStep(now, event, node.lastStepChanges(), actions);
         for (Action action : actions) {
-            perform(now, action);
+            performAction(now, action);
         }
         if (watchdogChanged) {
             watchdogChanged = false;
@@ -448,25 +454,25 @@ public final class Engine implements EventLoop.Driven {
     }
 
     private void performAddressActions(Moment now) {
-        for (AddressAction action : addresses.drain()) {
+        for (AddressAction action : addresses.drainActions()) {
             switch (action) {
-                case AddressAction.Run(Action.RunScript job) -> effects.run(job);
-                case AddressAction.Abort(JobId job) -> effects.abort(job);
-                case AddressAction.Command command -> effects.addresses().execute(command);
+                case AddressAction.Run(Action.RunScript job) -> effects.runScript(job);
+                case AddressAction.Abort(JobId job) -> effects.abortScript(job);
+                case AddressAction.Command command -> effects.addressEffects().execute(command);
                 case AddressAction.Log(Notice notice) -> effects.log(notice);
                 case AddressAction.Report(Event event) -> step(now, event);
             }
         }
     }
 
-    private void perform(Moment now, Action action) {
+    private void performAction(Moment now, Action action) {
         switch (action) {
             case Action.Send(Message message) -> send(now, message);
             case Action.Ping(Message message) -> ping(message);
             case Action.Resend(long sequence) ->
                     retransmitBuffer.get(sequence).ifPresent(packet -> transmit(packet, false));
-            case Action.RunScript job -> addresses.request(now, job);
-            case Action.AbortScript(JobId job) -> addresses.abort(job);
+            case Action.RunScript job -> addresses.submitJob(now, job);
+            case Action.AbortScript(JobId job) -> addresses.abortJob(job);
             case Action.GroupHeld(Group line) -> {
                 effects.markGroupHeld(line);
                 addresses.onGroupHeld(line);
@@ -483,7 +489,7 @@ public final class Engine implements EventLoop.Driven {
                 effects.expectHandover(groups);
                 addresses.expectHandover(now, groups);
             }
-            case Action.DropAddresses _ -> addresses.dropAll();
+            case Action.DropAddresses _ -> addresses.removeLeasedAddresses();
             case Action.Fence attempt -> effects.fence(attempt);
             case Action.CancelFence(FenceId attempt) -> effects.cancelFence(attempt);
             case Action.FeedWatchdog feed ->
@@ -495,34 +501,34 @@ public final class Engine implements EventLoop.Driven {
             case Action.StoreTakeoverWait store -> effects.storeTakeoverWait(store.length());
             case Action.Reboot(String reason) -> effects.reboot(reason);
             case Action.RunHandler(String type, Message message) ->
-                    runHandler(type, MessageCodec.texts(ensureStamped(message)));
+                    runHandler(type, MessageCodec.textFields(ensureTimestamped(message)));
             case Action.NotifyLink(NodeName node, LinkName link, boolean up) ->
-                    notifyLink(ClientNotifications.linkTexts(node, link, up));
+                    notifyLinkChange(ClientNotifications.linkStatusFields(node, link, up));
             case Action.NotifyRole role -> effects.notifyRole(role);
             case Action.NotifyClients(ClientEvent clientEvent) -> notifyClients(clientEvent);
             case Action.Reply(RequestId request, boolean accepted, String text) ->
-                    effects.reply(request, accepted, text);
+                    effects.replyToOperator(request, accepted, text);
             case Action.Announce(Notice notice) -> effects.log(notice);
             case Action.Joined _ -> effects.onJoined();
             case Action.Rejoin(boolean joined, String reason) -> rejoin(now, joined, reason);
             case Action.LeaveRunning(Moment until) -> {
-                end();
-                addresses.leaveRunning(until);
+                markEnded();
+                addresses.extendLeasesForRestart(until);
                 performAddressActions(now);
                 effects.storeRestartState(node.restartRules().captureState(now, until));
-                effects.leaveRunning(until);
+                effects.exitLeavingResourcesRunning(until);
             }
             case Action.Exit(String reason) -> exit(reason);
         }
     }
 
     private void runHandler(String type, List<Message.Text> fields) {
-        effects.runHandler(type, fields, node.state());
+        effects.runHandler(type, fields, node.advertisedState());
     }
 
-    private void notifyLink(List<Message.Text> texts) {
+    private void notifyLinkChange(List<Message.Text> texts) {
         runHandler("ifstat", texts);
-        effects.notifyClients(() -> ClientNotifications.of(texts), true);
+        effects.notifyClients(() -> ClientNotifications.toFields(texts), true);
     }
 
     private void recordWatchdogReport(Event.WatchdogReport report) {
@@ -535,21 +541,21 @@ public final class Engine implements EventLoop.Driven {
         effects.endSelfFence();
     }
 
-    private void end() {
+    private void markEnded() {
         ended = true;
-        if (node.needsWatchdog()) {
+        if (node.mustKeepWatchdogArmed()) {
             effects.keepWatchdogArmed();
         }
     }
 
     private void exit(String reason) {
-        end();
+        markEnded();
         effects.exit(reason);
     }
 
     private void send(Moment now, Message message) {
-        Message stamped = ensureStamped(message);
-        switch (codec.encode(stamped)) {
+        Message stamped = ensureTimestamped(message);
+        switch (codec.encodeBody(stamped)) {
             case Encoded.Refused(String reason) -> {
                 effects.log(new Notice(Notice.Level.ERROR, "message not sent: " + reason, ""));
                 sendPlaceholder(now, stamped);
@@ -575,7 +581,7 @@ public final class Engine implements EventLoop.Driven {
         switch (clientEvent) {
             case ClientEvent.Received(Message message, boolean changed) ->
                     effects.notifyClients(
-                            () -> MessageCodec.encode(ensureStamped(message)), changed);
+                            () -> MessageCodec.encode(ensureTimestamped(message)), changed);
             case ClientEvent.NodeDied(NodeName deadNode, String kind) ->
                     effects.notifyClients(
                             () ->
@@ -591,7 +597,7 @@ public final class Engine implements EventLoop.Driven {
      */
     private void sendPlaceholder(Moment now, Message refused) {
         if (refused.body().isSequenced()
-                && codec.encode(new Message(refused.header(), UNSENT, List.of()))
+                && codec.encodeBody(new Message(refused.header(), UNSENT, List.of()))
                         instanceof Encoded.Body(byte[] body)) {
             sendEncoded(now, refused, body);
         }
@@ -602,49 +608,50 @@ public final class Engine implements EventLoop.Driven {
                 new RetransmitBuffer.Sent(
                         message.header(), message.body() instanceof Body.Status, body);
         if (message.body().isSequenced()) {
-            retransmitBuffer.keep(packet);
+            retransmitBuffer.add(packet);
         }
         transmit(packet, true);
         if (message.body() instanceof Body.Status) {
-            effects.onHeartbeatSent(node.lease());
-            addresses.onHeartbeatSent(now, node.lease());
+            effects.onHeartbeatSent(node.addressLeaseSeconds());
+            addresses.onHeartbeatSent(now, node.addressLeaseSeconds());
             effects.observePeers(node.peers());
         }
     }
 
     private void transmit(RetransmitBuffer.Sent packet, boolean first) {
         if (packet.heartbeat()) {
-            codec.datagrams(packet.header(), packet.body(), node.canAllPeersReassemble(), first)
+            codec.heartbeatDatagrams(
+                            packet.header(), packet.body(), node.allPeersAcceptSegments(), first)
                     .forEach(effects::transmit);
         } else {
-            effects.transmit(codec.seal(packet.body()));
+            effects.transmit(codec.signPacket(packet.body()));
         }
         boolean background = !first || packet.header().sequence() == 0;
         effects.transmitSerial(packet.body(), packet.heartbeat(), background);
     }
 
     private void ping(Message message) {
-        switch (codec.encodePing(ensureStamped(message))) {
+        switch (codec.encodePing(ensureTimestamped(message))) {
             case Encoded.Refused(String reason) ->
                     effects.log(new Notice(Notice.Level.ERROR, "ping not sent: " + reason, ""));
             case Encoded.Body(byte[] body) ->
-                    effects.ping(message.header().source(), codec.seal(body));
+                    effects.ping(message.header().source(), codec.signPacket(body));
         }
     }
 
     /** Adds time and load, using the same values for the sent message and for local hooks. */
-    private Message ensureStamped(Message message) {
+    private Message ensureTimestamped(Message message) {
         if (message.header().sentAt() != 0) {
             return message;
         }
         if (message.header().sequence() == 0 || !message.equals(lastUnstamped)) {
             lastUnstamped = message;
-            lastStamped = stamp(message);
+            lastStamped = withTimeAndHostFields(message);
         }
         return lastStamped;
     }
 
-    private Message stamp(Message message) {
+    private Message withTimeAndHostFields(Message message) {
         Message.Header header = message.header();
         return new Message(
                 new Message.Header(
@@ -662,25 +669,25 @@ public final class Engine implements EventLoop.Driven {
                 message.body() instanceof Body.Status
                         ? Stream.concat(
                                         message.extra().stream(),
-                                        effects.heartbeatFields().stream())
+                                        effects.extraHeartbeatFields().stream())
                                 .toList()
                         : message.extra());
     }
 
     /** Starts a new generation after releasing all groups; it learns ownership from the peers. */
     private void rejoin(Moment now, boolean joined, String reason) {
-        Optional<Generation> generation = effects.nextGeneration(node.generationFloor());
+        Optional<Generation> generation = effects.allocateNextGeneration(node.generationFloor());
         if (generation.isEmpty()) {
-            node.abandonRejoin().forEach(action -> perform(now, action));
+            node.abandonRejoin().forEach(action -> performAction(now, action));
             exit(reason + ", and the next generation cannot be stored");
             return;
         }
-        replaceNode(now, generation.get(), joined);
+        switchToNewGeneration(now, generation.get(), joined);
         startNode(now);
     }
 
     /** Returns the node of the previous generation. */
-    private Node replaceNode(Moment now, Generation generation, boolean joined) {
+    private Node switchToNewGeneration(Moment now, Generation generation, boolean joined) {
         Node previous = node;
         List<Group> active = node.status(now).possiblyActiveGroups();
         retransmitBuffer = new RetransmitBuffer();
@@ -696,7 +703,7 @@ public final class Engine implements EventLoop.Driven {
                         former,
                         config.placement());
         node.continueFrom(previous);
-        node.restore(
+        node.restorePersistentState(
                 now,
                 effects.storedPeerGenerations(),
                 effects.storedAdminState(),

@@ -24,7 +24,7 @@ public final class EventLoop<E extends EventLoop.Driven> {
         boolean hasEnded();
 
         /** Whether the engine is running but sends no heartbeats. */
-        boolean isSilent();
+        boolean areHeartbeatsSuspended();
     }
 
     /** When the queue is full, producers block; packets are dropped and have their own quota. */
@@ -43,8 +43,8 @@ public final class EventLoop<E extends EventLoop.Driven> {
     }
 
     /** Queues a packet without blocking; returns false if it was dropped for lack of room. */
-    public boolean offer(Object sender, int length, Consumer<E> arrival) {
-        if (!packetQuota.admit(sender, length)) {
+    public boolean offerPacket(Object sender, int length, Consumer<E> arrival) {
+        if (!packetQuota.tryAcquire(sender, length)) {
             return false;
         }
         boolean queued =
@@ -72,7 +72,7 @@ public final class EventLoop<E extends EventLoop.Driven> {
      * Like {@link #post}, for threads that must not block, including the loop's own: if the queue
      * is full, a new thread waits instead.
      */
-    public void postAsync(Consumer<E> event) {
+    public void postWithoutBlocking(Consumer<E> event) {
         if (!queue.offer(event)) {
             Thread.ofPlatform().daemon().start(() -> post(event));
         }
@@ -81,18 +81,19 @@ public final class EventLoop<E extends EventLoop.Driven> {
     /** Queues the event after a delay. */
     public void schedule(Duration delay, Consumer<E> event) {
         CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(() -> postAsync(event));
+                .execute(() -> postWithoutBlocking(event));
     }
 
     /** Sets the observer of each timer's delay; it is called on the loop's thread. */
-    public void observeTimerDelay(Consumer<Duration> observer) {
+    public void setTimerDelayObserver(Consumer<Duration> observer) {
         timerDelays = observer;
     }
 
     /**
      * Runs until the engine has ended.
      *
-     * @param whileSilent called in every iteration in which the engine is {@link Driven#isSilent}
+     * @param whileSilent called in every iteration in which the engine is {@link
+     *     Driven#areHeartbeatsSuspended}
      * @param eachIteration called in every iteration, at least twice a second
      */
     public void run(E engine, Runnable whileSilent, Runnable eachIteration)
@@ -101,7 +102,7 @@ public final class EventLoop<E extends EventLoop.Driven> {
         engine.onTimePassed(checkedAt);
         while (!engine.hasEnded()) {
             eachIteration.run();
-            if (engine.isSilent()) {
+            if (engine.areHeartbeatsSuspended()) {
                 whileSilent.run();
             }
             // A deadline that the last iteration set in the past has been due only since then.

@@ -32,7 +32,7 @@ final class PacketQueueQuota {
     private final Map<Object, Waiting> waiting = new HashMap<>();
 
     /** Reserves quota for a packet; on success the caller must later call {@link #release}. */
-    synchronized boolean admit(Object sender, int length) {
+    synchronized boolean tryAcquire(Object sender, int length) {
         Waiting before = waiting.getOrDefault(sender, NOTHING);
         boolean room =
                 before.packets() < PACKETS_MAX

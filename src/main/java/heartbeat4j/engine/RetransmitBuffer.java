@@ -19,7 +19,7 @@ final class RetransmitBuffer {
 
     private final LinkedHashMap<Long, Sent> bodies = new LinkedHashMap<>();
 
-    void keep(Sent sent) {
+    void add(Sent sent) {
         bodies.put(sent.header().sequence(), sent);
         if (bodies.size() > PACKETS_MAX) {
             bodies.pollFirstEntry();

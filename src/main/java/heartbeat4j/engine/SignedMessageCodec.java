@@ -46,14 +46,14 @@ public final class SignedMessageCodec {
     public SignedMessageCodec(Keyring keyring, EncodingOptions encodingOptions) {
         this.keyring = keyring;
         this.encodingOptions = encodingOptions;
-        this.lastResult = openUncached(lastPacket);
+        this.lastResult = verifyAndDecodeUncached(lastPacket);
     }
 
     void reconfigure(Keyring changedKeyring, EncodingOptions changedOptions) {
         keyring = changedKeyring;
         encodingOptions = changedOptions;
         lastPacket = new byte[0];
-        lastResult = openUncached(lastPacket);
+        lastResult = verifyAndDecodeUncached(lastPacket);
     }
 
     /** The result of verifying and decoding a packet. */
@@ -66,15 +66,15 @@ public final class SignedMessageCodec {
     }
 
     /** Verifies and decodes a packet; the caller must not modify the array afterwards. */
-    public Result open(byte[] packet) {
+    public Result verifyAndDecodePacket(byte[] packet) {
         if (!Arrays.equals(packet, lastPacket)) {
-            lastResult = openUncached(packet);
+            lastResult = verifyAndDecodeUncached(packet);
             lastPacket = packet;
         }
         return lastResult;
     }
 
-    private Result openUncached(byte[] packet) {
+    private Result verifyAndDecodeUncached(byte[] packet) {
         return switch (Envelope.open(packet)) {
             case Envelope.Rejected(String reason) ->
                     new Result.Dropped(DropReason.MALFORMED, reason);
@@ -88,7 +88,7 @@ public final class SignedMessageCodec {
                         opened.keyNumber(),
                         opened.token(),
                         opened.signed(),
-                        formOf(opened.encoding()));
+                        signatureFormOf(opened.encoding()));
         return switch (verdict) {
             case Verdict.Invalid(String reason) ->
                     new Result.Dropped(DropReason.BAD_SIGNATURE, reason);
@@ -104,7 +104,7 @@ public final class SignedMessageCodec {
         };
     }
 
-    static Form formOf(Encoding encoding) {
+    static Form signatureFormOf(Encoding encoding) {
         return switch (encoding) {
             case NETSTRING -> Form.NETSTRING;
             case CLASSIC -> Form.CLASSIC;
@@ -112,7 +112,7 @@ public final class SignedMessageCodec {
     }
 
     /** Encodes without signing, because the keys may change before a retransmission. */
-    Encoded encode(Message message) {
+    Encoded encodeBody(Message message) {
         List<Field> fields = MessageCodec.encode(message);
         Encoded encoded = PacketCodec.encode(fields, encodingOptions, keyring::sign);
         return encoded instanceof Encoded.Refused && message.body() instanceof Body.Status
@@ -126,13 +126,13 @@ public final class SignedMessageCodec {
      * @param segmentsSuffice every peer reassembles segments, so that none needs the whole packet
      * @param redundant send several segments twice, since losing any one loses the heartbeat
      */
-    List<byte[]> datagrams(
+    List<byte[]> heartbeatDatagrams(
             Message.Header header, byte[] body, boolean segmentsSuffice, boolean redundant) {
-        byte[] whole = seal(body);
+        byte[] whole = signPacket(body);
         if (whole.length <= Segment.PAYLOAD_BYTES_MAX) {
             return List.of(whole);
         }
-        List<byte[]> segments = Segment.split(header, body).stream().map(this::seal).toList();
+        List<byte[]> segments = Segment.split(header, body).stream().map(this::signPacket).toList();
         List<byte[]> all = new ArrayList<>();
         if (!segmentsSuffice) {
             all.add(whole);
@@ -150,12 +150,12 @@ public final class SignedMessageCodec {
                 MessageCodec.encode(message), EncodingOptions.DEFAULT, keyring::sign);
     }
 
-    byte[] seal(byte[] body) {
+    byte[] signPacket(byte[] body) {
         return Envelope.seal(body, keyring.sign(body));
     }
 
     /** Converts a body to the signed form for serial lines; empty if that cannot represent it. */
-    public Optional<byte[]> sealClassic(byte[] body) {
+    public Optional<byte[]> signInClassicFormat(byte[] body) {
         if (!(PacketCodec.decode(body) instanceof Decoded.Accepted<Packet>(Packet packet))) {
             return Optional.empty();
         }

@@ -74,7 +74,7 @@ final class FenceAgent {
     /** Returns at once; the result comes exactly once, on any thread. */
     synchronized void fence(FenceId attempt, Request request, Consumer<FenceResult> whenDone) {
         pendingAttempts.add(attempt);
-        Consumer<FenceResult> done = runner.withCleanup(attempt, whenDone);
+        Consumer<FenceResult> done = runner.withAttemptCleanup(attempt, whenDone);
         if (metadata.containsKey(request.call().agent())) {
             fenceUnlessCancelled(attempt, request, done);
             return;
@@ -93,11 +93,16 @@ final class FenceAgent {
             return;
         }
         String action = request.call().options().getOrDefault("action", "reboot");
-        run(runner.beginAttempt(attempt), request, action, it -> toResult(request, it), whenDone);
+        runAction(
+                runner.beginAttempt(attempt),
+                request,
+                action,
+                it -> toResult(request, it),
+                whenDone);
     }
 
     /** Tests the device without fencing. A success has a reason if the node is reported as off. */
-    void test(Request request, Consumer<FenceResult> whenDone) {
+    void testDevice(Request request, Consumer<FenceResult> whenDone) {
         Function<ScriptResult, FenceResult> evaluate =
                 result ->
                         !result.timedOut() && result.exitCode() == OFF
@@ -108,18 +113,18 @@ final class FenceAgent {
                 runner.nextJobId(),
                 request,
                 remainingRequest ->
-                        run(
+                        runAction(
                                 runner.nextJobId(),
                                 remainingRequest,
-                                api(remainingRequest).testAction(),
+                                agentApiFor(remainingRequest).deviceTestAction(),
                                 evaluate,
                                 whenDone),
                 whenDone);
     }
 
     /** Why the agent is never used, according to the metadata that has been read so far. */
-    Optional<String> refusal(NodeName node, AgentCall call) {
-        return new FenceAgentApi(node, call, cachedMetadata(call)).refusal();
+    Optional<String> refusalReason(NodeName node, AgentCall call) {
+        return new FenceAgentApi(node, call, cachedMetadata(call)).unsupportedAgentReason();
     }
 
     /** Cancels a running attempt; its result is still delivered. */
@@ -148,7 +153,7 @@ final class FenceAgent {
         Consumer<ScriptResult> done =
                 result -> {
                     metadataParser.apply(file).ifPresent(it -> metadata.put(agent, it));
-                    FenceRunner.delete(file);
+                    FenceRunner.deleteQuietly(file);
                     Duration left = request.limit().minusNanos(System.nanoTime() - startNanos);
                     if (!left.isPositive()) {
                         onFailure.accept(
@@ -167,31 +172,34 @@ final class FenceAgent {
                     }
                 };
         runner.run(
-                call(job, request, done), SHELL, List.of("-c", METADATA, agent, file.toString()));
+                newRunnerCall(job, request, done),
+                SHELL,
+                List.of("-c", METADATA, agent, file.toString()));
     }
 
-    private void run(
+    private void runAction(
             JobId job,
             Request request,
             String action,
             Function<ScriptResult, FenceResult> evaluate,
             Consumer<FenceResult> whenDone) {
         Consumer<String> onNotRun = reason -> whenDone.accept(new FenceResult(Verdict.BAD, reason));
-        FenceAgentApi api = api(request);
-        Optional<String> refusal = api.refusal();
+        FenceAgentApi api = agentApiFor(request);
+        Optional<String> refusal = api.unsupportedAgentReason();
         if (refusal.isPresent()) {
             onNotRun.accept(refusal.get());
             return;
         }
-        runner.runWithSecret(
-                call(job, request, result -> whenDone.accept(evaluate.apply(result))),
-                api.input(action),
+        runner.runWithSecretFile(
+                newRunnerCall(job, request, result -> whenDone.accept(evaluate.apply(result))),
+                api.buildStandardInput(action),
                 SHELL,
                 file -> List.of("-c", WITH_INPUT, request.call().agent(), file.toString()),
                 onNotRun);
     }
 
-    private static FenceRunner.Call call(JobId job, Request request, Consumer<ScriptResult> done) {
+    private static FenceRunner.Call newRunnerCall(
+            JobId job, Request request, Consumer<ScriptResult> done) {
         Map<String, String> environment = new LinkedHashMap<>(request.environment());
         // The runner copies all output there, and an agent may print its options.
         environment.remove("HA_DEBUGLOG");
@@ -200,13 +208,14 @@ final class FenceAgent {
 
     private FenceResult toResult(Request request, ScriptResult result) {
         String output = result.output().isBlank() ? result.errorLine() : result.output();
-        String error = ScriptText.mark(api(request).extractError(ScriptText.reveal(output)));
+        String error =
+                ScriptText.mark(agentApiFor(request).extractError(ScriptText.reveal(output)));
         return FenceScript.toResult(
                 Path.of(request.call().agent()),
                 new ScriptResult(result.exitCode(), result.timedOut(), "", error));
     }
 
-    private FenceAgentApi api(Request request) {
+    private FenceAgentApi agentApiFor(Request request) {
         return new FenceAgentApi(request.node(), request.call(), cachedMetadata(request.call()));
     }
 

@@ -45,8 +45,8 @@ final class FenceRunner {
     }
 
     /**
-     * Allocates a job that represents the attempt until the callback from {@link #withCleanup} has
-     * run.
+     * Allocates a job that represents the attempt until the callback from {@link
+     * #withAttemptCleanup} has run.
      */
     JobId beginAttempt(FenceId attempt) {
         JobId job = nextJobId();
@@ -55,7 +55,7 @@ final class FenceRunner {
     }
 
     /** Wraps the callback so that the attempt is forgotten before its result is delivered. */
-    <R> Consumer<R> withCleanup(FenceId attempt, Consumer<R> whenDone) {
+    <R> Consumer<R> withAttemptCleanup(FenceId attempt, Consumer<R> whenDone) {
         return result -> {
             runningJobs.remove(attempt);
             whenDone.accept(result);
@@ -84,7 +84,7 @@ final class FenceRunner {
      * @param arguments from the path of that file
      * @param onNotRun gets the reason in place of a result if the file cannot be written
      */
-    void runWithSecret(
+    void runWithSecretFile(
             Call call,
             String secret,
             Path program,
@@ -92,14 +92,14 @@ final class FenceRunner {
             Consumer<String> onNotRun) {
         Path file = directory.resolve("parameters." + call.job.number());
         try {
-            write(file, secret);
+            writePrivateFile(file, secret);
         } catch (IOException e) {
             Thread.ofPlatform()
                     .daemon()
                     .start(() -> onNotRun.accept(DurableFile.describeFailure(directory, e)));
             return;
         }
-        Consumer<ScriptResult> cleanUp = _ -> delete(file);
+        Consumer<ScriptResult> cleanUp = _ -> deleteQuietly(file);
         run(
                 new Call(call.job, call.environment, call.limit, cleanUp.andThen(call.whenDone)),
                 program,
@@ -107,7 +107,7 @@ final class FenceRunner {
     }
 
     /** The file is readable by its owner alone from its first byte. */
-    private static void write(Path file, String text) throws IOException {
+    private static void writePrivateFile(Path file, String text) throws IOException {
         Files.deleteIfExists(file);
         Files.createFile(
                 file,
@@ -115,7 +115,7 @@ final class FenceRunner {
         Files.writeString(file, text, StandardCharsets.ISO_8859_1, StandardOpenOption.WRITE);
     }
 
-    static void delete(Path file) {
+    static void deleteQuietly(Path file) {
         try {
             Files.deleteIfExists(file);
         } catch (IOException _) {

@@ -50,7 +50,7 @@ public final class FenceScript {
             Duration limit,
             Consumer<FenceResult> whenDone) {
         Consumer<ScriptResult> done =
-                runner.withCleanup(
+                runner.withAttemptCleanup(
                         attempt,
                         result -> {
                             result.errorNotices(script.toString()).forEach(Log::write);
@@ -73,7 +73,7 @@ public final class FenceScript {
     }
 
     /** Checks that the script is executable and not world-writable, without running it. */
-    public static FenceResult check(Path script) {
+    public static FenceResult checkPermissions(Path script) {
         if (!Files.isRegularFile(script) || !Files.isExecutable(script)) {
             String what = Files.exists(script) ? " is not executable" : " does not exist";
             return new FenceResult(Verdict.BAD, script + what);

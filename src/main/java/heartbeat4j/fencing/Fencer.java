@@ -67,29 +67,29 @@ public final class Fencer implements AutoCloseable {
                         workingDirectory, runDirectory.resolve("fence-agent"), metadataParser);
     }
 
-    private Optional<FenceMethod> method() {
+    private Optional<FenceMethod> configuredMethod() {
         return context.configuration().fencing().method();
     }
 
-    private static StonithCommand.Device device(FenceMethod.Stonith stonith) {
+    private static StonithCommand.Device toStonithDevice(FenceMethod.Stonith stonith) {
         return new StonithCommand.Device(
                 stonith.type(), stonith.file().map(Path::of), stonith.parameters());
     }
 
-    private Optional<FenceAgent.Request> request(
+    private Optional<FenceAgent.Request> agentRequest(
             FenceMethod.Agents agents, NodeName node, Duration limit) {
-        Map<String, String> environment = context.environment().forResources();
+        Map<String, String> environment = context.scriptEnvironment().forResources();
         return Optional.ofNullable(agents.byNode().get(node))
                 .map(call -> new FenceAgent.Request(node, call, environment, limit));
     }
 
-    private static FenceResult noAgent(NodeName node) {
+    private static FenceResult noAgentResult(NodeName node) {
         return new FenceResult(Verdict.BAD_HOST, "ha.cf has no fence_agent line for " + node);
     }
 
     /** Starts a fencing attempt; the result goes to the engine. */
     public void fence(Action.Fence action) {
-        Optional<FenceMethod> method = method();
+        Optional<FenceMethod> method = configuredMethod();
         if (method.isEmpty()) {
             // A reload has removed the device in the meantime.
             reportResult(action, new FenceResult(Verdict.BAD, "no fence device is configured"));
@@ -99,9 +99,9 @@ public final class Fencer implements AutoCloseable {
             case FenceMethod.Stonith stonith ->
                     command.fence(
                             action.attempt(),
-                            device(stonith),
+                            toStonithDevice(stonith),
                             action.node(),
-                            context.environment().forResources(),
+                            context.scriptEnvironment().forResources(),
                             action.limit(),
                             result -> reportResult(action, result));
             case FenceMethod.Command fenceCommand ->
@@ -110,7 +110,7 @@ public final class Fencer implements AutoCloseable {
                             Path.of(fenceCommand.path()),
                             action.node(),
                             action.reason(),
-                            context.environment().forResources(),
+                            context.scriptEnvironment().forResources(),
                             action.limit(),
                             result -> reportResult(action, result));
             case FenceMethod.Agents agents -> fenceWithAgent(agents, action);
@@ -118,22 +118,22 @@ public final class Fencer implements AutoCloseable {
     }
 
     private void fenceWithAgent(FenceMethod.Agents agents, Action.Fence action) {
-        request(agents, action.node(), action.limit())
+        agentRequest(agents, action.node(), action.limit())
                 .ifPresentOrElse(
                         it ->
                                 agent.fence(
                                         action.attempt(),
                                         it,
                                         result -> reportResult(action, result)),
-                        () -> reportResult(action, noAgent(action.node())));
+                        () -> reportResult(action, noAgentResult(action.node())));
     }
 
     private void reportResult(Action.Fence action, FenceResult result) {
         if (result.verdict() == Verdict.OK) {
             context.log(Notice.Level.INFO, "node %s now reset.".formatted(action.node()));
         }
-        context.loop()
-                .postAsync(
+        context.eventLoop()
+                .postWithoutBlocking(
                         engine -> engine.onFenceFinished(context.now(), action.attempt(), result));
     }
 
@@ -146,22 +146,23 @@ public final class Fencer implements AutoCloseable {
     // ---- device tests ----
 
     /** Tests the device, if there is one, now and every hour; called again after a change. */
-    public void startMonitoring() {
+    public void startPeriodicDeviceTests() {
         monitorThread.ifPresent(Thread::interrupt);
         lastError.set("");
         reportedOff.clear();
         monitorThread =
-                method().map(
+                configuredMethod()
+                        .map(
                                 method ->
                                         Thread.ofPlatform()
                                                 .daemon()
-                                                .start(() -> checkPeriodically(method)));
+                                                .start(() -> testDevicePeriodically(method)));
     }
 
-    private void checkPeriodically(FenceMethod device) {
+    private void testDevicePeriodically(FenceMethod device) {
         try {
             while (true) {
-                check(device);
+                testDeviceAndRecord(device);
                 Thread.sleep(CHECK_INTERVAL);
             }
         } catch (InterruptedException e) {
@@ -169,16 +170,19 @@ public final class Fencer implements AutoCloseable {
         }
     }
 
-    private void check(FenceMethod method) {
+    private void testDeviceAndRecord(FenceMethod method) {
         if (method instanceof FenceMethod.Stonith(String type, _, _)) {
             context.log(Notice.Level.INFO, "Checking status of STONITH device [" + type + "]");
         }
         testDevice(
-                method, peers(method), CHECK_TIMEOUT, result -> recordTestResult(method, result));
+                method,
+                peersWithFenceAgent(method),
+                CHECK_TIMEOUT,
+                result -> recordTestResult(method, result));
     }
 
     /** The nodes that have a device of their own, without this one. */
-    private List<NodeName> peers(FenceMethod method) {
+    private List<NodeName> peersWithFenceAgent(FenceMethod method) {
         NodeName self = context.configuration().self();
         return method instanceof FenceMethod.Agents agents
                 ? agents.byNode().keySet().stream().filter(it -> !it.equals(self)).toList()
@@ -194,9 +198,12 @@ public final class Fencer implements AutoCloseable {
         switch (method) {
             case FenceMethod.Stonith stonith ->
                     command.testDevice(
-                            device(stonith), context.environment().forResources(), limit, whenDone);
+                            toStonithDevice(stonith),
+                            context.scriptEnvironment().forResources(),
+                            limit,
+                            whenDone);
             case FenceMethod.Command fenceCommand ->
-                    whenDone.accept(FenceScript.check(Path.of(fenceCommand.path())));
+                    whenDone.accept(FenceScript.checkPermissions(Path.of(fenceCommand.path())));
             case FenceMethod.Agents agents -> testAgents(agents, nodes, limit, whenDone);
         }
     }
@@ -214,10 +221,10 @@ public final class Fencer implements AutoCloseable {
         NodeName node = nodes.getFirst();
         Consumer<FenceResult> next =
                 result -> {
-                    context.loop()
-                            .postAsync(
+                    context.eventLoop()
+                            .postWithoutBlocking(
                                     engine ->
-                                            recordPower(
+                                            recordReportedPowerState(
                                                     node, result, engine.status(context.now())));
                     if (result.verdict() != Verdict.OK) {
                         String reason = "for %s: %s".formatted(node, result.reason());
@@ -228,11 +235,13 @@ public final class Fencer implements AutoCloseable {
                         testAgents(agents, nodes.subList(1, nodes.size()), limit, whenDone);
                     }
                 };
-        request(agents, node, limit)
-                .ifPresentOrElse(it -> agent.test(it, next), () -> whenDone.accept(noAgent(node)));
+        agentRequest(agents, node, limit)
+                .ifPresentOrElse(
+                        it -> agent.testDevice(it, next),
+                        () -> whenDone.accept(noAgentResult(node)));
     }
 
-    private void recordPower(NodeName node, FenceResult test, Status status) {
+    private void recordReportedPowerState(NodeName node, FenceResult test, Status status) {
         reportedOff.remove(node);
         if (test.verdict() != Verdict.OK || test.reason().isEmpty()) {
             return;
@@ -247,11 +256,12 @@ public final class Fencer implements AutoCloseable {
     private void recordTestResult(FenceMethod method, FenceResult result) {
         lastError.set(result.verdict() == Verdict.OK ? "" : result.reason());
         if (result.verdict() != Verdict.OK) {
-            Log.write(new Notice(Notice.Level.ERROR, errorLine(method), result.reason()));
+            Log.write(
+                    new Notice(Notice.Level.ERROR, deviceFailureMessage(method), result.reason()));
         }
     }
 
-    private static String errorLine(FenceMethod method) {
+    private static String deviceFailureMessage(FenceMethod method) {
         return switch (method) {
             case FenceMethod.Stonith _, FenceMethod.Agents _ ->
                     "STONITH device " + method.device() + " not operational!";
@@ -265,12 +275,12 @@ public final class Fencer implements AutoCloseable {
      * @param advice whether the node would be fenced automatically now
      */
     public void dryRun(NodeName node, String advice, Consumer<ControlAnswer> reply) {
-        Optional<FenceMethod> method = method();
+        Optional<FenceMethod> method = configuredMethod();
         if (method.isEmpty()) {
             reply.accept(new ControlAnswer.Refused(advice));
             return;
         }
-        String command = "would run   " + commandLine(method.get(), node);
+        String command = "would run   " + describeCommand(method.get(), node);
         String allowed = "automatic   " + advice;
         testDevice(
                 method.get(),
@@ -285,7 +295,7 @@ public final class Fencer implements AutoCloseable {
     }
 
     /** Describes the command without its parameters, which may contain a password. */
-    private static String commandLine(FenceMethod method, NodeName node) {
+    private static String describeCommand(FenceMethod method, NodeName node) {
         return switch (method) {
             case FenceMethod.Stonith(String type, Optional<String> file, _) ->
                     "stonith -t %s -F %s -T reset %s"
@@ -317,11 +327,11 @@ public final class Fencer implements AutoCloseable {
     }
 
     /** The row for {@code ha status}; empty without a device. */
-    public Optional<StatusDocument.Helper> view(List<Status.Fence> pending, List<Peer> peers) {
-        return method().map(method -> view(method, pending, peers));
+    public Optional<StatusDocument.Helper> statusRow(List<Status.Fence> pending, List<Peer> peers) {
+        return configuredMethod().map(method -> statusRow(method, pending, peers));
     }
 
-    private StatusDocument.Helper view(
+    private StatusDocument.Helper statusRow(
             FenceMethod method, List<Status.Fence> pending, List<Peer> peers) {
         String name = method.name();
         if (!pending.isEmpty()) {
@@ -329,7 +339,8 @@ public final class Fencer implements AutoCloseable {
             String details = pending.stream().map(Fencer::describePending).collect(joining("; "));
             return new StatusDocument.Helper(name, HelperStatus.resetting(nodes), details, true);
         }
-        Optional<String> unsafeReason = refusal(method).or(() -> wrongMachineWarning(peers));
+        Optional<String> unsafeReason =
+                agentRefusalReason(method).or(() -> wrongMachineWarning(peers));
         if (unsafeReason.isPresent()) {
             return new StatusDocument.Helper(name, HelperStatus.UNSAFE, unsafeReason.get(), true);
         }
@@ -339,12 +350,12 @@ public final class Fencer implements AutoCloseable {
                 : new StatusDocument.Helper(name, HelperStatus.NOT_OPERATIONAL, error, true);
     }
 
-    private Optional<String> refusal(FenceMethod method) {
+    private Optional<String> agentRefusalReason(FenceMethod method) {
         if (!(method instanceof FenceMethod.Agents agents)) {
             return Optional.empty();
         }
         return agents.byNode().entrySet().stream()
-                .flatMap(it -> agent.refusal(it.getKey(), it.getValue()).stream())
+                .flatMap(it -> agent.refusalReason(it.getKey(), it.getValue()).stream())
                 .findFirst();
     }
 

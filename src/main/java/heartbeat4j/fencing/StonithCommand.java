@@ -82,7 +82,7 @@ public final class StonithCommand {
                 List.of("-T", "reset", node.text()),
                 environment,
                 limit,
-                runner.withCleanup(attempt, result -> whenDone.accept(toResult(result))));
+                runner.withAttemptCleanup(attempt, result -> whenDone.accept(toResult(result))));
     }
 
     /** Tests whether the device is reachable. */
@@ -119,7 +119,7 @@ public final class StonithCommand {
                     .start(
                             () ->
                                     whenDone.accept(
-                                            notRun(
+                                            notRunResult(
                                                     paths.getFirst()
                                                             + " not found; install cluster-glue")));
             return;
@@ -128,12 +128,12 @@ public final class StonithCommand {
         if (device.file().isPresent()) {
             runner.run(call, command.get(), arguments(device, device.file().get(), operation));
         } else {
-            runner.runWithSecret(
+            runner.runWithSecretFile(
                     call,
                     device.parameters() + "\n",
                     command.get(),
                     file -> arguments(device, file, operation),
-                    reason -> whenDone.accept(notRun(reason)));
+                    reason -> whenDone.accept(notRunResult(reason)));
         }
     }
 
@@ -144,7 +144,7 @@ public final class StonithCommand {
         return arguments;
     }
 
-    private static ScriptResult notRun(String reason) {
+    private static ScriptResult notRunResult(String reason) {
         return new ScriptResult(1, false, "", reason);
     }
 

@@ -68,7 +68,8 @@ public final class Watchdog {
                     FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS),
                     Linker.Option.firstVariadicArg(2));
     private static final MethodHandle WRITE =
-            NativeCalls.bindWithErrno("write", NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG));
+            NativeCalls.bindWithErrno(
+                    "write", NativeCalls.descriptorReturningLong(JAVA_INT, ADDRESS, JAVA_LONG));
 
     private final String device;
     private final int descriptor;
@@ -103,7 +104,7 @@ public final class Watchdog {
     }
 
     public static Opened open(String device) {
-        return open(device, Watchdog::readFlags, Path.of("/sys"));
+        return open(device, Watchdog::readSupportFlags, Path.of("/sys"));
     }
 
     /** As above, with the sources of the driver's properties, which tests replace. */
@@ -120,14 +121,15 @@ public final class Watchdog {
                                                     O_WRONLY | O_NONBLOCK | O_CLOEXEC));
             int flags = flagsOfDescriptor.applyAsInt((int) descriptor);
             return new Opened.Armed(
-                    new Watchdog(device, (int) descriptor, findDefect(device, flags, sysfs)));
+                    new Watchdog(
+                            device, (int) descriptor, findUnreliableReason(device, flags, sysfs)));
         } catch (NativeCallException e) {
             return new Opened.Failed(describeOpenFailure(e));
         }
     }
 
     /** This query does not restart the timer. */
-    private static int readFlags(int descriptor) {
+    private static int readSupportFlags(int descriptor) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment info = arena.allocate(JAVA_INT, INFO_INTS);
             NativeCalls.callChecked(
@@ -140,7 +142,7 @@ public final class Watchdog {
         }
     }
 
-    private static Optional<String> findDefect(String device, int flags, Path sysfs) {
+    private static Optional<String> findUnreliableReason(String device, int flags, Path sysfs) {
         String fix = "; use another device, for example softdog";
         if ((flags & WDIOF_ALARMONLY) != 0) {
             return Optional.of(device + " only raises an alarm and never resets the host" + fix);
@@ -168,7 +170,7 @@ public final class Watchdog {
     }
 
     /** Why the device may not reset the host when the daemon fails. It must still be fed. */
-    Optional<String> defect() {
+    Optional<String> unreliableReason() {
         return defect;
     }
 
@@ -256,13 +258,13 @@ public final class Watchdog {
                                                     errno, descriptor, bytes, bytes.byteSize()));
             return written == values.length
                     ? new Outcome.Done()
-                    : failure("write to", "short write");
+                    : failureOutcome("write to", "short write");
         } catch (NativeCallException e) {
-            return failure("write to", e.getMessage());
+            return failureOutcome("write to", e.getMessage());
         }
     }
 
-    private Outcome failure(String operation, String cause) {
+    private Outcome failureOutcome(String operation, String cause) {
         return new Outcome.Failed(
                 "cannot %s watchdog device %s: %s".formatted(operation, device, cause));
     }
@@ -280,7 +282,7 @@ public final class Watchdog {
             Libc.close(descriptor);
             return new Outcome.Done();
         } catch (NativeCallException e) {
-            return failure("close", e.getMessage());
+            return failureOutcome("close", e.getMessage());
         }
     }
 }

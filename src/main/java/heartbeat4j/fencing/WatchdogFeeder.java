@@ -35,11 +35,11 @@ final class WatchdogFeeder {
         }
         Optional<Event.WatchdogReport> report = Optional.empty();
         while (report.isEmpty()) {
-            report = nextCall(device, feed.timeoutSeconds());
+            report = performNextSystemCall(device, feed.timeoutSeconds());
             if (clock.get().hasReached(feed.deadline())) {
                 // The call may have been late and used up the one extra timeout that peers allow
                 // for. Closing now keeps a later kill of the daemon from adding another.
-                close();
+                closeDevice();
                 break;
             }
         }
@@ -47,25 +47,25 @@ final class WatchdogFeeder {
     }
 
     /** Returns empty when another call has to follow. */
-    private Optional<Event.WatchdogReport> nextCall(String device, int seconds) {
+    private Optional<Event.WatchdogReport> performNextSystemCall(String device, int seconds) {
         if (watchdog.isEmpty()) {
-            return open(device);
+            return openDevice(device);
         }
         if (requestedSeconds != seconds) {
             return setTimeout(watchdog.get(), seconds);
         }
         if (watchdog.get().feed() instanceof Outcome.Failed(String reason)) {
-            close();
+            closeDevice();
             return failureReport(reason);
         }
-        Optional<String> defect = watchdog.get().defect();
+        Optional<String> defect = watchdog.get().unreliableReason();
         if (defect.isPresent()) {
             return failureReport(defect.get());
         }
         return Optional.of(new Event.WatchdogFed(seconds, actualSeconds));
     }
 
-    private Optional<Event.WatchdogReport> open(String device) {
+    private Optional<Event.WatchdogReport> openDevice(String device) {
         return switch (Watchdog.open(device)) {
             case Watchdog.Opened.Armed(Watchdog opened) -> {
                 watchdog = Optional.of(opened);
@@ -86,7 +86,7 @@ final class WatchdogFeeder {
             case Watchdog.Limit.Unchanged(String reason) -> {
                 // Its timer may be running all the same.
                 if (openWatchdog.feed() instanceof Outcome.Failed) {
-                    close();
+                    closeDevice();
                 }
                 yield failureReport(reason);
             }
@@ -97,7 +97,7 @@ final class WatchdogFeeder {
         return Optional.of(new Event.WatchdogFailed(reason));
     }
 
-    private void close() {
+    private void closeDevice() {
         watchdog.ifPresent(Watchdog::close);
         watchdog = Optional.empty();
         requestedSeconds = 0;

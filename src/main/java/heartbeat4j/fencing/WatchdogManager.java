@@ -64,22 +64,22 @@ public final class WatchdogManager {
             case Watchdog.Opened.Armed(Watchdog armed) -> {
                 watchdog = Optional.of(armed);
                 context.log(Level.INFO, "Using watchdog device: " + device);
-                armed.defect()
+                armed.unreliableReason()
                         .ifPresent(cause -> context.log(Level.ERROR, "The watchdog " + cause));
                 // The rest of the start gets more time; the first heartbeat sets the real timeout.
                 armed.setTimeout(Watchdog.timeoutSecondsAbove(configuration.timing().deadtime()));
                 timeoutDue = true;
             }
             case Watchdog.Opened.Failed(String cause) ->
-                    disable("Cannot open watchdog device: " + device, cause);
+                    disableAfterFailure("Cannot open watchdog device: " + device, cause);
         }
     }
 
-    private void disable(String line, String cause) {
+    private void disableAfterFailure(String line, String cause) {
         Log.write(new Notice(Level.ERROR, line, cause));
         watchdog = Optional.empty();
         statusDetail = cause;
-        systemd.setDeviceTimeout(Duration.ZERO);
+        systemd.setWatchdogDeviceTimeout(Duration.ZERO);
     }
 
     public boolean isOpen() {
@@ -110,8 +110,8 @@ public final class WatchdogManager {
             setTimeout(armed, context.configuration().timing());
         }
         if (armed.feed() instanceof Outcome.Failed(String cause)) {
-            disable("Watchdog write failure: closing " + device + "!", cause);
-            logFailure(armed.close());
+            disableAfterFailure("Watchdog write failure: closing " + device + "!", cause);
+            logIfFailed(armed.close());
         }
     }
 
@@ -131,7 +131,7 @@ public final class WatchdogManager {
             }
             case Watchdog.Limit.Unchanged(String cause) -> {
                 statusDetail = "uses its own timeout: " + cause;
-                systemd.setDeviceTimeout(timing.deadtime());
+                systemd.setWatchdogDeviceTimeout(timing.deadtime());
                 context.log(
                         Level.WARN,
                         "WDIOC_SETTIMEOUT: the watchdog %s keeps its own timeout: %s"
@@ -142,7 +142,7 @@ public final class WatchdogManager {
 
     private void recordTimeout(int seconds) {
         timeoutSeconds = seconds;
-        systemd.setDeviceTimeout(Duration.ofSeconds(seconds));
+        systemd.setWatchdogDeviceTimeout(Duration.ofSeconds(seconds));
         context.log(Level.INFO, "Set watchdog timer to %d seconds.".formatted(seconds));
     }
 
@@ -166,11 +166,11 @@ public final class WatchdogManager {
         WatchdogFeeder current = ensureFeeder();
         Optional<Event.WatchdogReport> report =
                 feedingStopped ? Optional.empty() : current.feed(device, feed);
-        report.ifPresent(this::recordReport);
+        report.ifPresent(this::recordFeedResult);
         return report;
     }
 
-    private void recordReport(Event.WatchdogReport report) {
+    private void recordFeedResult(Event.WatchdogReport report) {
         switch (report) {
             case Event.WatchdogFed(_, int seconds) -> {
                 feedOverdueAt =
@@ -181,7 +181,7 @@ public final class WatchdogManager {
             }
             case Event.WatchdogFailed _ -> {
                 timeoutSeconds = 0;
-                systemd.setDeviceTimeout(Duration.ZERO);
+                systemd.setWatchdogDeviceTimeout(Duration.ZERO);
             }
         }
     }
@@ -197,22 +197,24 @@ public final class WatchdogManager {
     }
 
     /** The daemon ends while groups may be running. */
-    public void keepArmed() {
+    public void keepArmedOnExit() {
         keptArmed = true;
     }
 
     // ---- shutdown ----
 
-    /** Closes the device at a clean exit, and disarms it unless {@link #keepArmed} was called. */
-    public void disarm() {
+    /**
+     * Closes the device at a clean exit, and disarms it unless {@link #keepArmedOnExit} was called.
+     */
+    public void closeDeviceOnExit() {
         feeder.flatMap(WatchdogFeeder::watchdog)
                 .or(() -> watchdog)
-                .ifPresent(armed -> logFailure(keptArmed ? armed.close() : armed.disarm()));
+                .ifPresent(armed -> logIfFailed(keptArmed ? armed.close() : armed.disarm()));
         feeder = Optional.empty();
         watchdog = Optional.empty();
     }
 
-    private void logFailure(Outcome outcome) {
+    private void logIfFailed(Outcome outcome) {
         if (outcome instanceof Outcome.Failed(String cause)) {
             context.log(Level.ERROR, cause);
         }
@@ -223,35 +225,35 @@ public final class WatchdogManager {
      *
      * @param unarmedReason why the core does not accept the device for self-fencing
      */
-    public Optional<StatusDocument.Helper> view(Optional<String> unarmedReason) {
+    public Optional<StatusDocument.Helper> currentStatusRow(Optional<String> unarmedReason) {
         if (device.isEmpty()) {
             return Optional.empty();
         }
-        Optional<String> defect = watchdog.flatMap(Watchdog::defect);
+        Optional<String> defect = watchdog.flatMap(Watchdog::unreliableReason);
         if (defect.isPresent()) {
-            return statusRow(HelperStatus.NOT_ARMED, defect.get(), true);
+            return buildStatusRow(HelperStatus.NOT_ARMED, defect.get(), true);
         }
         if (feeder.isEmpty()) {
-            return statusRow(
+            return buildStatusRow(
                     watchdog.isPresent() ? HelperStatus.ARMED : HelperStatus.NOT_USED,
                     statusDetail,
                     watchdog.isEmpty());
         }
         if (unarmedReason.isPresent()) {
-            return statusRow(HelperStatus.NOT_ARMED, unarmedReason.get(), true);
+            return buildStatusRow(HelperStatus.NOT_ARMED, unarmedReason.get(), true);
         }
         return context.now().hasReached(feedOverdueAt)
-                ? statusRow(
+                ? buildStatusRow(
                         HelperStatus.NOT_FED,
                         "groups run here without the votes of a majority",
                         true)
-                : statusRow(
+                : buildStatusRow(
                         HelperStatus.ARMED,
                         "self_fence, timeout %d s".formatted(timeoutSeconds),
                         false);
     }
 
-    private Optional<StatusDocument.Helper> statusRow(
+    private Optional<StatusDocument.Helper> buildStatusRow(
             HelperStatus state, String detail, boolean attention) {
         return Optional.of(
                 new StatusDocument.Helper("watchdog " + device, state, detail, attention));

@@ -44,14 +44,14 @@ final class AddressInterfaces {
     }
 
     /** The addresses that name no interface, which must be looked up by route. */
-    static List<AddressResource> withoutInterface(List<Group> groups) {
+    static List<AddressResource> addressesWithoutInterface(List<Group> groups) {
         return groups.stream()
-                .flatMap(group -> addresses(group).stream())
+                .flatMap(group -> virtualIpsOf(group).stream())
                 .filter(address -> address.interfaceName().isEmpty())
                 .toList();
     }
 
-    private static List<AddressResource> addresses(Group group) {
+    private static List<AddressResource> virtualIpsOf(Group group) {
         List<AddressResource> addresses = new ArrayList<>();
         for (Resource resource : group.resources()) {
             AddressResource.of(resource).ifPresent(addresses::add);
@@ -84,12 +84,12 @@ final class AddressInterfaces {
     }
 
     /** One health check per existing interface, for the groups that have an address on it. */
-    List<HealthConfig.Watch> implicitChecks(List<Group> groups, HealthConfig config) {
+    List<HealthConfig.Watch> implicitInterfaceChecks(List<Group> groups, HealthConfig config) {
         Map<String, Set<GroupName>> needed = new LinkedHashMap<>();
         for (Group group : config.trackAddressInterfaces() ? groups : List.<Group>of()) {
-            for (AddressResource address : addresses(group)) {
+            for (AddressResource address : virtualIpsOf(group)) {
                 interfaceOf(address)
-                        .map(this::uplink)
+                        .map(this::interfaceToMonitor)
                         .filter(state -> !state.loopback())
                         .map(state -> configuredName(state, config))
                         .filter(CheckName::isValid)
@@ -130,7 +130,7 @@ final class AddressInterfaces {
      * loss of a port. For a port of a bridge it is the port itself, because guests keep the carrier
      * of the bridge up.
      */
-    private InterfaceState uplink(InterfaceState state) {
+    private InterfaceState interfaceToMonitor(InterfaceState state) {
         return interfaceWithIndex(state.master())
                 .filter(master -> !master.kind().equals("bridge"))
                 .orElse(state);
@@ -139,13 +139,13 @@ final class AddressInterfaces {
     /** The name that ha.cf uses for the interface, or else its primary name. */
     private static String configuredName(InterfaceState state, HealthConfig config) {
         return config.watches().stream()
-                .flatMap(watch -> name(watch.probe()).stream())
+                .flatMap(watch -> probedInterfaceName(watch.probe()).stream())
                 .filter(state::hasName)
                 .findFirst()
                 .orElse(state.name());
     }
 
-    private static Optional<String> name(Probe probe) {
+    private static Optional<String> probedInterfaceName(Probe probe) {
         return probe instanceof Probe.Interface(String name) ? Optional.of(name) : Optional.empty();
     }
 
@@ -153,7 +153,7 @@ final class AddressInterfaces {
      * Relaxes an implicit check so that it does not block a group which activates the interface
      * itself, by bringing it up, opening the tunnel or starting the guests on the bridge.
      */
-    HealthProbe.Result relax(String name, HealthProbe.Result result) {
+    HealthProbe.Result healthyIfActivatedByGroup(String name, HealthProbe.Result result) {
         boolean activatedByGroup =
                 InterfaceState.findByName(name, knownInterfaces.all())
                         .filter(this::isActivatedByGroup)
@@ -172,6 +172,6 @@ final class AddressInterfaces {
     }
 
     private boolean wasNeverUp(InterfaceState state) {
-        return !state.up() && !knownInterfaces.wasUp(state);
+        return !state.up() && !knownInterfaces.wasUpSinceStartup(state);
     }
 }

@@ -82,7 +82,7 @@ final class HealthCheckLoop {
     }
 
     /** Triggers the next run now, or as soon as the current one ends. */
-    void trigger() {
+    void triggerNextRun() {
         trigger.release();
     }
 
@@ -114,7 +114,7 @@ final class HealthCheckLoop {
                                                                                 name, result))));
     }
 
-    boolean serves(CheckName name) {
+    boolean runsCheck(CheckName name) {
         return names.get().contains(name);
     }
 

@@ -79,12 +79,13 @@ public final class HealthCheckScheduler {
         return switch (probe) {
             case Probe.Script script ->
                     startLoop(
-                            HealthProbe.script(commands, script, environment::get),
+                            HealthProbe.forScript(commands, script, environment::get),
                             script.interval(),
                             names);
             case Probe.Program program ->
-                    startLoop(HealthProbe.program(program), program.interval(), names);
-            case Probe.File file -> startLoop(HealthProbe.file(file), file.interval(), names);
+                    startLoop(HealthProbe.forProcessCount(program), program.interval(), names);
+            case Probe.File file ->
+                    startLoop(HealthProbe.forTrackedFile(file), file.interval(), names);
             case Probe.Interface nic ->
                     startLoop(interfaces.apply(nic), INTERFACE_CHECK_INTERVAL, names);
         };
@@ -99,7 +100,7 @@ public final class HealthCheckScheduler {
     void onInterfaceChanged(String name) {
         HealthCheckLoop loop = loops.get(new Probe.Interface(name));
         if (loop != null) {
-            loop.trigger();
+            loop.triggerNextRun();
         }
     }
 
@@ -111,7 +112,7 @@ public final class HealthCheckScheduler {
     /** The time until the check's next run; empty while it is running. */
     public OptionalLong millisUntilNextRun(CheckName name) {
         return loops.values().stream()
-                .filter(loop -> loop.serves(name))
+                .filter(loop -> loop.runsCheck(name))
                 .findFirst()
                 .map(HealthCheckLoop::millisUntilNextRun)
                 .orElse(OptionalLong.empty());

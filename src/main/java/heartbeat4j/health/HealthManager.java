@@ -65,14 +65,14 @@ public final class HealthManager implements AutoCloseable {
     public HealthManager(
             DaemonContext context, KnownInterfaces interfaces, Path runDirectory, Path state) {
         this.context = context;
-        addressInterfaces = new AddressInterfaces(interfaces, Bridge::isEmpty);
+        addressInterfaces = new AddressInterfaces(interfaces, Bridge::isBridgeWithoutPorts);
         checkCommands = new OperatorCommands(state, runDirectory.resolve("checks"));
         scheduler =
                 new HealthCheckScheduler(
                         checkCommands,
                         nic -> () -> checkInterfaces(nic),
                         (name, result) ->
-                                context.loop()
+                                context.eventLoop()
                                         .post(
                                                 engine ->
                                                         engine.onCheckFinished(
@@ -84,21 +84,21 @@ public final class HealthManager implements AutoCloseable {
                 new FailbackWindowTimer(
                         LocalHours::now,
                         open ->
-                                context.loop()
+                                context.eventLoop()
                                         .post(
                                                 engine ->
                                                         engine.setFailbackWindowOpen(
                                                                 context.now(), open)));
         OperatorCommands commands = new OperatorCommands(state, runDirectory.resolve("notify"));
         notifier = new NotifyRunner(commands, Log::write, NotifyRunner.STOP_MAX);
-        checkCommands.reapedOrphans().forEach(context::logOrphan);
-        commands.reapedOrphans().forEach(context::logOrphan);
+        checkCommands.reapedOrphans().forEach(context::logOrphanedScript);
+        commands.reapedOrphans().forEach(context::logOrphanedScript);
     }
 
     /** Blocks the check's thread, because the interface state belongs to the event loop. */
     private HealthProbe.Result checkInterfaces(Probe.Interface nic) throws InterruptedException {
         CompletableFuture<HealthProbe.Result> result = new CompletableFuture<>();
-        context.loop().post(_ -> result.complete(interfaceHealth(nic)));
+        context.eventLoop().post(_ -> result.complete(interfaceHealth(nic)));
         try {
             return result.get();
         } catch (ExecutionException e) {
@@ -107,12 +107,14 @@ public final class HealthManager implements AutoCloseable {
     }
 
     private HealthProbe.Result interfaceHealth(Probe.Interface nic) {
-        HealthProbe.Result result = interfaces.health(context.now(), nic.name());
-        return isConfigured(nic) ? result : addressInterfaces.relax(nic.name(), result);
+        HealthProbe.Result result = interfaces.healthOf(context.now(), nic.name());
+        return isExplicitlyConfigured(nic)
+                ? result
+                : addressInterfaces.healthyIfActivatedByGroup(nic.name(), result);
     }
 
     /** Whether a directive of ha.cf configures this probe. */
-    private boolean isConfigured(Probe probe) {
+    private boolean isExplicitlyConfigured(Probe probe) {
         return context.configuration().health().watches().stream()
                 .anyMatch(watch -> watch.probe().equals(probe));
     }
@@ -120,48 +122,49 @@ public final class HealthManager implements AutoCloseable {
     /** At the start, and after each reload. */
     public void onConfigurationChanged() {
         Configuration configuration = context.configuration();
-        withoutInterface = AddressInterfaces.withoutInterface(configuration.groups());
+        withoutInterface = AddressInterfaces.addressesWithoutInterface(configuration.groups());
         if (!shuttingDown) {
             refreshAddressInterfaces();
-            updateChecks();
+            reconfigureScheduler();
             failbackTimer.configure(configuration.health().failbackWindow());
         }
-        notifier.configure(notifyConfig(configuration, environment()));
+        notifier.configure(notifyConfig(configuration, commandEnvironment()));
     }
 
-    private Map<String, String> environment() {
-        return context.environment().forCommands(context.configuration().env());
+    private Map<String, String> commandEnvironment() {
+        return context.scriptEnvironment().forOperatorCommands(context.configuration().env());
     }
 
     /** Updates the running checks; interface checks wait for the kernel's first interface list. */
-    private void updateChecks() {
+    private void reconfigureScheduler() {
         List<HealthConfig.Watch> configured = context.configuration().health().watches();
         scheduler.configure(
                 Stream.concat(
                                 configured.stream(),
-                                implicitChecks.stream().filter(it -> !isConfigured(it.probe())))
+                                implicitChecks.stream()
+                                        .filter(it -> !isExplicitlyConfigured(it.probe())))
                         .filter(
                                 it ->
                                         interfaces.isInitialized()
                                                 || !(it.probe() instanceof Probe.Interface))
                         .toList(),
-                environment());
+                commandEnvironment());
     }
 
     // ---- the interfaces of virtual IPs ----
 
     /** Looks up the interfaces again after haresources or the network has changed. */
     private void refreshAddressInterfaces() {
-        scheduleLookup();
+        scheduleInterfaceLookup();
         scheduleImplicitCheckUpdate();
     }
 
-    private void scheduleLookup() {
-        scheduleLookup(Duration.ZERO);
+    private void scheduleInterfaceLookup() {
+        scheduleInterfaceLookup(Duration.ZERO);
     }
 
     /** Looks up the interfaces after a delay; calls during the delay are coalesced. */
-    private void scheduleLookup(Duration delay) {
+    private void scheduleInterfaceLookup(Duration delay) {
         List<AddressResource> addresses = withoutInterface;
         if (!addresses.isEmpty() && lookupPending.compareAndSet(false, true)) {
             Executor executor =
@@ -170,15 +173,15 @@ public final class HealthManager implements AutoCloseable {
                     .execute(
                             () -> {
                                 lookupPending.set(false);
-                                findInterfaces(addresses);
+                                lookUpAndRecordInterfaces(addresses);
                             });
         }
     }
 
-    private void findInterfaces(List<AddressResource> addresses) {
+    private void lookUpAndRecordInterfaces(List<AddressResource> addresses) {
         try {
             Map<AddressResource, Integer> found = AddressInterfaceLookup.find(addresses);
-            context.loop()
+            context.eventLoop()
                     .post(
                             _ -> {
                                 addressInterfaces.recordLookup(addresses, found);
@@ -192,7 +195,7 @@ public final class HealthManager implements AutoCloseable {
     }
 
     private void scheduleImplicitCheckUpdate() {
-        context.loop().postAsync(this::updateImplicitChecks);
+        context.eventLoop().postWithoutBlocking(this::updateImplicitChecks);
     }
 
     private void updateImplicitChecks(Engine engine) {
@@ -201,18 +204,19 @@ public final class HealthManager implements AutoCloseable {
         }
         Configuration configuration = context.configuration();
         List<HealthConfig.Watch> next =
-                addressInterfaces.implicitChecks(configuration.groups(), configuration.health());
+                addressInterfaces.implicitInterfaceChecks(
+                        configuration.groups(), configuration.health());
         if (!next.equals(implicitChecks)) {
             implicitChecks = next;
             // Register the checks first, because the core discards results of unknown checks.
             engine.setInterfaceChecks(
                     context.now(), next.stream().map(HealthConfig.Watch::check).toList());
-            updateChecks();
+            reconfigureScheduler();
         }
     }
 
     /** Handles a network event from the kernel. */
-    public void handle(NetworkEvent event) {
+    public void onNetworkEvent(NetworkEvent event) {
         switch (event) {
             case NetworkEvent.InterfaceAdded(InterfaceState state) -> {
                 onInterfaceChanged(state);
@@ -220,7 +224,7 @@ public final class HealthManager implements AutoCloseable {
             }
             case NetworkEvent.InterfaceUp(InterfaceState state) -> {
                 onInterfaceChanged(state);
-                scheduleLookup();
+                scheduleInterfaceLookup();
             }
             case NetworkEvent.MasterChanged _ -> scheduleImplicitCheckUpdate();
             case NetworkEvent.InterfaceDown(InterfaceState state) -> onInterfaceChanged(state);
@@ -234,7 +238,7 @@ public final class HealthManager implements AutoCloseable {
             }
             case NetworkEvent.Resync(String _, var all, var _) -> checkInterfaces(all);
             // The new address adds a route, which may determine the interface of a virtual IP.
-            case NetworkEvent.AddressAdded _ -> scheduleLookup(VipManager.ADD_BATCH_DELAY);
+            case NetworkEvent.AddressAdded _ -> scheduleInterfaceLookup(VipManager.ADD_BATCH_DELAY);
             case NetworkEvent.MacChanged _,
                     NetworkEvent.AddressChanged _,
                     NetworkEvent.AddressRemoved _ -> {}
@@ -276,7 +280,7 @@ public final class HealthManager implements AutoCloseable {
     }
 
     public void notifyRole(Action.NotifyRole role) {
-        notifier.report(role);
+        notifier.queueRoleChange(role);
     }
 
     // ---- status ----
@@ -318,7 +322,7 @@ public final class HealthManager implements AutoCloseable {
         String peers = policy.peers().stream().map(NodeName::text).collect(joining(" "));
         Map<GroupName, Integer> priorities = new LinkedHashMap<>();
         for (Group group : policy.groups()) {
-            int rank = policy.candidates(group).indexOf(policy.self());
+            int rank = policy.allowedOwners(group).indexOf(policy.self());
             priorities.put(group.name(), rank < 0 ? 0 : Math.max(1, PRIORITY_MAX - rank));
         }
         Map<String, String> all = new LinkedHashMap<>(environment);

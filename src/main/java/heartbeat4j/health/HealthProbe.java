@@ -31,7 +31,7 @@ interface HealthProbe {
     Result run() throws InterruptedException;
 
     /** Runs the operator's command; exit code 0 is healthy. */
-    static HealthProbe script(
+    static HealthProbe forScript(
             OperatorCommands commands,
             Probe.Script probe,
             Supplier<Map<String, String>> environment) {
@@ -44,26 +44,26 @@ interface HealthProbe {
             if (!failing.getAndSet(!result.succeeded())) {
                 result.errorNotices(probe.command()).forEach(Log::write);
             }
-            return new Result(result.succeeded(), OperatorCommands.describe(result));
+            return new Result(result.succeeded(), OperatorCommands.describeResult(result));
         };
     }
 
     /** Counts the processes of one name; healthy if at least the configured number run. */
-    static HealthProbe program(Probe.Program probe) {
+    static HealthProbe forProcessCount(Probe.Program probe) {
         ProgramCount count = new ProgramCount(probe.name());
         return () -> {
             try {
-                int running = count.count(probe.quorum());
+                int running = count.countLiveProcesses(probe.quorum());
                 return running >= probe.quorum()
                         ? new Result(true, probe.name() + " is running")
-                        : new Result(false, describeShortfall(probe, running));
+                        : new Result(false, describeMissingProcesses(probe, running));
             } catch (IOException e) {
                 return new Result(false, "cannot list processes: " + e.getMessage());
             }
         };
     }
 
-    private static String describeShortfall(Probe.Program probe, int running) {
+    private static String describeMissingProcesses(Probe.Program probe, int running) {
         return running == 0
                 ? "no process " + probe.name() + " is running"
                 : "only %d of %d %s processes are running"
@@ -71,7 +71,7 @@ interface HealthProbe {
     }
 
     /** Reads a file; healthy if it is missing, empty or contains 0. */
-    static HealthProbe file(Probe.File probe) {
+    static HealthProbe forTrackedFile(Probe.File probe) {
         Path file = Path.of(probe.path());
         return () -> {
             if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -79,7 +79,7 @@ interface HealthProbe {
                 return new Result(false, file + " is not a regular file");
             }
             try (InputStream stream = Files.newInputStream(file)) {
-                return evaluate(
+                return evaluateFileContent(
                         file, new String(stream.readNBytes(TEXT_MAX), StandardCharsets.UTF_8));
             } catch (NoSuchFileException e) {
                 return new Result(true, file + " does not exist");
@@ -92,7 +92,7 @@ interface HealthProbe {
     /** The number of bytes read from a tracked file; the rest is ignored. */
     int TEXT_MAX = 100;
 
-    private static Result evaluate(Path file, String text) {
+    private static Result evaluateFileContent(Path file, String text) {
         String line = text.lines().findFirst().orElse("").strip();
         boolean healthy = text.isBlank() || text.strip().equals("0");
         return new Result(

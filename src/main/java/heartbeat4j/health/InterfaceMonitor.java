@@ -64,7 +64,7 @@ final class InterfaceMonitor {
         return initialized;
     }
 
-    HealthProbe.Result health(Moment now, String name) {
+    HealthProbe.Result healthOf(Moment now, String name) {
         Link link =
                 InterfaceState.findByName(name, links.values().stream().map(Link::state).toList())
                         .map(state -> links.get(state.name()))

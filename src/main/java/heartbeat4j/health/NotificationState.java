@@ -25,7 +25,7 @@ record NotificationState(
             new NotificationState(
                     Optional.empty(), Optional.empty(), Optional.empty(), false, false);
 
-    NotificationState withChange(Action.NotifyRole change) {
+    NotificationState withRoleChange(Action.NotifyRole change) {
         boolean alreadyReported = reported.map(it -> it.role() == change.role()).orElse(false);
         return new NotificationState(
                 previousRole,
@@ -43,7 +43,7 @@ record NotificationState(
      * The state after the commands for {@code reported} have run: the next change, a catch-up, or
      * idle.
      */
-    NotificationState next() {
+    NotificationState afterDelivery() {
         return queued.isPresent()
                 ? new NotificationState(
                         reported.map(Action.NotifyRole::role),
@@ -60,7 +60,7 @@ record NotificationState(
     }
 
     /** Whether the final STOP notification is queued or running. */
-    boolean isStopping() {
+    boolean isStopPending() {
         return busy && queued.or(() -> reported).map(it -> it.role() == Role.STOP).orElse(false);
     }
 }

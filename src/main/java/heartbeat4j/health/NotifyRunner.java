@@ -53,7 +53,7 @@ final class NotifyRunner implements AutoCloseable {
     /** The last role of a group, and the lines that have been run for it. */
     private record Delivery(Role role, long sequence, List<Notify> notified) {
         /** A line whose timeout or groups were edited is still the same command. */
-        boolean includes(Notify notify) {
+        boolean includesCommand(Notify notify) {
             return notified.stream()
                     .anyMatch(
                             it ->
@@ -105,11 +105,11 @@ final class NotifyRunner implements AutoCloseable {
     }
 
     /** Returns at once. */
-    void report(Action.NotifyRole change) {
+    void queueRoleChange(Action.NotifyRole change) {
         AtomicReference<NotificationState> state =
                 states.computeIfAbsent(
                         change.group(), _ -> new AtomicReference<>(NotificationState.NONE));
-        if (!state.getAndUpdate(current -> current.withChange(change)).busy()) {
+        if (!state.getAndUpdate(current -> current.withRoleChange(change)).busy()) {
             startDelivery(state, change);
         }
     }
@@ -128,11 +128,11 @@ final class NotifyRunner implements AutoCloseable {
 
     private void deliverQueued(AtomicReference<NotificationState> state) {
         try {
-            for (NotificationState current = state.updateAndGet(NotificationState::next);
+            for (NotificationState current = state.updateAndGet(NotificationState::afterDelivery);
                     current.busy();
-                    current = state.updateAndGet(NotificationState::next)) {
+                    current = state.updateAndGet(NotificationState::afterDelivery)) {
                 if (current.reported().isPresent()) {
-                    deliver(current.reported().get(), current.previousRole());
+                    runCommandsForRole(current.reported().get(), current.previousRole());
                 }
             }
         } catch (InterruptedException _) {
@@ -140,7 +140,7 @@ final class NotifyRunner implements AutoCloseable {
         }
     }
 
-    private void deliver(Action.NotifyRole change, Optional<Role> before)
+    private void runCommandsForRole(Action.NotifyRole change, Optional<Role> before)
             throws InterruptedException {
         Config current = config.get();
         Delivery earlier = deliveries.get(change.group());
@@ -157,12 +157,12 @@ final class NotifyRunner implements AutoCloseable {
         environment.put("HA_REASON", ScriptText.reveal(change.reason()));
         environment.put("HA_SEQUENCE", Long.toString(number));
         for (Notify notify : matching) {
-            if (catchUp && earlier.includes(notify)) {
+            if (catchUp && earlier.includesCommand(notify)) {
                 continue;
             }
             List<String> extraArguments =
-                    notify.role().isPresent() ? List.of() : arguments(change, priority);
-            run(notify, change, extraArguments, environment);
+                    notify.role().isPresent() ? List.of() : keepalivedArguments(change, priority);
+            runCommand(notify, change, extraArguments, environment);
         }
     }
 
@@ -184,7 +184,7 @@ final class NotifyRunner implements AutoCloseable {
     }
 
     /** The arguments that keepalived appends to a command for all roles. */
-    private static List<String> arguments(Action.NotifyRole change, int priority) {
+    private static List<String> keepalivedArguments(Action.NotifyRole change, int priority) {
         return List.of(
                 "INSTANCE",
                 change.group().text(),
@@ -192,7 +192,7 @@ final class NotifyRunner implements AutoCloseable {
                 Integer.toString(priority));
     }
 
-    private void run(
+    private void runCommand(
             Notify notify,
             Action.NotifyRole change,
             List<String> extraArguments,
@@ -204,7 +204,7 @@ final class NotifyRunner implements AutoCloseable {
         lastRuns.put(change.group(), new LastRun(change.role(), notify.command(), "", false, 0));
         Command command = new Command(notify.command(), notify.user());
         ScriptResult result = commands.run(command, extraArguments, environment, notify.timeout());
-        String detail = OperatorCommands.describe(result);
+        String detail = OperatorCommands.describeResult(result);
         if (!result.succeeded()) {
             result.errorNotices(notify.command()).forEach(log);
             log.accept(new Notice(Notice.Level.WARN, description + " failed", detail));
@@ -221,10 +221,11 @@ final class NotifyRunner implements AutoCloseable {
 
     /** The last command run for that group. */
     Optional<NotifyStatus> lastStatus(GroupName group) {
-        return Optional.ofNullable(lastRuns.get(group)).map(lastRun -> view(group, lastRun));
+        return Optional.ofNullable(lastRuns.get(group))
+                .map(lastRun -> toNotifyStatus(group, lastRun));
     }
 
-    private static NotifyStatus view(GroupName group, LastRun lastRun) {
+    private static NotifyStatus toNotifyStatus(GroupName group, LastRun lastRun) {
         boolean running = lastRun.outcome().isEmpty();
         long ageMillis = (System.nanoTime() - lastRun.endedNanos()) / 1_000_000;
         return new NotifyStatus(
@@ -240,10 +241,10 @@ final class NotifyRunner implements AutoCloseable {
     @Override
     public void close() {
         try {
-            if (!awaitStop()) {
+            if (!awaitStopNotifications()) {
                 log.accept(timeoutNotice("killing them"));
                 commands.killAll();
-                if (!awaitStop()) {
+                if (!awaitStopNotifications()) {
                     log.accept(timeoutNotice("skipping the remaining ones"));
                 }
             }
@@ -258,9 +259,9 @@ final class NotifyRunner implements AutoCloseable {
         return new Notice(Notice.Level.WARN, line.formatted(stopMax.toSeconds(), consequence), "");
     }
 
-    private boolean awaitStop() throws InterruptedException {
+    private boolean awaitStopNotifications() throws InterruptedException {
         long start = System.nanoTime();
-        while (states.values().stream().anyMatch(state -> state.get().isStopping())) {
+        while (states.values().stream().anyMatch(state -> state.get().isStopPending())) {
             if (System.nanoTime() - start >= stopMax.toNanos()) {
                 return false;
             }

@@ -19,14 +19,14 @@ public record ClockReading(long boot, long uptimeMillis, long wallMillis) {
 
     /** The clocks of this host. */
     public static Supplier<ClockReading> system() {
-        long bootId = bootId();
+        long bootId = readBootId();
         return () ->
                 new ClockReading(
                         bootId, BootClock.now().nanos() / 1_000_000, System.currentTimeMillis());
     }
 
     /** Without a boot ID each process counts as a boot, which only costs precision. */
-    private static long bootId() {
+    private static long readBootId() {
         try {
             return Integer.toUnsignedLong(Files.readString(BOOT_ID).hashCode());
         } catch (IOException _) {

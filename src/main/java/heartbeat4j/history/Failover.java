@@ -81,7 +81,7 @@ public record Failover(
     }
 
     /** The milliseconds of each stage that took place, in order. */
-    public Map<Stage, Long> stages() {
+    public Map<Stage, Long> stageDurations() {
         Map<Stage, Long> stages = new EnumMap<>(Stage.class);
         for (Stage stage : Stage.values()) {
             Optional<Long> begin = lastTimeOf(stage.begin);

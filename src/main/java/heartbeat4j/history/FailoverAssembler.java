@@ -63,11 +63,11 @@ final class FailoverAssembler {
                     acquired.node(),
                     (planned ? first : acquired).event().reason(),
                     result,
-                    Stream.concat(earlierOutage().stream(), steps.stream()).toList());
+                    Stream.concat(outageStartBeforeFirstStep().stream(), steps.stream()).toList());
         }
 
         /** The moment at which the service stopped, if that was before the first recorded step. */
-        private Optional<TimedEvent> earlierOutage() {
+        private Optional<TimedEvent> outageStartBeforeFirstStep() {
             TimedEvent first = steps.getFirst();
             if (first.is(EventKind.GROUP_RELEASED) && first.event().millis() == 0) {
                 // The group ran until its release; the new owner's view of that is less exact.
@@ -103,12 +103,13 @@ final class FailoverAssembler {
         HistoryEvent event = timed.event();
         switch (event.kind()) {
             case NODE_DEAD, FENCE_STARTED, FENCE_FAILED, FENCED ->
-                    append(failures.computeIfAbsent(event.peer(), _ -> new ArrayList<>()), timed);
+                    appendBounded(
+                            failures.computeIfAbsent(event.peer(), _ -> new ArrayList<>()), timed);
             case NODE_STATUS -> failures.remove(event.peer());
             case DAEMON_STARTED, REJOINING ->
-                    complete(it -> it.acquired.node().equals(timed.node()));
+                    completeTakeovers(it -> it.acquired.node().equals(timed.node()));
             case GROUP_RELEASED -> {
-                complete(timed);
+                completeTakeovers(timed);
                 releases.put(event.group(), new ArrayList<>(List.of(timed)));
             }
             case RESOURCE_STOP, GROUP_STOPPED -> onStopStep(timed);
@@ -118,7 +119,7 @@ final class FailoverAssembler {
         }
     }
 
-    private static void append(List<TimedEvent> steps, TimedEvent step) {
+    private static void appendBounded(List<TimedEvent> steps, TimedEvent step) {
         if (steps.size() >= STEPS_MAX) {
             steps.removeLast();
         }
@@ -128,12 +129,12 @@ final class FailoverAssembler {
     private void onStopStep(TimedEvent step) {
         List<TimedEvent> release = releases.get(step.event().group());
         if (release != null && release.getFirst().node().equals(step.node())) {
-            append(release, step);
+            appendBounded(release, step);
         }
     }
 
     private void onAcquired(TimedEvent acquired) {
-        complete(acquired);
+        completeTakeovers(acquired);
         HistoryEvent event = acquired.event();
         List<TimedEvent> release =
                 Optional.ofNullable(releases.remove(event.group()))
@@ -141,14 +142,16 @@ final class FailoverAssembler {
                         .filter(it -> acquired.millis() - it.getLast().millis() < HANDOVER_MILLIS)
                         .orElse(List.of());
         if (event.reason().equals(OwnershipReason.NODE_FAILURE.code())) {
-            takeovers.put(key(acquired), new Takeover(acquired, failureSteps(acquired)));
+            takeovers.put(
+                    nodeAndGroupKey(acquired),
+                    new Takeover(acquired, detectionAndFencingSteps(acquired)));
         } else if (!event.reason().equals(OwnershipReason.ALREADY_RUNNING.code())) {
-            takeovers.put(key(acquired), new Takeover(acquired, release));
+            takeovers.put(nodeAndGroupKey(acquired), new Takeover(acquired, release));
         }
     }
 
     /** The detection by the new owner, and the fencing by any node. */
-    private List<TimedEvent> failureSteps(TimedEvent acquired) {
+    private List<TimedEvent> detectionAndFencingSteps(TimedEvent acquired) {
         List<TimedEvent> steps = new ArrayList<>();
         for (TimedEvent step : failures.getOrDefault(acquired.event().peer(), List.of())) {
             if (step.node().equals(acquired.node()) || !step.is(EventKind.NODE_DEAD)) {
@@ -163,16 +166,16 @@ final class FailoverAssembler {
     }
 
     private void onStartStep(TimedEvent step) {
-        Takeover takeover = takeovers.get(key(step));
+        Takeover takeover = takeovers.get(nodeAndGroupKey(step));
         if (takeover == null) {
             return;
         }
         boolean late = takeover.hasEnded() && !step.is(EventKind.ADDRESS_ANNOUNCED);
         if (late || takeover.hasEndedBefore(step.millis())) {
-            complete(step);
+            completeTakeovers(step);
             return;
         }
-        append(takeover.steps, step);
+        appendBounded(takeover.steps, step);
         if (step.is(EventKind.GROUP_RUNNING)) {
             takeover.result = Failover.Result.OK;
         } else if (step.is(EventKind.RESOURCE_START)
@@ -181,27 +184,32 @@ final class FailoverAssembler {
         }
     }
 
-    private static List<String> key(TimedEvent step) {
+    private static List<String> nodeAndGroupKey(TimedEvent step) {
         return List.of(step.node(), step.event().group());
     }
 
-    private void complete(TimedEvent next) {
-        Takeover takeover = takeovers.remove(key(next));
+    private void completeTakeovers(TimedEvent next) {
+        Takeover takeover = takeovers.remove(nodeAndGroupKey(next));
         if (takeover != null) {
             onCompleted.accept(takeover.toFailover());
         }
     }
 
-    private void complete(Predicate<Takeover> predicate) {
-        takeovers.values().stream().filter(predicate).toList().forEach(it -> complete(it.acquired));
+    private void completeTakeovers(Predicate<Takeover> predicate) {
+        takeovers.values().stream()
+                .filter(predicate)
+                .toList()
+                .forEach(it -> completeTakeovers(it.acquired));
     }
 
     /** Completes the timelines to which no event can be added at that time. */
-    void advance(long millis) {
-        complete(takeover -> takeover.hasEndedBefore(millis));
+    void completeExpiredTakeovers(long millis) {
+        completeTakeovers(takeover -> takeover.hasEndedBefore(millis));
     }
 
-    /** Whether {@link #advance} will complete a timeline without a further event. */
+    /**
+     * Whether {@link #completeExpiredTakeovers} will complete a timeline without a further event.
+     */
     boolean hasPendingCompletions() {
         return takeovers.values().stream().anyMatch(Takeover::hasEnded);
     }

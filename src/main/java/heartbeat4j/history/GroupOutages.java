@@ -28,7 +28,7 @@ final class GroupOutages {
      * @param ownerDied the end is the owner's last heartbeat
      */
     private record LastRun(List<NodeName> owners, Optional<Moment> end, boolean ownerDied) {
-        LastRun endedBy(Moment moment, boolean died) {
+        LastRun endedNoLaterThan(Moment moment, boolean died) {
             return end.filter(moment::hasReached).isPresent()
                     ? this
                     : new LastRun(owners, Optional.of(moment), died);
@@ -39,7 +39,7 @@ final class GroupOutages {
         }
     }
 
-    void observe(Moment now, List<GroupPlacement> placements) {
+    void recordPlacements(Moment now, List<GroupPlacement> placements) {
         Map<GroupName, LastRun> current = HashMap.newHashMap(placements.size());
         for (GroupPlacement placement : placements) {
             GroupName group = placement.group();
@@ -49,7 +49,7 @@ final class GroupOutages {
             if (!placement.owners().isEmpty() && placement.states().contains(GroupState.RUNNING)) {
                 current.put(group, new LastRun(placement.owners(), Optional.empty(), false));
             } else if (runs.containsKey(group)) {
-                current.put(group, runs.get(group).endedBy(now, false));
+                current.put(group, runs.get(group).endedNoLaterThan(now, false));
             }
         }
         runs = current;
@@ -57,7 +57,8 @@ final class GroupOutages {
 
     void onNodeDied(NodeName node, Moment lastHeartbeat) {
         runs.replaceAll(
-                (_, run) -> run.hasRunOnlyOn(node) ? run.endedBy(lastHeartbeat, true) : run);
+                (_, run) ->
+                        run.hasRunOnlyOn(node) ? run.endedNoLaterThan(lastHeartbeat, true) : run);
     }
 
     /**
@@ -68,7 +69,7 @@ final class GroupOutages {
         if (!runs.containsKey(group) || change.reason() == OwnershipReason.ALREADY_RUNNING) {
             return HistoryEvent.NO_DURATION;
         }
-        LastRun run = runs.get(group).endedBy(now, false);
+        LastRun run = runs.get(group).endedNoLaterThan(now, false);
         runs.put(group, run);
         boolean datedByLastHeartbeat =
                 run.ownerDied()

@@ -88,12 +88,16 @@ public final class History implements AutoCloseable {
                         files,
                         buffer,
                         retryDelay,
-                        earlier -> runGuarded(() -> failovers.load(node, earlier, clock.get())),
+                        earlier ->
+                                runCatchingErrors(
+                                        () ->
+                                                failovers.loadFromRecords(
+                                                        node, earlier, clock.get())),
                         warnings);
     }
 
     public void start() {
-        Thread.ofPlatform().daemon().name("history").start(this::run);
+        Thread.ofPlatform().daemon().name("history").start(this::processQueue);
         Thread.ofPlatform().daemon().name("history-files").start(writer::run);
     }
 
@@ -107,7 +111,7 @@ public final class History implements AutoCloseable {
     }
 
     /** Runs code that only feeds the history, so that a bug in it cannot end the calling thread. */
-    public void runGuarded(Runnable recording) {
+    public void runCatchingErrors(Runnable recording) {
         try {
             recording.run();
         } catch (RuntimeException e) {
@@ -121,13 +125,13 @@ public final class History implements AutoCloseable {
     }
 
     public synchronized void record(HistoryEvent event) {
-        recordGap();
+        recordGapIfEventsDropped();
         if (droppedCount > 0 || !enqueue(event)) {
             droppedCount++;
         }
     }
 
-    private synchronized void recordGap() {
+    private synchronized void recordGapIfEventsDropped() {
         if (droppedCount > 0 && enqueue(gapEvent(droppedCount, "queue_full"))) {
             droppedCount = 0;
         }
@@ -159,18 +163,20 @@ public final class History implements AutoCloseable {
         }
     }
 
-    private void run() {
+    private void processQueue() {
         try {
             while (!closed) {
                 long wait = failovers.hasPendingCompletions() ? POLL_MILLIS : Long.MAX_VALUE;
                 StoredEvent next = queue.poll(wait, TimeUnit.MILLISECONDS);
                 if (next != null) {
-                    runGuarded(() -> store(next.withEvent(next.event().sanitized())));
+                    runCatchingErrors(
+                            () -> storeAndNotify(next.withEvent(next.event().sanitized())));
                 }
                 if (queue.isEmpty()) {
-                    recordGap();
+                    recordGapIfEventsDropped();
                     for (Failover failover : failovers.takeCompleted(clock.get())) {
-                        listeners.forEach(it -> runGuarded(() -> it.onFailoverCompleted(failover)));
+                        listeners.forEach(
+                                it -> runCatchingErrors(() -> it.onFailoverCompleted(failover)));
                     }
                 }
             }
@@ -179,11 +185,11 @@ public final class History implements AutoCloseable {
         }
     }
 
-    private void store(StoredEvent stored) {
-        failovers.add(stored);
+    private void storeAndNotify(StoredEvent stored) {
+        failovers.addEvent(stored);
         buffer.add(RecordFormat.encode(stored));
         writer.wake();
-        listeners.forEach(it -> runGuarded(() -> it.onEventRecorded(stored.event())));
+        listeners.forEach(it -> runCatchingErrors(() -> it.onEventRecorded(stored.event())));
     }
 
     /**
@@ -192,21 +198,21 @@ public final class History implements AutoCloseable {
      * @param seconds how far back events are wanted; the page may hold older ones
      * @param before the first record number of the previous page, or {@link Long#MAX_VALUE}
      */
-    public String page(long seconds, long before) {
-        return page(seconds, before, UnaryOperator.identity());
+    public String encodePage(long seconds, long before) {
+        return encodePage(seconds, before, UnaryOperator.identity());
     }
 
     /**
-     * As {@link #page}, without resource arguments and free text.
+     * As {@link #encodePage}, without resource arguments and free text.
      *
      * @param groups the configured groups
      */
-    public String redactedPage(long seconds, long before, List<Group> groups) {
-        UnaryOperator<String> labels = ResourceLabels.taggingLabeler(groups);
-        return page(seconds, before, event -> event.redacted(labels));
+    public String encodeRedactedPage(long seconds, long before, List<Group> groups) {
+        UnaryOperator<String> labels = ResourceLabels.hashSuffixLabeler(groups);
+        return encodePage(seconds, before, event -> event.redacted(labels));
     }
 
-    private String page(long seconds, long before, UnaryOperator<HistoryEvent> filter) {
+    private String encodePage(long seconds, long before, UnaryOperator<HistoryEvent> filter) {
         RecordBuffer.Slice slice = buffer.sliceBefore(before, HistoryPage.RECORD_BYTES);
         List<StoredEvent> events = new ArrayList<>(HistoryPage.decodeEvents(slice.records()));
         events.replaceAll(it -> it.withEvent(filter.apply(it.event())));
@@ -215,7 +221,13 @@ public final class History implements AutoCloseable {
                 !buffer.sliceBefore(slice.first(), 1).records().isEmpty()
                         && (events.isEmpty()
                                 || minimumAgeSeconds(events.getFirst(), now) <= seconds);
-        return new HistoryPage(now, startedAt, slice.first(), more, writer.problem(), events)
+        return new HistoryPage(
+                        now,
+                        startedAt,
+                        slice.first(),
+                        more,
+                        writer.incompleteHistoryReason(),
+                        events)
                 .encode();
     }
 

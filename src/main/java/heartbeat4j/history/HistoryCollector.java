@@ -31,7 +31,7 @@ public final class HistoryCollector {
     @FunctionalInterface
     public interface Pages {
         /**
-         * Returns a {@link History#page}.
+         * Returns a {@link History#encodePage}.
          *
          * @throws IOException with the reason, if the page is unavailable
          */
@@ -48,7 +48,7 @@ public final class HistoryCollector {
         this.pagesPerNode = Math.ceilDiv(PAGES_MAX, Math.max(1, nodeCount));
         this.clock = clock;
         this.groups = groups;
-        this.names = ResourceLabels.resolver(groups);
+        this.names = ResourceLabels.labelResolver(groups);
     }
 
     /** Adds at least the events of the last seconds, or why they are missing. */
@@ -89,19 +89,19 @@ public final class HistoryCollector {
      * first requests are slow because the code is not warmed up.
      */
     private ClockSample sampleClocks(Pages pages) throws IOException {
-        ClockSample best = sampleOnce(pages);
+        ClockSample best = sampleClocksOnce(pages);
         for (int i = 0; i < 3 && best.roundTripMillis() > 2; i++) {
-            ClockSample next = sampleOnce(pages);
+            ClockSample next = sampleClocksOnce(pages);
             best = next.roundTripMillis() < best.roundTripMillis() ? next : best;
         }
         return best;
     }
 
-    private ClockSample sampleOnce(Pages pages) throws IOException {
+    private ClockSample sampleClocksOnce(Pages pages) throws IOException {
         ClockReading before = clock.get();
         String text = pages.get(0, Long.MIN_VALUE);
         ClockReading after = clock.get();
-        ClockReading node = decode(text).now();
+        ClockReading node = decodePage(text).now();
         long roundTripMillis = after.uptimeMillis() - before.uptimeMillis();
         // The local daemon shares the reader's monotonic clock, so its events are dated exactly.
         boolean sameClock =
@@ -115,12 +115,12 @@ public final class HistoryCollector {
 
     /** Returns the node's own problem, if any. */
     private String fetch(Pages pages, long seconds, List<HistoryPage> received) throws IOException {
-        received.add(decode(pages.get(seconds, NEWEST)));
+        received.add(decodePage(pages.get(seconds, NEWEST)));
         while (received.getLast().hasMore()) {
             if (received.size() == pagesPerNode) {
                 throw new IOException("the cluster has more events than one command reads");
             }
-            HistoryPage page = decode(pages.get(seconds, received.getLast().first()));
+            HistoryPage page = decodePage(pages.get(seconds, received.getLast().first()));
             if (page.daemonId() != received.getFirst().daemonId()) {
                 throw new IOException("its daemon has restarted; run the command again");
             }
@@ -129,7 +129,7 @@ public final class HistoryCollector {
         return received.getFirst().problem();
     }
 
-    private static HistoryPage decode(String text) throws IOException {
+    private static HistoryPage decodePage(String text) throws IOException {
         Optional<HistoryPage> page = HistoryPage.decode(text);
         if (page.isEmpty()) {
             throw new IOException("its history has an unknown format; upgrade this node");
@@ -159,7 +159,7 @@ public final class HistoryCollector {
         }
     }
 
-    public HistoryReport report() {
+    public HistoryReport buildReport() {
         List<TimedEvent> events = HistoryMerger.merge(nodes);
         return new HistoryReport(sources, groups, events, FailoverAssembler.assemble(events));
     }

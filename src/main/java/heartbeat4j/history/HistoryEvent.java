@@ -85,10 +85,11 @@ public record HistoryEvent(
     }
 
     /**
-     * A copy without resource arguments and script output; see {@link ResourceLabels#plainLabel}.
+     * A copy without resource arguments and script output; see {@link
+     * ResourceLabels#labelWithoutArguments}.
      */
     public HistoryEvent redacted() {
-        return redacted(ResourceLabels::plainLabel);
+        return redacted(ResourceLabels::labelWithoutArguments);
     }
 
     /** A copy without the free text, in which group and resource are replaced by their labels. */

@@ -65,7 +65,7 @@ final class HistoryFiles {
         hasHeader = false;
         for (byte[] line : RecordFormat.splitLines(bytes)) {
             List<String> fields = RecordFormat.parseFields(line);
-            Optional<String> version = RecordFormat.version(fields);
+            Optional<String> version = RecordFormat.parseHeaderVersion(fields);
             if (version.isPresent() && !version.get().equals(RecordFormat.VERSION)) {
                 throw new IOException(
                         "%s has format version %s; upgrade heartbeat or move the file away"
@@ -94,7 +94,7 @@ final class HistoryFiles {
             throw new IOException(
                     "less than %d MiB is free in %s".formatted(RESERVED_BYTES >> 20, directory));
         }
-        byte[] bytes = withPrefix(records);
+        byte[] bytes = joinWithHeaderIfNeeded(records);
         if (size + bytes.length > FILE_BYTES_MAX) {
             if (Files.exists(current, NOFOLLOW_LINKS)) {
                 Files.move(current, previous, StandardCopyOption.ATOMIC_MOVE);
@@ -107,7 +107,7 @@ final class HistoryFiles {
                 file.truncate(0);
                 resetPosition();
             }
-            ByteBuffer buffer = ByteBuffer.wrap(withPrefix(records));
+            ByteBuffer buffer = ByteBuffer.wrap(joinWithHeaderIfNeeded(records));
             while (buffer.hasRemaining()) {
                 file.write(buffer, size + buffer.position());
             }
@@ -123,13 +123,13 @@ final class HistoryFiles {
         lastLineIncomplete = false;
     }
 
-    private byte[] withPrefix(List<byte[]> records) {
+    private byte[] joinWithHeaderIfNeeded(List<byte[]> records) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         if (lastLineIncomplete) {
             bytes.write('\n');
         }
         if (!hasHeader) {
-            bytes.writeBytes(RecordFormat.header());
+            bytes.writeBytes(RecordFormat.encodeHeader());
         }
         records.forEach(bytes::writeBytes);
         return bytes.toByteArray();

@@ -43,7 +43,7 @@ final class HistoryMerger {
             return boot.origin + stored.at().uptimeMillis();
         }
 
-        boolean isBlocked() {
+        boolean hasUnplacedCause() {
             return causes.stream().anyMatch(cause -> !cause.placed);
         }
     }
@@ -54,12 +54,14 @@ final class HistoryMerger {
 
     /** The result is ordered by time too; it has a last heartbeat for each node declared dead. */
     static List<TimedEvent> merge(List<NodeEvents> nodes) {
-        List<List<Entry>> logs = nodes.stream().map(HistoryMerger::entries).toList();
-        link(logs);
+        List<List<Entry>> logs = nodes.stream().map(HistoryMerger::toEntriesWithBootTimes).toList();
+        linkAllCauses(logs);
         for (List<Entry> log : logs) {
-            log.reversed().stream().map(entry -> entry.boot).forEach(HistoryMerger::anchor);
+            log.reversed().stream()
+                    .map(entry -> entry.boot)
+                    .forEach(HistoryMerger::adjustBootTimeToConstraints);
         }
-        List<TimedEvent> merged = interleave(logs);
+        List<TimedEvent> merged = interleaveInCausalOrder(logs);
         merged.addAll(
                 merged.stream()
                         .filter(TimedEvent::hasLastHeartbeat)
@@ -69,7 +71,7 @@ final class HistoryMerger {
         return merged;
     }
 
-    private static List<Entry> entries(NodeEvents node) {
+    private static List<Entry> toEntriesWithBootTimes(NodeEvents node) {
         List<Entry> entries = new ArrayList<>();
         long skew = node.readerMillis() - node.now().wallMillis();
         Boot boot = new Boot();
@@ -91,7 +93,7 @@ final class HistoryMerger {
     }
 
     /** Links each event to its predecessor, and to the last event before each received message. */
-    private static void link(List<List<Entry>> logs) {
+    private static void linkAllCauses(List<List<Entry>> logs) {
         Map<String, NavigableMap<MessageId, Entry>> bySender = new HashMap<>();
         for (List<Entry> log : logs) {
             for (int i = 0; i < log.size(); i++) {
@@ -99,18 +101,20 @@ final class HistoryMerger {
                 bySender.computeIfAbsent(entry.node, _ -> new TreeMap<>())
                         .put(entry.stored.sent(), entry);
                 if (i > 0 && log.get(i - 1).boot != entry.boot) {
-                    link(log.get(i - 1), entry);
+                    addOrderConstraint(log.get(i - 1), entry);
                 }
             }
         }
         for (List<Entry> log : logs) {
             for (Entry effect : log) {
-                effect.stored.received().forEach((from, id) -> link(bySender, from, id, effect));
+                effect.stored
+                        .received()
+                        .forEach((from, id) -> linkToSenderEvent(bySender, from, id, effect));
             }
         }
     }
 
-    private static void link(
+    private static void linkToSenderEvent(
             Map<String, NavigableMap<MessageId, Entry>> bySender,
             String sender,
             MessageId message,
@@ -119,11 +123,11 @@ final class HistoryMerger {
         Map.Entry<MessageId, Entry> cause = events == null ? null : events.lowerEntry(message);
         // Generations need not rise: a node may have been restored from a backup.
         if (cause != null && cause.getKey().generation() == message.generation()) {
-            link(cause.getValue(), effect);
+            addOrderConstraint(cause.getValue(), effect);
         }
     }
 
-    private static void link(Entry cause, Entry effect) {
+    private static void addOrderConstraint(Entry cause, Entry effect) {
         effect.causes.add(cause);
         Constraint constraint = new Constraint(cause, effect);
         cause.boot.constraints.add(constraint);
@@ -131,7 +135,7 @@ final class HistoryMerger {
     }
 
     /** Shifts an earlier boot between its causes and effects in the boots already dated. */
-    private static void anchor(Boot boot) {
+    private static void adjustBootTimeToConstraints(Boot boot) {
         if (boot.anchored) {
             return;
         }
@@ -150,9 +154,9 @@ final class HistoryMerger {
     }
 
     /** Repeatedly takes the earliest of the nodes' next events whose causes have been placed. */
-    private static List<TimedEvent> interleave(List<List<Entry>> logs) {
+    private static List<TimedEvent> interleaveInCausalOrder(List<List<Entry>> logs) {
         Comparator<Entry> order =
-                Comparator.comparing(Entry::isBlocked).thenComparingLong(Entry::millis);
+                Comparator.comparing(Entry::hasUnplacedCause).thenComparingLong(Entry::millis);
         int[] next = new int[logs.size()];
         int total = logs.stream().mapToInt(List::size).sum();
         List<TimedEvent> merged = new ArrayList<>();

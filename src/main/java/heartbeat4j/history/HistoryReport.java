@@ -78,25 +78,29 @@ public record HistoryReport(
      */
     public List<String> findGroups(String name) {
         List<Group> found = GroupFinder.findMatches(groups, name);
-        return (found.isEmpty() ? GroupFinder.findMatches(recordedGroups(), name) : found)
+        return (found.isEmpty() ? GroupFinder.findMatches(groupsSeenInEvents(), name) : found)
                 .stream().map(group -> group.name().text()).toList();
     }
 
-    private List<Group> recordedGroups() {
+    private List<Group> groupsSeenInEvents() {
         return events.stream()
                 .map(TimedEvent::event)
-                .filter(it -> ResourceLabels.isResource(it.group()))
+                .filter(it -> ResourceLabels.isParsableAsResource(it.group()))
                 .collect(Collectors.groupingBy(HistoryEvent::group))
                 .entrySet()
                 .stream()
-                .map(it -> recordedGroup(it.getKey(), it.getValue()))
+                .map(it -> groupFromEvents(it.getKey(), it.getValue()))
                 .toList();
     }
 
-    private static Group recordedGroup(String name, List<HistoryEvent> events) {
+    private static Group groupFromEvents(String name, List<HistoryEvent> events) {
         List<Resource> resources =
                 events.stream()
-                        .map(it -> ResourceLabels.isResource(it.resource()) ? it.resource() : name)
+                        .map(
+                                it ->
+                                        ResourceLabels.isParsableAsResource(it.resource())
+                                                ? it.resource()
+                                                : name)
                         .distinct()
                         .map(Resource::parse)
                         .toList();

@@ -72,9 +72,9 @@ final class HistoryWriter {
         busySince = System.nanoTime();
         busy = true;
         try {
-            load();
-            write();
-            sync();
+            loadEarlierRecordsOnce();
+            writeNextBatch();
+            syncIfDue();
             error = "";
         } catch (IOException e) {
             boolean first = error.isEmpty();
@@ -92,16 +92,16 @@ final class HistoryWriter {
         return e.getClass() == IOException.class ? String.valueOf(e.getMessage()) : e.toString();
     }
 
-    private void load() throws IOException {
+    private void loadEarlierRecordsOnce() throws IOException {
         if (!loaded) {
             List<byte[]> earlier = files.read();
-            buffer.addEarlier(earlier);
+            buffer.prependEarlierRecords(earlier);
             loaded = true;
             onLoad.accept(earlier);
         }
     }
 
-    private void write() throws IOException {
+    private void writeNextBatch() throws IOException {
         RecordBuffer.Slice slice = buffer.sliceFrom(written, BATCH_BYTES);
         if (slice.records().isEmpty() || stopped) {
             return;
@@ -121,7 +121,7 @@ final class HistoryWriter {
      * Syncs the file at most once a second. It is skipped at shutdown, because a process cannot
      * exit while one of its threads waits for the disk.
      */
-    private void sync() throws IOException {
+    private void syncIfDue() throws IOException {
         if (unsynced && !closing && System.nanoTime() - syncedAt >= SYNC_NANOS) {
             files.sync();
             unsynced = false;
@@ -136,14 +136,14 @@ final class HistoryWriter {
     }
 
     /** Why the history in memory or on disk is incomplete; empty if it is not. */
-    String problem() {
-        if (isHung()) {
+    String incompleteHistoryReason() {
+        if (isDiskHung()) {
             return "events are kept in memory only: the disk does not respond";
         }
         return loaded || !error.isEmpty() ? error : "earlier events have not been loaded yet";
     }
 
-    private boolean isHung() {
+    private boolean isDiskHung() {
         return busy && System.nanoTime() - busySince > HUNG_NANOS;
     }
 
@@ -153,7 +153,7 @@ final class HistoryWriter {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (written < buffer.nextNumber()
                 && error.isEmpty()
-                && !isHung()
+                && !isDiskHung()
                 && System.nanoTime() - deadline < 0) {
             Thread.sleep(1);
         }

@@ -80,7 +80,7 @@ public final class PeerHistoryExchange {
     private final AtomicLong lastId =
             new AtomicLong(ThreadLocalRandom.current().nextLong(1L << 62));
 
-    /** Builds this node's pages; see {@link History#redactedPage}. */
+    /** Builds this node's pages; see {@link History#encodeRedactedPage}. */
     @FunctionalInterface
     public interface PageSource {
         String page(long seconds, long before);
@@ -111,10 +111,10 @@ public final class PeerHistoryExchange {
 
     /** Handles an authenticated message from a cluster node; never blocks. */
     public void onMessage(String peer, long generation, List<Message.Text> fields) {
-        if (!Message.text(fields, TO).orElse("").equals(self)) {
+        if (!Message.findFieldValue(fields, TO).orElse("").equals(self)) {
             return;
         }
-        if (Message.text(fields, DATA).isEmpty()) {
+        if (Message.findFieldValue(fields, DATA).isEmpty()) {
             Request request =
                     new Request(
                             new MessageId(generation, readNumber(fields, ID)),
@@ -123,7 +123,7 @@ public final class PeerHistoryExchange {
             if (!newestRequests.containsKey(peer)
                     || request.isNewerThan(newestRequests.get(peer))) {
                 newestRequests.put(peer, request);
-                server.execute(() -> serve(peer, fields));
+                server.execute(() -> sendMissingParts(peer, fields));
             }
         } else {
             fetch.filter(it -> it.peer().equals(peer) && it.id() == readNumber(fields, ID))
@@ -131,7 +131,7 @@ public final class PeerHistoryExchange {
         }
     }
 
-    private void serve(String peer, List<Message.Text> request) {
+    private void sendMissingParts(String peer, List<Message.Text> request) {
         long id = readNumber(request, ID);
         Served last = served.get(peer);
         String page =
@@ -140,16 +140,16 @@ public final class PeerHistoryExchange {
                         : pages.page(readNumber(request, SECONDS), readNumber(request, BEFORE));
         served.put(peer, new Served(id, page));
         int count = Math.ceilDiv(page.length(), PART_CHARS);
-        String receivedParts = Message.text(request, HAVE).orElse("");
+        String receivedParts = Message.findFieldValue(request, HAVE).orElse("");
         try {
             for (int i = 0; i < count; i++) {
                 if (receivedParts.startsWith("1", i)) {
                     continue;
                 }
                 int end = Math.min(page.length(), (i + 1) * PART_CHARS);
-                List<Message.Text> part = addressFields(peer, id);
-                part.add(field(INDEX, i));
-                part.add(field(COUNT, count));
+                List<Message.Text> part = recipientAndIdFields(peer, id);
+                part.add(numberField(INDEX, i));
+                part.add(numberField(COUNT, count));
                 part.add(new Message.Text(DATA, page.substring(i * PART_CHARS, end)));
                 sender.accept(part);
                 Thread.sleep(PART_INTERVAL);
@@ -160,11 +160,11 @@ public final class PeerHistoryExchange {
     }
 
     /**
-     * Fetches one {@link History#page} from a peer; only one thread may do so at a time.
+     * Fetches one {@link History#encodePage} from a peer; only one thread may do so at a time.
      *
      * @return empty if the page has not arrived in time
      */
-    public Optional<String> fetch(String peer, long seconds, long before, Duration timeout)
+    public Optional<String> fetchPage(String peer, long seconds, long before, Duration timeout)
             throws InterruptedException {
         long id = lastId.incrementAndGet();
         Fetch current = new Fetch(peer, id, new ArrayBlockingQueue<>(PARTS_MAX));
@@ -177,11 +177,11 @@ public final class PeerHistoryExchange {
                 for (long i = 0; i == 0 || parts.ceilingKey(i) != null; i++) {
                     receivedParts.append(parts.containsKey(i) ? '1' : '0');
                 }
-                List<Message.Text> request = addressFields(peer, id);
+                List<Message.Text> request = recipientAndIdFields(peer, id);
                 request.add(new Message.Text(HAVE, receivedParts.toString()));
-                request.add(field(ATTEMPT, attempt));
-                request.add(field(SECONDS, seconds));
-                request.add(field(BEFORE, before));
+                request.add(numberField(ATTEMPT, attempt));
+                request.add(numberField(SECONDS, seconds));
+                request.add(numberField(BEFORE, before));
                 sender.accept(request);
                 if (collectParts(current, parts, deadline)) {
                     return Optional.of(String.join("", parts.values()));
@@ -203,7 +203,7 @@ public final class PeerHistoryExchange {
             }
             long index = readNumber(part, INDEX);
             long count = readNumber(part, COUNT);
-            String data = Message.text(part, DATA).orElse("");
+            String data = Message.findFieldValue(part, DATA).orElse("");
             if (0 <= index && index < count && count <= PARTS_MAX && data.length() <= PART_CHARS) {
                 parts.put(index, data);
                 if (parts.size() == count) {
@@ -214,18 +214,18 @@ public final class PeerHistoryExchange {
         return false;
     }
 
-    private static List<Message.Text> addressFields(String to, long id) {
-        return new ArrayList<>(List.of(new Message.Text(TO, to), field(ID, id)));
+    private static List<Message.Text> recipientAndIdFields(String to, long id) {
+        return new ArrayList<>(List.of(new Message.Text(TO, to), numberField(ID, id)));
     }
 
-    private static Message.Text field(String name, long value) {
+    private static Message.Text numberField(String name, long value) {
         return new Message.Text(name, Long.toString(value));
     }
 
     /** 0 if the field is missing or malformed. */
     private static long readNumber(List<Message.Text> fields, String name) {
         try {
-            return Long.parseLong(Message.text(fields, name).orElse(""));
+            return Long.parseLong(Message.findFieldValue(fields, name).orElse(""));
         } catch (NumberFormatException _) {
             return 0;
         }

@@ -21,16 +21,17 @@ final class RecentFailovers {
     private final FailoverAssembler assembler = new FailoverAssembler(this::onFailoverCompleted);
 
     /** Adds the takeovers of earlier daemons. */
-    void load(String node, List<byte[]> records, ClockReading now) {
-        List<StoredEvent> events = HistoryPage.decodeEvents(last(records, LOADED_RECORDS_MAX));
+    void loadFromRecords(String node, List<byte[]> records, ClockReading now) {
+        List<StoredEvent> events =
+                HistoryPage.decodeEvents(lastElements(records, LOADED_RECORDS_MAX));
         NodeEvents local = new NodeEvents(node, now, now.uptimeMillis(), events);
         List<Failover> earlier = FailoverAssembler.assemble(HistoryMerger.merge(List.of(local)));
         synchronized (this) {
-            recent.addAll(0, last(earlier, FAILOVERS_MAX - recent.size()));
+            recent.addAll(0, lastElements(earlier, FAILOVERS_MAX - recent.size()));
         }
     }
 
-    synchronized void add(StoredEvent stored) {
+    synchronized void addEvent(StoredEvent stored) {
         assembler.add(new TimedEvent(stored.node(), stored.at().uptimeMillis(), stored.event()));
     }
 
@@ -49,7 +50,7 @@ final class RecentFailovers {
 
     /** The takeovers that have been completed since the last call. */
     synchronized List<Failover> takeCompleted(ClockReading now) {
-        assembler.advance(now.uptimeMillis());
+        assembler.completeExpiredTakeovers(now.uptimeMillis());
         List<Failover> taken =
                 unreported.stream().map(it -> it.shiftedBy(now.bootMillis())).toList();
         unreported.clear();
@@ -62,10 +63,12 @@ final class RecentFailovers {
                 Stream.concat(recent.stream(), assembler.openFailovers().stream())
                         .sorted(Comparator.comparingLong(Failover::acquiredMillis))
                         .toList();
-        return last(all, FAILOVERS_MAX).stream().map(it -> it.shiftedBy(now.bootMillis())).toList();
+        return lastElements(all, FAILOVERS_MAX).stream()
+                .map(it -> it.shiftedBy(now.bootMillis()))
+                .toList();
     }
 
-    private static <T> List<T> last(List<T> all, int count) {
+    private static <T> List<T> lastElements(List<T> all, int count) {
         return all.subList(Math.max(0, all.size() - count), all.size());
     }
 }

@@ -33,7 +33,7 @@ final class RecordBuffer {
     }
 
     /** Inserts the newest records of earlier daemons for which there is room; called once. */
-    synchronized void addEarlier(List<byte[]> earlier) {
+    synchronized void prependEarlierRecords(List<byte[]> earlier) {
         long number = 0;
         boolean adjacent = next == 0 || records.containsKey(0L);
         for (byte[] record : earlier.reversed()) {
@@ -53,17 +53,18 @@ final class RecordBuffer {
     /** The oldest records from that number on, up to about that size. */
     synchronized Slice sliceFrom(long number, int bytesMax) {
         NavigableMap<Long, byte[]> tail = records.tailMap(number, true);
-        return new Slice(tail.isEmpty() ? number : tail.firstKey(), take(tail, bytesMax));
+        return new Slice(
+                tail.isEmpty() ? number : tail.firstKey(), recordsUpToSize(tail, bytesMax));
     }
 
     /** The newest records before that number, up to about that size. */
     synchronized Slice sliceBefore(long number, int bytesMax) {
         NavigableMap<Long, byte[]> head = records.headMap(number, false);
-        List<byte[]> taken = take(head.descendingMap(), bytesMax).reversed();
+        List<byte[]> taken = recordsUpToSize(head.descendingMap(), bytesMax).reversed();
         return new Slice(head.isEmpty() ? number : head.lastKey() + 1 - taken.size(), taken);
     }
 
-    private static List<byte[]> take(NavigableMap<Long, byte[]> source, int bytesMax) {
+    private static List<byte[]> recordsUpToSize(NavigableMap<Long, byte[]> source, int bytesMax) {
         List<byte[]> taken = new ArrayList<>();
         long total = 0;
         for (byte[] record : source.values()) {

@@ -27,12 +27,12 @@ final class RecordFormat {
 
     private RecordFormat() {}
 
-    static byte[] header() {
+    static byte[] encodeHeader() {
         return encodeLine(MAGIC, VERSION);
     }
 
     /** The version, if this is an intact header. */
-    static Optional<String> version(List<String> fields) {
+    static Optional<String> parseHeaderVersion(List<String> fields) {
         return fields.size() >= 2 && fields.getFirst().equals(MAGIC)
                 ? Optional.of(fields.get(1))
                 : Optional.empty();

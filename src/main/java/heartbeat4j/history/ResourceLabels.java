@@ -33,8 +33,8 @@ public final class ResourceLabels {
     private ResourceLabels() {}
 
     /** A virtual IP as written; for any other resource the name of its script. */
-    public static String plainLabel(String text) {
-        if (!isResource(text)) {
+    public static String labelWithoutArguments(String text) {
+        if (!isParsableAsResource(text)) {
             return text;
         }
         Resource resource = Resource.parse(text);
@@ -47,41 +47,41 @@ public final class ResourceLabels {
      * it, as with the checksum in every heartbeat. Other tags are salted at random, so that nobody
      * can test a guess at a former password.
      */
-    static UnaryOperator<String> taggingLabeler(List<Group> groups) {
-        SortedSet<String> configured = texts(groups);
-        byte[] shared = digest(new byte[0], String.join(" ", configured));
+    static UnaryOperator<String> hashSuffixLabeler(List<Group> groups) {
+        SortedSet<String> configured = resourceTexts(groups);
+        byte[] shared = saltedSha256(new byte[0], String.join(" ", configured));
         return text -> {
-            String plain = plainLabel(text);
+            String plain = labelWithoutArguments(text);
             if (plain.equals(text)) {
                 return text;
             }
             byte[] salt = configured.contains(text) ? shared : RandomSalt.BYTES;
-            return plain + "#" + HexFormat.of().formatHex(digest(salt, text), 0, TAG_BYTES);
+            return plain + "#" + HexFormat.of().formatHex(saltedSha256(salt, text), 0, TAG_BYTES);
         };
     }
 
     /**
-     * Reverses {@link #taggingLabeler} for the resources of these groups, unless a label is
+     * Reverses {@link #hashSuffixLabeler} for the resources of these groups, unless a label is
      * ambiguous.
      */
-    static UnaryOperator<String> resolver(List<Group> groups) {
-        UnaryOperator<String> labels = taggingLabeler(groups);
+    static UnaryOperator<String> labelResolver(List<Group> groups) {
+        UnaryOperator<String> labels = hashSuffixLabeler(groups);
         Map<String, String> names = new HashMap<>();
-        for (String text : texts(groups)) {
+        for (String text : resourceTexts(groups)) {
             String label = labels.apply(text);
             names.merge(label, text, (_, _) -> label);
         }
         return label -> names.getOrDefault(label, label);
     }
 
-    private static SortedSet<String> texts(List<Group> groups) {
+    private static SortedSet<String> resourceTexts(List<Group> groups) {
         return groups.stream()
                 .flatMap(group -> group.resources().stream())
                 .map(resource -> HistoryEvent.boundedLine(resource.text()))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static byte[] digest(byte[] salt, String text) {
+    private static byte[] saltedSha256(byte[] salt, String text) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             digest.update(salt);
@@ -91,7 +91,7 @@ public final class ResourceLabels {
         }
     }
 
-    static boolean isResource(String text) {
+    static boolean isParsableAsResource(String text) {
         return !text.replace(":", "").isEmpty();
     }
 }

@@ -62,12 +62,12 @@ public final class StepRecorder {
 
     /** Notes which groups are running in the cluster. */
     public void observePlacements(Moment now, List<GroupPlacement> placements) {
-        history.runGuarded(() -> outages.observe(now, placements));
+        history.runCatchingErrors(() -> outages.recordPlacements(now, placements));
     }
 
     /** Records one step of the core, before its actions are performed. */
     public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
-        history.runGuarded(() -> recordStep(now, input, changes, actions));
+        history.runCatchingErrors(() -> recordStep(now, input, changes, actions));
     }
 
     private void recordStep(
@@ -82,12 +82,12 @@ public final class StepRecorder {
         // Last, because every event of the step precedes its messages.
         for (Action action : actions) {
             if (action instanceof Action.Send(Message sent) && sent.header().sequence() > 0) {
-                history.onMessageSent(id(sent));
+                history.onMessageSent(messageIdOf(sent));
             }
         }
     }
 
-    private static MessageId id(Message message) {
+    private static MessageId messageIdOf(Message message) {
         return new MessageId(message.header().generation().number(), message.header().sequence());
     }
 
@@ -95,7 +95,7 @@ public final class StepRecorder {
     private void record(Moment now, Event input) {
         if (input instanceof Event.MessageArrived(Message message, _, _)) {
             if (message.header().sequence() > 0) {
-                history.onMessageReceived(message.header().source().text(), id(message));
+                history.onMessageReceived(message.header().source().text(), messageIdOf(message));
             }
         } else if (input instanceof Event.ScriptEnds ends) {
             ends.all().forEach(end -> onScriptFinished(now, end.job(), end.result()));
@@ -112,7 +112,7 @@ public final class StepRecorder {
         } else if (input instanceof Event.PolicyChanged) {
             history.record(HistoryEvent.of(EventKind.RELOADED));
         } else if (input instanceof Event.ScriptMessage(List<Message.Text> texts)) {
-            Message.text(texts, "t")
+            Message.findFieldValue(texts, "t")
                     .map(SCRIPT_COMMANDS::get)
                     .map(HistoryEvent.of(EventKind.COMMAND).withDetail("via the FIFO")::withSubject)
                     .ifPresent(history::record);

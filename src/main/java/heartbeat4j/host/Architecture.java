@@ -13,7 +13,7 @@ public final class Architecture {
     private Architecture() {}
 
     /** Why the daemon must not run with this value of the property {@code os.arch}. */
-    public static Optional<String> refusal(String name) {
+    public static Optional<String> unsupportedReason(String name) {
         if (CHECKED.contains(name)) {
             return Optional.empty();
         }

@@ -22,7 +22,7 @@ public final class DurableFile {
         Files.createDirectories(directory);
         Path temporary = temporaryPath(file);
         try {
-            write(temporary, content);
+            writeAndSync(temporary, content);
             Files.move(
                     temporary,
                     file,
@@ -37,7 +37,7 @@ public final class DurableFile {
         }
     }
 
-    private static void write(Path temporary, byte[] content) throws IOException {
+    private static void writeAndSync(Path temporary, byte[] content) throws IOException {
         Files.deleteIfExists(temporary);
         try (FileChannel channel =
                 FileChannel.open(
@@ -68,12 +68,12 @@ public final class DurableFile {
 
     /** Describes the cause and remedy of a failed write, for the log. */
     public static String describeFailure(Path file, IOException failure) {
-        String cause = cause(failure);
-        return "cannot write " + file + ": " + cause + "; " + remedy(file, cause);
+        String cause = describeCause(failure);
+        return "cannot write " + file + ": " + cause + "; " + remedyFor(file, cause);
     }
 
     /** The cause of a failed write, without the file's name. */
-    public static String cause(IOException failure) {
+    public static String describeCause(IOException failure) {
         String cause = String.valueOf(failure.getMessage());
         if (failure instanceof AccessDeniedException) {
             cause = "permission denied";
@@ -84,7 +84,7 @@ public final class DurableFile {
         return cause;
     }
 
-    private static String remedy(Path file, String cause) {
+    private static String remedyFor(Path file, String cause) {
         return switch (cause) {
             case "permission denied", "Operation not permitted" -> "start heartbeat as root";
             case "No space left on device", "Disk quota exceeded" ->

@@ -40,7 +40,7 @@ public final class Libc {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private static final MethodHandle KILL =
-            NativeCalls.bindWithErrno("kill", NativeCalls.intOfTwoInts());
+            NativeCalls.bindWithErrno("kill", NativeCalls.intBinaryFunctionDescriptor());
     private static final MethodHandle MLOCKALL =
             NativeCalls.bindWithErrno("mlockall", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle SCHED_SETSCHEDULER =
@@ -61,7 +61,7 @@ public final class Libc {
     private Libc() {}
 
     /** Returns the effective user ID; 0 is root. */
-    public static int userId() {
+    public static int effectiveUserId() {
         MethodHandle geteuid = NativeCalls.bind("geteuid", FunctionDescriptor.of(JAVA_INT));
         try {
             return (int) geteuid.invokeExact();
@@ -95,12 +95,12 @@ public final class Libc {
                             + device
                             + ": "
                             + e.getMessage()
-                            + remedy(e),
+                            + bindFailureRemedy(e),
                     e);
         }
     }
 
-    private static String remedy(NativeCallException cause) {
+    private static String bindFailureRemedy(NativeCallException cause) {
         return switch (cause.errno()) {
             case NativeCallException.ENODEV ->
                     "; check \"ip link\" and correct the interface name in ha.cf";
@@ -116,7 +116,7 @@ public final class Libc {
                     errno -> (int) MLOCKALL.invokeExact(errno, MCL_CURRENT_FUTURE_ONFAULT));
             return new Outcome.Done();
         } catch (NativeCallException e) {
-            return failure("lock memory", "LimitMEMLOCK=infinity", e);
+            return failureWithRemedy("lock memory", "LimitMEMLOCK=infinity", e);
         }
     }
 
@@ -140,11 +140,11 @@ public final class Libc {
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
             for (Path thread : threads) {
                 int id = Integer.parseInt("" + thread.getFileName());
-                if (hasDefaultPolicy(id)) {
+                if (hasDefaultSchedulingPolicy(id)) {
                     Outcome outcome =
-                            isCollector(thread)
+                            isGarbageCollectorThread(thread)
                                     ? setRealtimePriority(id, priority)
-                                    : prioritize(id);
+                                    : setMinimumNiceValue(id);
                     if (outcome instanceof Outcome.Failed && Files.exists(thread)) {
                         return outcome;
                     }
@@ -156,7 +156,7 @@ public final class Libc {
         }
     }
 
-    private static boolean hasDefaultPolicy(int thread) {
+    private static boolean hasDefaultSchedulingPolicy(int thread) {
         try {
             return NativeCalls.callChecked(
                             errno -> (int) SCHED_GETSCHEDULER.invokeExact(errno, thread))
@@ -167,7 +167,7 @@ public final class Libc {
         }
     }
 
-    private static boolean isCollector(Path thread) {
+    private static boolean isGarbageCollectorThread(Path thread) {
         try {
             return Files.readString(thread.resolve("comm")).strip().equals("VM Thread");
         } catch (IOException _) {
@@ -181,18 +181,18 @@ public final class Libc {
             setScheduler(thread, SCHED_ROUND_ROBIN, priority);
             return new Outcome.Done();
         } catch (NativeCallException e) {
-            return failure("set realtime priority " + priority, "LimitRTPRIO=99", e);
+            return failureWithRemedy("set realtime priority " + priority, "LimitRTPRIO=99", e);
         }
     }
 
-    private static Outcome prioritize(int thread) {
+    private static Outcome setMinimumNiceValue(int thread) {
         try {
             setScheduler(thread, SCHED_OTHER | RESET_ON_FORK, 0);
             NativeCalls.callChecked(
                     errno -> (int) SETPRIORITY.invokeExact(errno, PRIO_PROCESS, thread, NICE_MIN));
             return new Outcome.Done();
         } catch (NativeCallException e) {
-            return failure("raise thread priority", "LimitNICE=-20", e);
+            return failureWithRemedy("raise thread priority", "LimitNICE=-20", e);
         }
     }
 
@@ -208,7 +208,8 @@ public final class Libc {
         }
     }
 
-    private static Outcome failure(String operation, String unitLine, NativeCallException cause) {
+    private static Outcome failureWithRemedy(
+            String operation, String unitLine, NativeCallException cause) {
         String fix =
                 cause.errno() == NativeCallException.EPERM || cause.errno() == ENOMEM
                         ? "; start as root, or set " + unitLine + " in the systemd unit"
@@ -252,7 +253,7 @@ public final class Libc {
     }
 
     /** Sends a signal to a process group; returns false if the group is empty. */
-    public static boolean signalGroup(long group, int signal) {
+    public static boolean signalProcessGroup(long group, int signal) {
         // 0 and 1 would address the caller's own group and all processes.
         if (group <= 1) {
             throw new IllegalArgumentException("process group " + group);

@@ -14,11 +14,12 @@ public final class LocalHours {
     private LocalHours() {}
 
     public static LocalTime now() {
-        return LocalTime.now(System.getenv("TZ") == null ? zone(ZONE) : ZoneId.systemDefault());
+        return LocalTime.now(
+                System.getenv("TZ") == null ? readTimeZone(ZONE) : ZoneId.systemDefault());
     }
 
     /** The JVM reads the zone only once, but an operator may change it while the daemon runs. */
-    static ZoneId zone(Path link) {
+    static ZoneId readTimeZone(Path link) {
         try {
             String file = link.toRealPath().toString();
             int name = file.indexOf(ZONES);

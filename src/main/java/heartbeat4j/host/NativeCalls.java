@@ -84,12 +84,12 @@ public final class NativeCalls {
     }
 
     /** Describes the signature {@code int f(int, int)}. */
-    static FunctionDescriptor intOfTwoInts() {
+    static FunctionDescriptor intBinaryFunctionDescriptor() {
         return FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT);
     }
 
     /** Describes a function that returns a size. */
-    public static FunctionDescriptor longOf(MemoryLayout... arguments) {
+    public static FunctionDescriptor descriptorReturningLong(MemoryLayout... arguments) {
         return FunctionDescriptor.of(JAVA_LONG, arguments);
     }
 }

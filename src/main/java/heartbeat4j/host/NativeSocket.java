@@ -45,11 +45,13 @@ public final class NativeSocket implements AutoCloseable {
     private static final MethodHandle SENDTO =
             NativeCalls.bindWithErrno(
                     "sendto",
-                    NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT));
+                    NativeCalls.descriptorReturningLong(
+                            JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT));
     private static final MethodHandle RECVFROM =
             NativeCalls.bindWithErrno(
                     "recvfrom",
-                    NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, ADDRESS));
+                    NativeCalls.descriptorReturningLong(
+                            JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, ADDRESS));
 
     private static final MethodHandle PPOLL =
             NativeCalls.bindWithErrno(

@@ -44,19 +44,21 @@ public final class SerialPort implements AutoCloseable {
                     "open",
                     FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
                     Linker.Option.firstVariadicArg(2));
-    private static final MethodHandle FLOCK = function("flock", JAVA_INT, JAVA_INT);
-    private static final MethodHandle TCGETATTR = function("tcgetattr", JAVA_INT, ADDRESS);
+    private static final MethodHandle FLOCK = bindIntFunction("flock", JAVA_INT, JAVA_INT);
+    private static final MethodHandle TCGETATTR = bindIntFunction("tcgetattr", JAVA_INT, ADDRESS);
     private static final MethodHandle CFMAKERAW =
             NativeCalls.bind("cfmakeraw", FunctionDescriptor.ofVoid(ADDRESS));
-    private static final MethodHandle CFSETSPEED = function("cfsetspeed", ADDRESS, JAVA_INT);
+    private static final MethodHandle CFSETSPEED = bindIntFunction("cfsetspeed", ADDRESS, JAVA_INT);
     private static final MethodHandle TCSETATTR =
-            function("tcsetattr", JAVA_INT, JAVA_INT, ADDRESS);
-    private static final MethodHandle TCFLUSH = function("tcflush", JAVA_INT, JAVA_INT);
-    private static final MethodHandle POLL = function("poll", ADDRESS, JAVA_LONG, JAVA_INT);
+            bindIntFunction("tcsetattr", JAVA_INT, JAVA_INT, ADDRESS);
+    private static final MethodHandle TCFLUSH = bindIntFunction("tcflush", JAVA_INT, JAVA_INT);
+    private static final MethodHandle POLL = bindIntFunction("poll", ADDRESS, JAVA_LONG, JAVA_INT);
     private static final MethodHandle READ =
-            NativeCalls.bindWithErrno("read", NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG));
+            NativeCalls.bindWithErrno(
+                    "read", NativeCalls.descriptorReturningLong(JAVA_INT, ADDRESS, JAVA_LONG));
     private static final MethodHandle WRITE =
-            NativeCalls.bindWithErrno("write", NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG));
+            NativeCalls.bindWithErrno(
+                    "write", NativeCalls.descriptorReturningLong(JAVA_INT, ADDRESS, JAVA_LONG));
 
     private final int descriptor;
     private boolean closed;
@@ -65,7 +67,7 @@ public final class SerialPort implements AutoCloseable {
         this.descriptor = descriptor;
     }
 
-    private static MethodHandle function(String name, MemoryLayout... arguments) {
+    private static MethodHandle bindIntFunction(String name, MemoryLayout... arguments) {
         return NativeCalls.bindWithErrno(name, FunctionDescriptor.of(JAVA_INT, arguments));
     }
 
@@ -81,7 +83,7 @@ public final class SerialPort implements AutoCloseable {
                                                     errno, path, O_RDWR_NOCTTY_NONBLOCK_CLOEXEC));
             SerialPort port = new SerialPort((int) opened);
             try {
-                port.configure(arena.allocate(JAVA_INT, TERMIOS_INTS), baud);
+                port.lockAndSetRawMode(arena.allocate(JAVA_INT, TERMIOS_INTS), baud);
                 return port;
             } catch (NativeCallException e) {
                 port.close();
@@ -90,7 +92,7 @@ public final class SerialPort implements AutoCloseable {
         }
     }
 
-    private void configure(MemorySegment termios, int baud) throws NativeCallException {
+    private void lockAndSetRawMode(MemorySegment termios, int baud) throws NativeCallException {
         NativeCalls.callChecked(errno -> (int) FLOCK.invokeExact(errno, descriptor, LOCK_EX_NB));
         NativeCalls.callChecked(errno -> (int) TCGETATTR.invokeExact(errno, descriptor, termios));
         NativeCalls.callChecked(
@@ -103,10 +105,10 @@ public final class SerialPort implements AutoCloseable {
                 });
         NativeCalls.callChecked(
                 errno -> (int) TCSETATTR.invokeExact(errno, descriptor, TCSANOW, termios));
-        discard(TCIOFLUSH);
+        discardBufferedBytes(TCIOFLUSH);
     }
 
-    private void discard(int queues) throws NativeCallException {
+    private void discardBufferedBytes(int queues) throws NativeCallException {
         NativeCalls.callChecked(errno -> (int) TCFLUSH.invokeExact(errno, descriptor, queues));
     }
 
@@ -157,7 +159,7 @@ public final class SerialPort implements AutoCloseable {
                 throw e;
             }
         }
-        discard(TCOFLUSH);
+        discardBufferedBytes(TCOFLUSH);
         return false;
     }
 

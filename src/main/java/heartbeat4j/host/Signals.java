@@ -43,14 +43,14 @@ public final class Signals {
      * Resets signals that were ignored when this process started, as under nohup or a shell's
      * "&amp;". The JVM installs no handler for an ignored signal, and scripts and their services
      * would inherit the disposition and could not be stopped by it. Call this before {@link
-     * #handle}; a reset signal without a handler still has no effect on this process.
+     * #installHandler}; a reset signal without a handler still has no effect on this process.
      */
     public static Outcome resetIgnored() {
         try {
             long ignored = readIgnoredMask();
             for (int number = 1; number <= NUMBER_MAX; number++) {
                 if ((ignored >>> (number - 1) & 1) != 0 && !JOB_CONTROL.contains(number)) {
-                    reset(number);
+                    installNoOpHandler(number);
                 }
             }
             return new Outcome.Done();
@@ -59,7 +59,7 @@ public final class Signals {
         }
     }
 
-    private static void reset(int number) {
+    private static void installNoOpHandler(int number) {
         // A handler, unlike SIG_IGN, does not survive exec. abs() serves as a no-op.
         MemorySegment noOpHandler = NativeCalls.functionAddress("abs");
         MethodHandle signal =
@@ -83,7 +83,7 @@ public final class Signals {
     }
 
     /** Replaces the signal's previous handler. */
-    public static Outcome handle(Name name, Runnable callback) {
+    public static Outcome installHandler(Name name, Runnable callback) {
         try {
             // Reflection avoids javac's warning about sun.misc.Signal, which cannot be suppressed.
             // Java has no other signal API.

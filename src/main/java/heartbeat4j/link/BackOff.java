@@ -11,7 +11,7 @@ final class BackOff {
 
     private Duration next = FIRST;
 
-    Duration next() {
+    Duration nextDelay() {
         Duration pause = next;
         Duration doubled = next.plus(next);
         next = doubled.compareTo(MAX) > 0 ? MAX : doubled;

@@ -24,7 +24,7 @@ public record Device(int index, String name, boolean carrier, List<Address> addr
      * @param broadcast the broadcast address, if any
      */
     public record Address(InetAddress address, int prefix, Optional<InetAddress> broadcast) {
-        boolean covers(InetAddress other) {
+        boolean subnetContains(InetAddress other) {
             byte[] ownBytes = address.getAddress();
             byte[] otherBytes = other.getAddress();
             if (ownBytes.length != otherBytes.length) {

@@ -14,7 +14,7 @@ public interface Devices {
      * Finds an interface by any of its kernel names, or its master if it is a bridge or bond port;
      * empty if it does not exist.
      */
-    Optional<Device> find(String name) throws IOException;
+    Optional<Device> findByName(String name) throws IOException;
 
     /**
      * Whether an address is a virtual IP. A peer that also has it would drop packets from it, so
@@ -27,8 +27,9 @@ public interface Devices {
      *
      * @throws IOException with the system's error text as its message, such as "No such device"
      */
-    void bind(DatagramChannel socket, Device device) throws IOException;
+    void bindToDevice(DatagramChannel socket, Device device) throws IOException;
 
     /** Joins a multicast group on that interface, independently of its addresses. */
-    void join(DatagramChannel socket, InetAddress group, Device device) throws IOException;
+    void joinMulticastGroup(DatagramChannel socket, InetAddress group, Device device)
+            throws IOException;
 }

@@ -44,7 +44,7 @@ final class HostLookup {
         this.answer = LAST_ANSWERS.getOrDefault(new Query(host, family), new Answer.Pending());
     }
 
-    Answer answer() {
+    Answer latestAnswer() {
         return answer;
     }
 

@@ -27,7 +27,7 @@ final class IcmpEcho {
         this.identifier = (short) identifier;
     }
 
-    synchronized byte[] request(byte[] payload) {
+    synchronized byte[] nextRequest(byte[] payload) {
         int number = nextSequence++ & 0xffff;
         sent[number % REQUESTS_MAX] = payload;
         ByteBuffer message = ByteBuffer.allocate(HEADER_BYTES + payload.length);

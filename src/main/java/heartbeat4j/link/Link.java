@@ -71,7 +71,8 @@ public final class Link {
         // A platform thread: the system calls that read interfaces would pin a carrier thread.
         this.monitor =
                 Thread.ofPlatform().daemon().name("watch " + this).unstarted(this::runMonitor);
-        this.sender = Thread.ofPlatform().daemon().name("send " + this).unstarted(this::sendQueued);
+        this.sender =
+                Thread.ofPlatform().daemon().name("send " + this).unstarted(this::runSendLoop);
     }
 
     /** The interface, as in Heartbeat's "Link alice:eth0 up." */
@@ -84,8 +85,8 @@ public final class Link {
         return List.copyOf(media);
     }
 
-    public LinkCounts counts() {
-        return counters.counts();
+    public LinkCounts packetCounts() {
+        return counters.snapshot();
     }
 
     /** As in ha.cf. */
@@ -96,7 +97,7 @@ public final class Link {
 
     /** Tries to open the link once and starts its threads; returns the failure, if any. */
     Optional<LinkFailure> start() {
-        Optional<LinkFailure> failure = checkLink();
+        Optional<LinkFailure> failure = checkAndReopenIfNeeded();
         monitor.start();
         sender.start();
         return failure;
@@ -132,12 +133,13 @@ public final class Link {
     private void runMonitor() {
         try {
             while (!closed) {
-                long pause = sockets == null ? backOff.next().toMillis() : MONITOR_INTERVAL_MILLIS;
+                long pause =
+                        sockets == null ? backOff.nextDelay().toMillis() : MONITOR_INTERVAL_MILLIS;
                 if (monitorWakeup.tryAcquire(pause, TimeUnit.MILLISECONDS)) {
                     monitorWakeup.drainPermits();
                 }
                 if (!closed) {
-                    checkLink();
+                    checkAndReopenIfNeeded();
                 }
             }
         } catch (InterruptedException _) {
@@ -145,11 +147,11 @@ public final class Link {
         }
     }
 
-    private Optional<LinkFailure> checkLink() {
-        refreshNames();
+    private Optional<LinkFailure> checkAndReopenIfNeeded() {
+        resolveHostNamesIfDue();
         Optional<LinkFailure> failure;
         try {
-            Routing.View view = routing.inspect();
+            Routing.View view = routing.resolveCurrentRoute();
             LinkSockets current = sockets;
             if (current == null || !current.route().equals(view.route()) || !current.areOpen()) {
                 reopen(view);
@@ -159,17 +161,17 @@ public final class Link {
         } catch (IOException | RuntimeException e) {
             // Catch everything: if the monitor thread died, the link would never recover.
             closeSockets();
-            failure = Optional.of(LinkFailures.ofOpening(e, medium));
+            failure = Optional.of(LinkFailures.fromOpenError(e, medium));
         }
         stateTracker.recordMonitorResult(failure);
         return failure;
     }
 
-    private void refreshNames() {
+    private void resolveHostNamesIfDue() {
         long now = clock.getAsLong();
         if (now >= nextLookupNanos) {
             nextLookupNanos = now + LOOKUP_NANOS;
-            routing.refreshNames();
+            routing.resolvePeerNames();
         }
     }
 
@@ -177,7 +179,7 @@ public final class Link {
         closeSockets();
         LinkSockets opened = LinkSockets.open(medium, view.device(), view.route(), devices);
         sockets = opened;
-        Thread.ofPlatform().daemon().name("receive " + this).start(() -> receive(opened));
+        Thread.ofPlatform().daemon().name("receive " + this).start(() -> runReceiveLoop(opened));
     }
 
     private void closeSockets() {
@@ -192,7 +194,7 @@ public final class Link {
         }
     }
 
-    private void receive(LinkSockets from) {
+    private void runReceiveLoop(LinkSockets from) {
         listener.onThreadStart();
         ByteBuffer buffer = ByteBuffer.allocateDirect(RECEIVE_BYTES);
         try {
@@ -226,7 +228,7 @@ public final class Link {
         monitorWakeup.release();
     }
 
-    private void sendQueued() {
+    private void runSendLoop() {
         listener.onThreadStart();
         try {
             for (byte[] packet = queue.take(); packet != END; packet = queue.take()) {
@@ -234,7 +236,7 @@ public final class Link {
                 if (currentSockets == null) {
                     counters.dropped.increment();
                 } else {
-                    sendToAll(packet, currentSockets);
+                    sendToAllDestinations(packet, currentSockets);
                 }
             }
         } catch (InterruptedException _) {
@@ -242,7 +244,7 @@ public final class Link {
         }
     }
 
-    private void sendToAll(byte[] packet, LinkSockets currentSockets) {
+    private void sendToAllDestinations(byte[] packet, LinkSockets currentSockets) {
         Optional<LinkFailure> failure = Optional.empty();
         for (LinkDestinations.Destination destination : currentSockets.route().destinations()) {
             try {
@@ -254,7 +256,7 @@ public final class Link {
             } catch (IOException | RuntimeException e) {
                 counters.sendErrors.increment();
                 String address = destination.to().getAddress().getHostAddress();
-                failure = Optional.of(LinkFailures.ofSending(e, medium, address));
+                failure = Optional.of(LinkFailures.fromSendError(e, medium, address));
             }
         }
         if (failure.isPresent()) {

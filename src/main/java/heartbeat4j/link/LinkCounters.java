@@ -9,7 +9,7 @@ final class LinkCounters {
     final LongAdder sendErrors = new LongAdder();
     final LongAdder dropped = new LongAdder();
 
-    LinkCounts counts() {
+    LinkCounts snapshot() {
         return new LinkCounts(sent.sum(), received.sum(), sendErrors.sum(), dropped.sum());
     }
 }

@@ -9,7 +9,7 @@ final class LinkException extends IOException {
     private final transient LinkFailure failure;
 
     LinkException(LinkFailure failure) {
-        super(failure.text());
+        super(failure.causeAndFix());
         this.failure = failure;
     }
 

@@ -32,7 +32,7 @@ public record LinkFailure(Kind kind, String cause, String fix) {
     }
 
     /** Cause and fix in one line. */
-    public String text() {
+    public String causeAndFix() {
         return cause + "; " + fix;
     }
 }

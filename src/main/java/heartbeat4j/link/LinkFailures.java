@@ -13,7 +13,7 @@ import java.util.Locale;
 final class LinkFailures {
     private LinkFailures() {}
 
-    static LinkFailure ofOpening(Exception problem, Medium medium) {
+    static LinkFailure fromOpenError(Exception problem, Medium medium) {
         if (problem instanceof LinkException known) {
             return known.failure();
         }
@@ -41,7 +41,7 @@ final class LinkFailures {
         };
     }
 
-    static LinkFailure ofSending(Exception problem, Medium medium, String target) {
+    static LinkFailure fromSendError(Exception problem, Medium medium, String target) {
         String errorText = errorText(problem);
         boolean refused = errorText.toLowerCase(Locale.ROOT).contains("not permitted");
         return new LinkFailure(
@@ -49,11 +49,13 @@ final class LinkFailures {
                 "cannot send to " + target + " on " + medium.interfaceName() + ": " + errorText,
                 refused
                         ? "allow UDP port " + medium.port() + " in this host's firewall"
-                        : "check address, route and cable (" + routeCommand(target, medium) + ")");
+                        : "check address, route and cable ("
+                                + ipRouteGetCommand(target, medium)
+                                + ")");
     }
 
     /** The ip command infers the address family, but rejects an IPv6 scope such as "%eth0". */
-    private static String routeCommand(String target, Medium medium) {
+    private static String ipRouteGetCommand(String target, Medium medium) {
         int scope = target.indexOf('%');
         return "ip route get "
                 + (scope < 0
@@ -61,12 +63,12 @@ final class LinkFailures {
                         : target.substring(0, scope) + " oif " + medium.interfaceName());
     }
 
-    static LinkFailure ofSerialPort(Exception problem) {
+    static LinkFailure fromSerialPortError(Exception problem) {
         return new LinkFailure(
                 Kind.OTHER, errorText(problem), "check the device and its name in ha.cf; retrying");
     }
 
-    static LinkFailure ofPingSocket(Exception problem, PingTarget target) {
+    static LinkFailure fromPingSocketError(Exception problem, PingTarget target) {
         String errorText = errorText(problem);
         String cause = "cannot open a socket for \"" + target + "\": " + errorText;
         return classify(errorText) == Kind.NO_PERMISSION
@@ -77,7 +79,7 @@ final class LinkFailures {
                 : new LinkFailure(Kind.OTHER, cause, "retrying");
     }
 
-    static LinkFailure ofPing(Exception problem, String address) {
+    static LinkFailure fromPingError(Exception problem, String address) {
         String errorText = errorText(problem);
         boolean refused = errorText.toLowerCase(Locale.ROOT).contains("not permitted");
         return new LinkFailure(

@@ -27,13 +27,13 @@ public final class LinkSet implements AutoCloseable {
     public LinkSet(List<Medium> media, Devices devices, LinkListener listener, LongSupplier clock) {
         Map<List<Object>, List<Medium>> grouped = new LinkedHashMap<>();
         for (Medium medium : new LinkedHashSet<>(media)) {
-            grouped.computeIfAbsent(socketKey(medium), _ -> new ArrayList<>()).add(medium);
+            grouped.computeIfAbsent(socketSharingKey(medium), _ -> new ArrayList<>()).add(medium);
         }
         links = grouped.values().stream().map(m -> new Link(m, devices, listener, clock)).toList();
     }
 
     /** Media with the same key share sockets; separate sockets would each miss packets. */
-    private static List<Object> socketKey(Medium medium) {
+    private static List<Object> socketSharingKey(Medium medium) {
         return switch (medium) {
             case Medium.Ucast ucast -> List.of(ucast.interfaceName(), ucast.port(), ucast.family());
             case Medium.Bcast bcast -> List.of(bcast);

@@ -60,7 +60,7 @@ final class LinkSockets implements Closeable {
 
     private void openForReceiving() throws IOException {
         // Bind to the interface first, so that port conflicts are checked per interface.
-        devices.bind(receiveChannel, device);
+        devices.bindToDevice(receiveChannel, device);
         receiveChannel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
         receiveChannel.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
         switch (medium) {
@@ -72,7 +72,7 @@ final class LinkSockets implements Closeable {
                     receiveChannel.bind(new InetSocketAddress(wildcardAddress(), medium.port()));
             case Medium.Mcast mcast -> {
                 receiveChannel.bind(new InetSocketAddress(mcast.group(), mcast.port()));
-                devices.join(receiveChannel, mcast.group(), device);
+                devices.joinMulticastGroup(receiveChannel, mcast.group(), device);
             }
         }
     }
@@ -85,7 +85,7 @@ final class LinkSockets implements Closeable {
     private void openForSending(Optional<InetAddress> from) throws IOException {
         DatagramChannel channel = DatagramChannel.open(medium.family());
         sendChannels.put(from, channel);
-        devices.bind(channel, device);
+        devices.bindToDevice(channel, device);
         channel.setOption(StandardSocketOptions.SO_SNDBUF, BUFFER_BYTES);
         switch (medium) {
             case Medium.Ucast ucast -> {
@@ -97,14 +97,14 @@ final class LinkSockets implements Closeable {
             // Not IP_MULTICAST_IF: Java identifies the interface by an address, which may be
             // removed.
             case Medium.Mcast mcast -> {
-                set(channel, StandardSocketOptions.IP_MULTICAST_TTL, mcast.ttl());
-                set(channel, StandardSocketOptions.IP_MULTICAST_LOOP, mcast.loop());
+                setOption(channel, StandardSocketOptions.IP_MULTICAST_TTL, mcast.ttl());
+                setOption(channel, StandardSocketOptions.IP_MULTICAST_LOOP, mcast.loop());
             }
         }
         channel.bind(new InetSocketAddress(from.isPresent() ? from.get() : wildcardAddress(), 0));
     }
 
-    private static <T> void set(DatagramChannel channel, SocketOption<T> option, T value)
+    private static <T> void setOption(DatagramChannel channel, SocketOption<T> option, T value)
             throws IOException {
         channel.setOption(option, value);
     }

@@ -28,7 +28,7 @@ public sealed interface Medium {
 
         @Override
         public String toString() {
-            return directive("ucast", family) + " " + interfaceName + " " + host;
+            return directiveNameForFamily("ucast", family) + " " + interfaceName + " " + host;
         }
     }
 
@@ -67,7 +67,7 @@ public sealed interface Medium {
 
         @Override
         public String toString() {
-            return directive("mcast", family())
+            return directiveNameForFamily("mcast", family())
                     + " "
                     + interfaceName
                     + " "
@@ -81,7 +81,7 @@ public sealed interface Medium {
         }
     }
 
-    private static String directive(String name, ProtocolFamily family) {
+    private static String directiveNameForFamily(String name, ProtocolFamily family) {
         return family == StandardProtocolFamily.INET6 ? name + "6" : name;
     }
 

@@ -64,7 +64,7 @@ public final class PingLink {
         this.echo = new IcmpEcho(target.family(), identifier);
         this.hosts = target.hosts().stream().map(h -> new HostLookup(h, target.family())).toList();
         this.sender =
-                Thread.ofPlatform().daemon().name("send " + target).unstarted(this::sendQueued);
+                Thread.ofPlatform().daemon().name("send " + target).unstarted(this::runSendLoop);
     }
 
     /** The ping node's name. */
@@ -72,8 +72,8 @@ public final class PingLink {
         return target.name();
     }
 
-    public LinkCounts counts() {
-        return counters.counts();
+    public LinkCounts packetCounts() {
+        return counters.snapshot();
     }
 
     /** As in ha.cf. */
@@ -84,7 +84,7 @@ public final class PingLink {
 
     /** Tries to open the socket once and starts the threads; returns the failure, if any. */
     public Optional<LinkFailure> start() {
-        lookUp();
+        resolveHostNames();
         Optional<LinkFailure> failure = ensureOpen();
         sender.start();
         return failure;
@@ -113,7 +113,7 @@ public final class PingLink {
         }
     }
 
-    private void lookUp() {
+    private void resolveHostNames() {
         hosts.forEach(HostLookup::refresh);
         nextLookup = clock.getAsLong() + LOOKUP_NANOS;
     }
@@ -131,56 +131,56 @@ public final class PingLink {
                             Thread.ofPlatform()
                                     .daemon()
                                     .name("receive " + target)
-                                    .unstarted(() -> receive(opened));
+                                    .unstarted(() -> runReceiveLoop(opened));
                     receiver = Optional.of(thread);
                     thread.start();
                 } catch (IOException | RuntimeException e) {
-                    failure = Optional.of(LinkFailures.ofPingSocket(e, target));
+                    failure = Optional.of(LinkFailures.fromPingSocketError(e, target));
                 }
             }
         }
-        stateTracker.recordMonitorResult(failure.isPresent() ? failure : lookupFailure());
+        stateTracker.recordMonitorResult(failure.isPresent() ? failure : nameResolutionFailure());
         return failure;
     }
 
-    private Optional<LinkFailure> lookupFailure() {
+    private Optional<LinkFailure> nameResolutionFailure() {
         for (HostLookup host : hosts) {
-            if (host.answer() instanceof HostLookup.Answer.Unknown(String reason)) {
+            if (host.latestAnswer() instanceof HostLookup.Answer.Unknown(String reason)) {
                 return Optional.of(LinkFailures.unknownHost(target.toString(), reason));
             }
         }
         return Optional.empty();
     }
 
-    private void sendQueued() {
+    private void runSendLoop() {
         try {
             for (byte[] packet = queue.take(); packet != END; packet = queue.take()) {
-                refreshNames();
+                resolveHostNamesIfDue();
                 ensureOpen();
-                sendToAll(echo.request(packet));
+                sendToAllHosts(echo.nextRequest(packet));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void refreshNames() {
+    private void resolveHostNamesIfDue() {
         long now = clock.getAsLong();
-        boolean unknown = lookupFailure().isPresent();
+        boolean unknown = nameResolutionFailure().isPresent();
         if (now >= nextLookup - (unknown ? LOOKUP_NANOS - RETRY_NANOS : 0)) {
-            lookUp();
+            resolveHostNames();
         }
     }
 
-    private void sendToAll(byte[] message) {
+    private void sendToAllHosts(byte[] message) {
         Optional<LinkFailure> failure = Optional.empty();
         for (HostLookup host : hosts) {
-            if (host.answer() instanceof HostLookup.Answer.Found(InetAddress address)) {
+            if (host.latestAnswer() instanceof HostLookup.Answer.Found(InetAddress address)) {
                 try {
                     send(address, message);
                 } catch (IOException | RuntimeException e) {
                     counters.sendErrors.increment();
-                    failure = Optional.of(LinkFailures.ofPing(e, address.getHostAddress()));
+                    failure = Optional.of(LinkFailures.fromPingError(e, address.getHostAddress()));
                 }
             } else {
                 counters.dropped.increment();
@@ -200,7 +200,7 @@ public final class PingLink {
         counters.sent.increment();
     }
 
-    private void receive(EchoSocket from) {
+    private void runReceiveLoop(EchoSocket from) {
         try {
             while (!closed) {
                 from.receive().ifPresent(this::onReply);
@@ -228,7 +228,7 @@ public final class PingLink {
     }
 
     private static boolean resolvesTo(HostLookup host, InetAddress address) {
-        return host.answer() instanceof HostLookup.Answer.Found(InetAddress known)
+        return host.latestAnswer() instanceof HostLookup.Answer.Found(InetAddress known)
                 && known.equals(address);
     }
 }

@@ -47,23 +47,25 @@ final class Routing {
     }
 
     /**
-     * Resolves all peer names again; {@link #inspect} returns the results once they are available.
+     * Resolves all peer names again; {@link #resolveCurrentRoute} returns the results once they are
+     * available.
      */
-    void refreshNames() {
+    void resolvePeerNames() {
         peers.forEach(peer -> peer.lookup().refresh());
     }
 
-    View inspect() throws IOException {
-        Device device = device();
+    View resolveCurrentRoute() throws IOException {
+        Device device = requireDeviceWithAddress();
         View view =
                 switch (medium) {
                     case Medium.Bcast bcast ->
-                            viewOfDestination(device, broadcast(device, bcast.port()));
+                            routeToDestination(device, broadcastDestination(device, bcast.port()));
                     case Medium.Mcast mcast -> {
                         var group = new InetSocketAddress(mcast.group(), mcast.port());
-                        yield viewOfDestination(device, destination(device, group, Set.of()));
+                        yield routeToDestination(
+                                device, destinationWithSource(device, group, Set.of()));
                     }
-                    case Medium.Ucast _ -> viewOfPeers(device);
+                    case Medium.Ucast _ -> routeToUnicastPeers(device);
                 };
         return device.carrier()
                 ? view
@@ -73,9 +75,9 @@ final class Routing {
                         Optional.of(LinkFailures.interfaceDown(medium.interfaceName())));
     }
 
-    private Device device() throws IOException {
+    private Device requireDeviceWithAddress() throws IOException {
         Device device =
-                devices.find(medium.interfaceName())
+                devices.findByName(medium.interfaceName())
                         .orElseThrow(
                                 () ->
                                         new LinkException(
@@ -91,14 +93,15 @@ final class Routing {
         return new Device(device.index(), device.name(), device.carrier(), ofFamily);
     }
 
-    private LinkDestinations.Destination destination(
+    private LinkDestinations.Destination destinationWithSource(
             Device device, InetSocketAddress target, Set<InetAddress> configuredAddresses) {
         return new LinkDestinations.Destination(
                 sources.select(target, device, configuredAddresses), target);
     }
 
-    private LinkDestinations.Destination broadcast(Device device, int port) throws IOException {
-        return sources.hostAddresses(device).stream()
+    private LinkDestinations.Destination broadcastDestination(Device device, int port)
+            throws IOException {
+        return sources.nonVirtualAddressesOrAll(device).stream()
                 .filter(own -> own.broadcast().isPresent())
                 .findFirst()
                 .map(
@@ -106,10 +109,10 @@ final class Routing {
                                 new LinkDestinations.Destination(
                                         Optional.of(own.address()),
                                         new InetSocketAddress(own.broadcast().get(), port)))
-                .orElseThrow(() -> noBroadcast(device));
+                .orElseThrow(() -> noBroadcastException(device));
     }
 
-    private static LinkException noBroadcast(Device device) {
+    private static LinkException noBroadcastException(Device device) {
         String name = device.name();
         return new LinkException(
                 Kind.NO_BROADCAST_ADDRESS,
@@ -119,17 +122,18 @@ final class Routing {
                         + "), or use ucast or mcast in ha.cf");
     }
 
-    private static View viewOfDestination(Device device, LinkDestinations.Destination destination) {
+    private static View routeToDestination(
+            Device device, LinkDestinations.Destination destination) {
         LinkDestinations route = new LinkDestinations(device.index(), List.of(destination));
         return new View(device, route, Optional.empty());
     }
 
-    private View viewOfPeers(Device device) throws SocketException {
+    private View routeToUnicastPeers(Device device) throws SocketException {
         Set<InetAddress> own = new LinkedHashSet<>();
         List<InetSocketAddress> targets = new ArrayList<>();
         Optional<LinkFailure> partialFailure = Optional.empty();
         for (Peer peer : peers) {
-            switch (peer.lookup().answer()) {
+            switch (peer.lookup().latestAnswer()) {
                 case HostLookup.Answer.Found(InetAddress address) -> {
                     if (isLocalAddress(address, device)) {
                         own.add(address);
@@ -139,11 +143,11 @@ final class Routing {
                 }
                 case HostLookup.Answer.Pending() -> {}
                 case HostLookup.Answer.Unknown(String reason) ->
-                        partialFailure = Optional.of(unknownHost(peer.medium(), reason));
+                        partialFailure = Optional.of(unknownHostFailure(peer.medium(), reason));
             }
         }
         List<LinkDestinations.Destination> destinations =
-                targets.stream().map(to -> destination(device, to, own)).toList();
+                targets.stream().map(to -> destinationWithSource(device, to, own)).toList();
         return new View(device, new LinkDestinations(device.index(), destinations), partialFailure);
     }
 
@@ -157,7 +161,7 @@ final class Routing {
                                 .noneMatch(a -> a.address().isLoopbackAddress()));
     }
 
-    private static LinkFailure unknownHost(Medium.Ucast medium, String reason) {
+    private static LinkFailure unknownHostFailure(Medium.Ucast medium, String reason) {
         return LinkFailures.unknownHost(medium.toString(), reason);
     }
 }

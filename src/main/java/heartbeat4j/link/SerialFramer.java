@@ -16,31 +16,31 @@ final class SerialFramer {
     private boolean inPacket;
 
     /** Returns the packets that these bytes complete; their signatures are not verified. */
-    List<byte[]> add(byte[] bytes) {
+    List<byte[]> appendAndExtractPackets(byte[] bytes) {
         List<byte[]> packets = new ArrayList<>();
         for (byte each : bytes) {
             text.append((char) Byte.toUnsignedInt(each));
-            if (endsWith(inPacket ? "\n" + START : START)) {
-                restart(START);
-            } else if (endsWith(START + TYPE)) {
+            if (bufferEndsWith(inPacket ? "\n" + START : START)) {
+                resetBufferTo(START);
+            } else if (bufferEndsWith(START + TYPE)) {
                 // The previous packet broke off within a line. The type field is required here,
                 // because the start marker alone may be the end of a value.
-                restart(START + TYPE);
-            } else if (inPacket && endsWith(END)) {
+                resetBufferTo(START + TYPE);
+            } else if (inPacket && bufferEndsWith(END)) {
                 packets.add(text.toString().getBytes(StandardCharsets.ISO_8859_1));
-                restart("");
+                resetBufferTo("");
             } else if (text.length() >= Datagram.BYTES_MAX) {
-                restart("");
+                resetBufferTo("");
             }
         }
         return packets;
     }
 
-    private boolean endsWith(String mark) {
+    private boolean bufferEndsWith(String mark) {
         return text.indexOf(mark, text.length() - mark.length()) >= 0;
     }
 
-    private void restart(String beginning) {
+    private void resetBufferTo(String beginning) {
         text.replace(0, text.length(), beginning);
         inPacket = !beginning.isEmpty();
     }

@@ -20,7 +20,7 @@ public final class SerialLink {
         byte[] read(int timeoutMillis) throws IOException;
 
         /** Does not block; returns false if the device has no room. */
-        boolean write(byte[] bytes) throws IOException;
+        boolean writeAtBaudRate(byte[] bytes) throws IOException;
     }
 
     /** The daemon's side of the link; called on the link's threads. */
@@ -30,13 +30,13 @@ public final class SerialLink {
         Port open() throws IOException;
 
         /** Converts a packet body to the signed classic form; empty if it has none. */
-        Optional<byte[]> encode(byte[] body);
+        Optional<byte[]> encodeSigned(byte[] body);
 
         /**
          * The longest time that a packet may wait in the queue. It also limits the transmission
          * time of packets other than heartbeats.
          */
-        Duration delayMax();
+        Duration packetDelayMax();
 
         void onPacket(byte[] packet);
 
@@ -69,8 +69,12 @@ public final class SerialLink {
         this.owner = owner;
         stateTracker = new LinkStateTracker(owner::onOpened, owner::onFailed);
         queue = new SerialQueue(clock, counters.dropped::increment);
-        receiver = Thread.ofPlatform().daemon().name("receive " + device).unstarted(this::keepOpen);
-        sender = Thread.ofPlatform().daemon().name("send " + device).unstarted(this::sendQueued);
+        receiver =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("receive " + device)
+                        .unstarted(this::receiveAndReopenOnFailure);
+        sender = Thread.ofPlatform().daemon().name("send " + device).unstarted(this::runSendLoop);
     }
 
     /** Opens the device in the background. */
@@ -81,16 +85,16 @@ public final class SerialLink {
 
     /** Does not block. The array must not be modified afterwards. */
     public void send(SerialQueue.Kind kind, byte[] body) {
-        queue.add(kind, body, owner.delayMax());
+        queue.add(kind, body, owner.packetDelayMax());
     }
 
-    public LinkCounts counts() {
-        return counters.counts();
+    public LinkCounts packetCounts() {
+        return counters.snapshot();
     }
 
     /** Sends the queued messages and closes the device. */
     public void close() {
-        queue.finish();
+        queue.beginDrain();
         try {
             sender.join(CLOSE_MILLIS_MAX);
             sender.interrupt();
@@ -101,7 +105,7 @@ public final class SerialLink {
         }
     }
 
-    private void keepOpen() {
+    private void receiveAndReopenOnFailure() {
         owner.onThreadStart();
         BackOff backOff = new BackOff();
         try {
@@ -109,26 +113,27 @@ public final class SerialLink {
                 try (Port opened = owner.open()) {
                     port = Optional.of(opened);
                     firstAttempt.countDown();
-                    receive(opened);
+                    runReceiveLoop(opened);
                 } catch (IOException | RuntimeException e) {
                     // Catch everything: if this thread died, the link would never recover.
                     port = Optional.empty();
                     firstAttempt.countDown();
-                    stateTracker.recordMonitorResult(Optional.of(LinkFailures.ofSerialPort(e)));
+                    stateTracker.recordMonitorResult(
+                            Optional.of(LinkFailures.fromSerialPortError(e)));
                 }
-                Thread.sleep(backOff.next());
+                Thread.sleep(backOff.nextDelay());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void receive(Port from) throws IOException, InterruptedException {
+    private void runReceiveLoop(Port from) throws IOException, InterruptedException {
         SerialFramer framer = new SerialFramer();
         while (true) {
             byte[] bytes = from.read(READ_MILLIS);
             stateTracker.recordMonitorResult(Optional.empty());
-            for (byte[] packet : framer.add(bytes)) {
+            for (byte[] packet : framer.appendAndExtractPackets(bytes)) {
                 counters.received.increment();
                 owner.onPacket(packet);
             }
@@ -137,7 +142,7 @@ public final class SerialLink {
         }
     }
 
-    private void sendQueued() {
+    private void runSendLoop() {
         owner.onThreadStart();
         try {
             firstAttempt.await();
@@ -145,10 +150,11 @@ public final class SerialLink {
                 SerialQueue.Entry entry = next.get();
                 Optional<Port> openPort = port;
                 Optional<byte[]> packet =
-                        owner.encode(entry.body()).filter(it -> fitsDelayLimit(entry.kind(), it));
+                        owner.encodeSigned(entry.body())
+                                .filter(it -> fitsDelayLimit(entry.kind(), it));
                 if (openPort.isEmpty() || packet.isEmpty()) {
                     counters.dropped.increment();
-                } else if (write(packet.get(), openPort.get())) {
+                } else if (writeAtBaudRate(packet.get(), openPort.get())) {
                     counters.sent.increment();
                 } else {
                     counters.sendErrors.increment();
@@ -161,16 +167,16 @@ public final class SerialLink {
 
     private boolean fitsDelayLimit(SerialQueue.Kind kind, byte[] packet) {
         return kind == SerialQueue.Kind.HEARTBEAT
-                || transmissionTime(packet).compareTo(owner.delayMax()) <= 0;
+                || transmissionTime(packet).compareTo(owner.packetDelayMax()) <= 0;
     }
 
-    private boolean write(byte[] packet, Port openPort) throws InterruptedException {
+    private boolean writeAtBaudRate(byte[] packet, Port openPort) throws InterruptedException {
         try {
             for (int at = 0; at < packet.length; at += WRITE_BYTES_MAX) {
                 byte[] part =
                         Arrays.copyOfRange(
                                 packet, at, Math.min(packet.length, at + WRITE_BYTES_MAX));
-                if (!openPort.write(part)) {
+                if (!openPort.writeAtBaudRate(part)) {
                     return false;
                 }
                 Thread.sleep(transmissionTime(part));

@@ -53,7 +53,9 @@ public final class SerialQueue {
         notifyAll();
     }
 
-    /** Waits for a packet that has not expired; empty if there is none after {@link #finish}. */
+    /**
+     * Waits for a packet that has not expired; empty if there is none after {@link #beginDrain}.
+     */
     synchronized Optional<Entry> take() throws InterruptedException {
         while (!finished || !foreground.isEmpty()) {
             if (foreground.isEmpty() && background.isEmpty()) {
@@ -73,7 +75,7 @@ public final class SerialQueue {
     }
 
     /** Leaves the line to the last messages, such as the shutdown notice. */
-    synchronized void finish() {
+    synchronized void beginDrain() {
         finished = true;
         background.clear();
         notifyAll();

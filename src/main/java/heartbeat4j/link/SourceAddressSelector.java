@@ -27,7 +27,7 @@ final class SourceAddressSelector {
     }
 
     /** The addresses that are not virtual IPs; all addresses if the interface has no others. */
-    List<Address> hostAddresses(Device device) {
+    List<Address> nonVirtualAddressesOrAll(Device device) {
         List<Address> own =
                 device.addresses().stream().filter(a -> !devices.isVirtualIp(a.address())).toList();
         return own.isEmpty() ? device.addresses() : own;
@@ -42,7 +42,7 @@ final class SourceAddressSelector {
     Optional<InetAddress> select(
             InetSocketAddress target, Device device, Collection<InetAddress> configuredAddresses) {
         List<InetAddress> own =
-                hostAddresses(device).stream()
+                nonVirtualAddressesOrAll(device).stream()
                         .sorted(Comparator.comparing(a -> !isOnLink(a, target.getAddress())))
                         .map(Address::address)
                         .filter(a -> !devices.isVirtualIp(a))
@@ -50,19 +50,19 @@ final class SourceAddressSelector {
         return own.stream()
                 .filter(configuredAddresses::contains)
                 .findFirst()
-                .or(() -> kernelChoice(target, device).filter(a -> !devices.isVirtualIp(a)))
+                .or(() -> kernelSelectedSource(target, device).filter(a -> !devices.isVirtualIp(a)))
                 .or(() -> own.stream().findFirst());
     }
 
     private static boolean isOnLink(Address own, InetAddress target) {
-        return own.covers(target)
+        return own.subnetContains(target)
                 && own.address().isLinkLocalAddress() == target.isLinkLocalAddress();
     }
 
     /** The source address that the kernel's routing table selects; no packet is sent. */
-    private Optional<InetAddress> kernelChoice(InetSocketAddress target, Device device) {
+    private Optional<InetAddress> kernelSelectedSource(InetSocketAddress target, Device device) {
         try (DatagramChannel probe = DatagramChannel.open(family)) {
-            devices.bind(probe, device);
+            devices.bindToDevice(probe, device);
             probe.setOption(StandardSocketOptions.SO_BROADCAST, true);
             probe.connect(target);
             return probe.getLocalAddress() instanceof InetSocketAddress chosen

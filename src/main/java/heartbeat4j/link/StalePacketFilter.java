@@ -49,7 +49,7 @@ public final class StalePacketFilter {
             acceptedHeartbeat = 0;
         }
         if (restarted || stamp.sequence() > newest.sequence()) {
-            followClock(stamp, offset, tolerance);
+            updateClockOffset(stamp, offset, tolerance);
         }
         // A retransmission keeps its old timestamp. If a newer heartbeat has been accepted, it is
         // delivered anyway, because it does not count as a sign of life.
@@ -63,7 +63,7 @@ public final class StalePacketFilter {
         return fresh;
     }
 
-    private void followClock(Stamp stamp, Offset offset, long tolerance) {
+    private void updateClockOffset(Stamp stamp, Offset offset, long tolerance) {
         if (delayMillis(steady) <= tolerance
                 || Math.abs(offset.millis() - steady.millis()) > tolerance) {
             steady = offset;

@@ -40,16 +40,20 @@ final class Tap {
         this.listener = listener;
         this.clock = clock;
         // A platform thread: its blocking system calls would pin a carrier thread.
-        this.thread = Thread.ofPlatform().daemon().name("tap " + this).unstarted(this::listen);
+        this.thread =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("tap " + this)
+                        .unstarted(this::captureAndReopenOnFailure);
     }
 
     /** Tries to open the capture once and starts the thread; returns the failure, if any. */
     Optional<String> start() {
         Optional<String> failure = Optional.empty();
         try {
-            open().close();
+            openCaptureSocket().close();
         } catch (IOException e) {
-            failure = Optional.of(reason(e));
+            failure = Optional.of(describeFailure(e));
         }
         thread.start();
         return failure;
@@ -61,35 +65,35 @@ final class Tap {
         thread.join();
     }
 
-    private void listen() {
+    private void captureAndReopenOnFailure() {
         while (!closed) {
-            try (TapSocket socket = open();
-                    DatagramChannel _ = join()) {
+            try (TapSocket socket = openCaptureSocket();
+                    DatagramChannel _ = joinMulticastGroups()) {
                 backOff.reset();
-                report(Optional.empty());
-                listen(socket, device().index());
+                reportStateIfChanged(Optional.empty());
+                capturePackets(socket, requireDevice().index());
             } catch (IOException e) {
-                report(Optional.of(reason(e)));
-                pause();
+                reportStateIfChanged(Optional.of(describeFailure(e)));
+                sleepBeforeRetry();
             }
         }
     }
 
-    private void pause() {
+    private void sleepBeforeRetry() {
         try {
-            Thread.sleep(backOff.next());
+            Thread.sleep(backOff.nextDelay());
         } catch (InterruptedException _) {
             // Only close interrupts, after setting the closed flag.
             Thread.currentThread().interrupt();
         }
     }
 
-    private TapSocket open() throws IOException {
-        return opener.open(device().index(), medium.port());
+    private TapSocket openCaptureSocket() throws IOException {
+        return opener.open(requireDevice().index(), medium.port());
     }
 
-    private Device device() throws IOException {
-        return devices.find(medium.interfaceName())
+    private Device requireDevice() throws IOException {
+        return devices.findByName(medium.interfaceName())
                 .orElseThrow(
                         () -> new LinkException(LinkFailures.noInterface(medium.interfaceName())));
     }
@@ -97,13 +101,13 @@ final class Tap {
     /**
      * Joins the multicast groups on an unused port, so that NIC and switch deliver their traffic.
      */
-    private DatagramChannel join() throws IOException {
+    private DatagramChannel joinMulticastGroups() throws IOException {
         DatagramChannel channel = DatagramChannel.open(medium.family());
         try {
             channel.bind(null);
             for (Medium each : media) {
                 if (each instanceof Medium.Mcast mcast) {
-                    devices.join(channel, mcast.group(), device());
+                    devices.joinMulticastGroup(channel, mcast.group(), requireDevice());
                 }
             }
             return channel;
@@ -114,10 +118,10 @@ final class Tap {
     }
 
     /** Reads packets until the tap is closed, an error occurs or the interface is recreated. */
-    private void listen(TapSocket socket, int index) throws IOException {
+    private void capturePackets(TapSocket socket, int index) throws IOException {
         while (!closed) {
             byte[] packet = socket.read();
-            if (packet.length == 0 && device().index() != index) {
+            if (packet.length == 0 && requireDevice().index() != index) {
                 return;
             }
             byte[] bytes = packet.length == 0 ? NOTHING : UdpPayload.of(packet);
@@ -126,19 +130,19 @@ final class Tap {
                         new Datagram(
                                 bytes,
                                 medium.interfaceName(),
-                                UdpPayload.sender(packet),
+                                UdpPayload.sourceAddress(packet),
                                 clock.getAsLong()));
             }
         }
     }
 
-    private static String reason(IOException problem) {
+    private static String describeFailure(IOException problem) {
         return problem instanceof LinkException known
-                ? known.failure().text()
+                ? known.failure().causeAndFix()
                 : String.valueOf(problem.getMessage());
     }
 
-    private void report(Optional<String> failure) {
+    private void reportStateIfChanged(Optional<String> failure) {
         if (tried && failure.equals(reported)) {
             return;
         }

@@ -22,14 +22,14 @@ final class UdpPayload {
             case 4 -> ofIpv4(packet);
             case 6 ->
                     packet.length > IPV6_HEADER_BYTES && packet[6] == UDP
-                            ? content(packet, IPV6_HEADER_BYTES)
+                            ? payloadAfterUdpHeader(packet, IPV6_HEADER_BYTES)
                             : new byte[0];
             default -> new byte[0];
         };
     }
 
     /** The source address of a packet that has a payload. */
-    static InetAddress sender(byte[] packet) throws UnknownHostException {
+    static InetAddress sourceAddress(byte[] packet) throws UnknownHostException {
         return (packet[0] & 0xf0) >> 4 == 6
                 ? InetAddress.getByAddress(Arrays.copyOfRange(packet, 8, 24))
                 : InetAddress.getByAddress(Arrays.copyOfRange(packet, 12, 16));
@@ -42,11 +42,11 @@ final class UdpPayload {
                         && header >= IPV4_HEADER_BYTES_MIN
                         && packet[9] == UDP
                         && (readUnsignedShort(packet, 6) & 0x3fff) == 0;
-        return unfragmentedUdp ? content(packet, header) : new byte[0];
+        return unfragmentedUdp ? payloadAfterUdpHeader(packet, header) : new byte[0];
     }
 
     /** Uses the length in the UDP header, because short frames are padded. */
-    private static byte[] content(byte[] packet, int udp) {
+    private static byte[] payloadAfterUdpHeader(byte[] packet, int udp) {
         if (packet.length < udp + UDP_HEADER_BYTES) {
             return new byte[0];
         }

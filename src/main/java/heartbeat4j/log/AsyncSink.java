@@ -56,7 +56,7 @@ final class AsyncSink {
         this.sink = sink;
         this.clock = clock;
         this.onFailure = onFailure;
-        writer = Thread.ofPlatform().daemon().name("log").unstarted(this::writeQueued);
+        writer = Thread.ofPlatform().daemon().name("log").unstarted(this::runWriteLoop);
         writer.start();
     }
 
@@ -87,7 +87,7 @@ final class AsyncSink {
      * Counts the latch down once all lines queued so far are written; returns false if the queue
      * has no room for the request within the limit.
      */
-    boolean flush(CountDownLatch done, Duration limit) throws InterruptedException {
+    boolean requestFlush(CountDownLatch done, Duration limit) throws InterruptedException {
         return queue.offer(new Entry.Flush(done), limit.toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -104,14 +104,14 @@ final class AsyncSink {
         writer.join(limit);
     }
 
-    private void writeQueued() {
+    private void runWriteLoop() {
         boolean ended = false;
         try {
             while (!ended) {
                 List<Entry> batch = nextBatch();
                 List<LogLine> lines =
                         new ArrayList<>(suppressor.takeExpiredSummaries(clock.instant()));
-                addDropWarning(lines);
+                addDroppedLinesWarning(lines);
                 List<CountDownLatch> flushed = new ArrayList<>();
                 for (Entry entry : batch) {
                     switch (entry) {
@@ -124,7 +124,7 @@ final class AsyncSink {
                     }
                 }
                 if (ended) {
-                    lines.addAll(suppressor.finish(clock.instant()));
+                    lines.addAll(suppressor.takeAllSummaries(clock.instant()));
                 }
                 write(lines);
                 flushed.forEach(CountDownLatch::countDown);
@@ -147,7 +147,7 @@ final class AsyncSink {
         return batch;
     }
 
-    private void addDropWarning(List<LogLine> lines) {
+    private void addDroppedLinesWarning(List<LogLine> lines) {
         long droppedTotal = dropped.get();
         if (droppedTotal > droppedReported) {
             String text =

@@ -61,7 +61,7 @@ final class FileSink implements Sink {
             return Optional.empty();
         }
         Instant now = clock.instant();
-        boolean check = isCheckDue(now);
+        boolean check = isReopenCheckDue(now);
         if (file == null && !check) {
             return recordLostLines(accepted.size());
         }
@@ -82,7 +82,7 @@ final class FileSink implements Sink {
     }
 
     // Also due if the wall clock was set back.
-    private boolean isCheckDue(Instant now) {
+    private boolean isReopenCheckDue(Instant now) {
         return !now.isBefore(nextCheck) || now.plusMillis(CHECK_MILLIS).isBefore(nextCheck);
     }
 

@@ -38,12 +38,12 @@ public final class Journal implements AutoCloseable {
         this.clock = clock;
         this.debugLevel = clampDebugLevel(settings.debugLevel());
         this.destinations =
-                sinks(settings, clock, stderr).stream()
-                        .map(sink -> new AsyncSink(sink, clock, this::reportToOthers))
+                createSinks(settings, clock, stderr).stream()
+                        .map(sink -> new AsyncSink(sink, clock, this::reportFailureToOtherSinks))
                         .toList();
     }
 
-    private static List<Sink> sinks(
+    private static List<Sink> createSinks(
             JournalSettings settings, InstantSource clock, PrintStream stderr) {
         LogIdentity identity = settings.identity();
         List<Sink> sinks = new ArrayList<>();
@@ -114,7 +114,7 @@ public final class Journal implements AutoCloseable {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         CountDownLatch done = new CountDownLatch(destinations.size());
         for (AsyncSink destination : destinations) {
-            if (!destination.flush(done, timeUntil(deadlineNanos))) {
+            if (!destination.requestFlush(done, timeUntil(deadlineNanos))) {
                 return false;
             }
         }
@@ -140,7 +140,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Reports a failing destination to the others; a file's failure is not sent to other files. */
-    private void reportToOthers(AsyncSink failing, LogLine report) {
+    private void reportFailureToOtherSinks(AsyncSink failing, LogLine report) {
         destinations.stream()
                 .filter(other -> other != failing && !(failing.isFile() && other.isFile()))
                 .forEach(other -> other.offer(report));

@@ -59,16 +59,17 @@ final class JournalLogger extends LegacyAbstractLogger implements LoggingEventAw
         String text =
                 MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray())
                         + (thrown == null ? "" : ": " + thrown);
-        Notice notice = new Notice(level(event), text, value(event, Log.REASON).orElse(""));
-        value(event, Log.KIND)
+        Notice notice =
+                new Notice(toNoticeLevel(event), text, keyValueOf(event, Log.REASON).orElse(""));
+        keyValueOf(event, Log.KIND)
                 .ifPresentOrElse(kind -> journal.write(notice, kind), () -> journal.write(notice));
         for (int i = 0; thrown != null && i < CAUSES_MAX; i++) {
-            writeStack(journal, thrown);
+            writeStackTrace(journal, thrown);
             thrown = thrown.getCause();
         }
     }
 
-    private static Notice.Level level(LoggingEvent event) {
+    private static Notice.Level toNoticeLevel(LoggingEvent event) {
         return switch (event.getLevel()) {
             case ERROR ->
                     orEmpty(event.getMarkers()).contains(Log.CRIT)
@@ -80,7 +81,7 @@ final class JournalLogger extends LegacyAbstractLogger implements LoggingEventAw
         };
     }
 
-    private static Optional<String> value(LoggingEvent event, String key) {
+    private static Optional<String> keyValueOf(LoggingEvent event, String key) {
         return orEmpty(event.getKeyValuePairs()).stream()
                 .filter(pair -> key.equals(pair.key))
                 .map(pair -> String.valueOf(pair.value))
@@ -91,7 +92,7 @@ final class JournalLogger extends LegacyAbstractLogger implements LoggingEventAw
         return Objects.requireNonNullElse(list, List.of());
     }
 
-    private static void writeStack(Journal journal, Throwable thrown) {
+    private static void writeStackTrace(Journal journal, Throwable thrown) {
         StackTraceElement[] frames = thrown.getStackTrace();
         journal.write(new Notice(Notice.Level.DEBUG, "stack of " + thrown, ""));
         for (int i = 0; i < Math.min(frames.length, FRAMES_MAX); i++) {

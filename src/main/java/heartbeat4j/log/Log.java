@@ -25,7 +25,7 @@ public final class Log {
 
     /** Thread-safe, and never blocks. */
     public static void write(Notice notice) {
-        event(notice).addKeyValue(REASON, notice.reason()).log(notice.line());
+        eventBuilderFor(notice).addKeyValue(REASON, notice.reason()).log(notice.line());
     }
 
     /**
@@ -33,10 +33,10 @@ public final class Log {
      * of each kind in a minute are written; the others are counted.
      */
     public static void write(Notice notice, String kind) {
-        event(notice).addKeyValue(KIND, kind).log(notice.line());
+        eventBuilderFor(notice).addKeyValue(KIND, kind).log(notice.line());
     }
 
-    private static LoggingEventBuilder event(Notice notice) {
+    private static LoggingEventBuilder eventBuilderFor(Notice notice) {
         return switch (notice.level()) {
             case CRIT -> LOGGER.atError().addMarker(CRIT);
             case ERROR -> LOGGER.atError();

@@ -44,11 +44,11 @@ record LogLine(Instant when, Level level, String text, String kind) {
             return text;
         }
         StringBuilder sanitized = new StringBuilder(text.length() + 16);
-        text.chars().forEach(c -> append(sanitized, (char) c));
+        text.chars().forEach(c -> appendEscaped(sanitized, (char) c));
         return sanitized.toString();
     }
 
-    private static void append(StringBuilder sanitized, char c) {
+    private static void appendEscaped(StringBuilder sanitized, char c) {
         if (c == '\n') {
             sanitized.append("\\n");
         } else if (isControl(c)) {

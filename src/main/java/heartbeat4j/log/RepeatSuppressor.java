@@ -41,7 +41,7 @@ final class RepeatSuppressor {
         Run run = runs.get(new Key(line.level(), line.kind()));
         if (run == null) {
             if (runs.size() == LINES_MAX) {
-                forgetOldest(line.when(), out);
+                evictOldest(line.when(), out);
             }
             run = new Run(line.when());
             runs.put(new Key(line.level(), line.kind()), run);
@@ -67,26 +67,27 @@ final class RepeatSuppressor {
                 break;
             }
             entries.remove();
-            summarise(entry, now, out);
+            addSummaryIfSuppressed(entry, now, out);
         }
         return out;
     }
 
     /** All counts, before the journal closes. */
-    List<LogLine> finish(Instant now) {
+    List<LogLine> takeAllSummaries(Instant now) {
         List<LogLine> out = new ArrayList<>();
-        runs.entrySet().forEach(entry -> summarise(entry, now, out));
+        runs.entrySet().forEach(entry -> addSummaryIfSuppressed(entry, now, out));
         runs.clear();
         return out;
     }
 
-    private void forgetOldest(Instant now, List<LogLine> out) {
+    private void evictOldest(Instant now, List<LogLine> out) {
         Iterator<Map.Entry<Key, Run>> entries = runs.entrySet().iterator();
-        summarise(entries.next(), now, out);
+        addSummaryIfSuppressed(entries.next(), now, out);
         entries.remove();
     }
 
-    private static void summarise(Map.Entry<Key, Run> entry, Instant now, List<LogLine> out) {
+    private static void addSummaryIfSuppressed(
+            Map.Entry<Key, Run> entry, Instant now, List<LogLine> out) {
         int suppressed = entry.getValue().suppressed;
         if (suppressed > 0) {
             Key key = entry.getKey();

@@ -25,7 +25,7 @@ record AssumedHostFacts(String nodeName) implements HostFacts {
     }
 
     @Override
-    public Optional<Inet4Address> resolve(String host) {
+    public Optional<Inet4Address> resolveHostName(String host) {
         return Optional.empty();
     }
 
@@ -50,7 +50,7 @@ record AssumedHostFacts(String nodeName) implements HostFacts {
     }
 
     @Override
-    public Optional<Entry> entry(String path) {
+    public Optional<Entry> directoryEntry(String path) {
         return Optional.empty();
     }
 
@@ -61,11 +61,11 @@ record AssumedHostFacts(String nodeName) implements HostFacts {
 
     @Override
     public Optional<String> resourceScriptPath(String name) {
-        return Optional.of(directory() + "/resource.d/" + name);
+        return Optional.of(configDirectory() + "/resource.d/" + name);
     }
 
     @Override
-    public Optional<String> resourceScript(String name) {
+    public Optional<String> readResourceScript(String name) {
         return Optional.empty();
     }
 
@@ -75,12 +75,12 @@ record AssumedHostFacts(String nodeName) implements HostFacts {
     }
 
     @Override
-    public Optional<String> serviceOf(int port) {
+    public Optional<String> serviceOnPort(int port) {
         return port == PORT ? Optional.of("ha-cluster") : Optional.empty();
     }
 
     @Override
-    public Optional<Entry> authkeys() {
+    public Optional<Entry> authkeysEntry() {
         return Optional.empty();
     }
 }

@@ -27,25 +27,27 @@ final class BalancerValidation {
     /** Empty if the file is valid on every node. */
     static List<String> operatorTasks(String text) {
         TargetHost complete = new TargetHost(Lacks.NOTHING);
-        List<Problem> withIpvs = errors(text, complete);
-        List<Problem> withoutIpvs = errors(text, new TargetHost(Lacks.IPVS));
+        List<Problem> withIpvs = errorsOnHost(text, complete);
+        List<Problem> withoutIpvs = errorsOnHost(text, new TargetHost(Lacks.IPVS));
         List<Problem> onSomeNodes =
                 Stream.concat(
                                 withoutIpvs.stream(),
-                                errors(text, new TargetHost(Lacks.FILES)).stream())
+                                errorsOnHost(text, new TargetHost(Lacks.FILES)).stream())
                         .filter(error -> !withIpvs.contains(error))
                         .distinct()
                         .toList();
         List<String> toDo = new ArrayList<>();
         Map<Boolean, List<Problem>> always =
                 withIpvs.stream().collect(Collectors.partitioningBy(withoutIpvs::contains));
-        toDo.addAll(tasks("correct %s, which \"ha check\" refuses: %s", always.get(true), text));
         toDo.addAll(
-                tasks(
+                formatTasksByCause(
+                        "correct %s, which \"ha check\" refuses: %s", always.get(true), text));
+        toDo.addAll(
+                formatTasksByCause(
                         "correct %s, or \"ha check\" will report on nodes with IPVS: %s",
                         always.get(false), text));
         toDo.addAll(
-                tasks(
+                formatTasksByCause(
                         "install what %s needs on each node, or \"ha check\" will report: %s",
                         onSomeNodes, text));
         toDo.addAll(nameResolutionTask("host names resolve", complete.hostNames()));
@@ -53,8 +55,8 @@ final class BalancerValidation {
         return toDo;
     }
 
-    private static List<Problem> errors(String text, TargetHost host) {
-        DirectorFile.Read read = DirectorFileParser.read(PlainText.normalize(text), host);
+    private static List<Problem> errorsOnHost(String text, TargetHost host) {
+        DirectorFile.Read read = DirectorFileParser.parse(PlainText.normalize(text), host);
         List<Problem> findings =
                 switch (read) {
                     case DirectorFile.Read.Accepted accepted -> accepted.file().limits();
@@ -64,7 +66,8 @@ final class BalancerValidation {
     }
 
     /** Returns one task per cause, listing all affected lines. */
-    private static List<String> tasks(String format, List<Problem> errors, String text) {
+    private static List<String> formatTasksByCause(
+            String format, List<Problem> errors, String text) {
         List<String> lines = text.lines().toList();
         Map<String, List<Problem>> byCause =
                 errors.stream()

@@ -37,7 +37,7 @@ final class BalancerWriter {
     /** A generated virtual service and the server pool that it came from. */
     record GeneratedService(Service service, ServerPool pool) {
         /** Identifies the service by address and protocol. */
-        String key() {
+        String addressAndProtocol() {
             return service.title().getLast().value() + " " + pool.protocol.orElse("");
         }
     }
@@ -50,11 +50,11 @@ final class BalancerWriter {
     static List<GeneratedService> generate(
             KeepalivedConfig host, CheckScript script, Problems problems, Remarks remarks) {
         BalancerWriter writer = new BalancerWriter(host, script, problems, remarks);
-        host.virtualServers.forEach(writer::add);
+        host.virtualServers.forEach(writer::addVirtualServer);
         return writer.generated;
     }
 
-    private void add(Statement block) {
+    private void addVirtualServer(Statement block) {
         ServerPool pool = new ServerPoolReader(block, problems, remarks).read();
         List<VirtualServer> addresses = VirtualServer.of(block, host, problems, remarks);
         if (pool.protocol.isEmpty() || addresses.isEmpty()) {
@@ -79,12 +79,14 @@ final class BalancerWriter {
             Service service =
                     new Service(
                             List.of(Entry.of("virtual" + familySuffix, address.title())),
-                            entries(pool, checks, familySuffix, address.mark()));
+                            serviceDirectives(pool, checks, familySuffix, address.mark()));
             if (generated.stream()
                     .anyMatch(
                             other ->
-                                    other.key()
-                                            .equals(new GeneratedService(service, pool).key()))) {
+                                    other.addressAndProtocol()
+                                            .equals(
+                                                    new GeneratedService(service, pool)
+                                                            .addressAndProtocol()))) {
                 remarks.reportOmitted(
                         address.place(),
                         "%s: duplicate virtual_server; the first definition is used",
@@ -93,11 +95,11 @@ final class BalancerWriter {
                 continue;
             }
             generated.add(new GeneratedService(service, pool));
-            script.add(address.scriptArgument(), pool);
+            script.addChecksOf(address.scriptArgument(), pool);
         }
     }
 
-    private static List<Entry> entries(
+    private static List<Entry> serviceDirectives(
             ServerPool pool, SharedChecks checks, String familySuffix, boolean mark) {
         List<Entry> entries = new ArrayList<>();
         for (ServerPool.Server server : pool.servers) {
@@ -167,6 +169,6 @@ final class BalancerWriter {
     }
 
     private static String quoted(String text) {
-        return "\"" + ConfigText.untilFirst("\"", text) + "\"";
+        return "\"" + ConfigText.beforeAnyOf("\"", text) + "\"";
     }
 }

@@ -23,7 +23,7 @@ final class CheckScript {
      * @param service as ldirectord passes it to the script: address and port, or a firewall mark
      *     and 0
      */
-    void add(String service, ServerPool pool) {
+    void addChecksOf(String service, ServerPool pool) {
         for (ServerPool.Server server : pool.servers) {
             if (server.check.isEmpty()) {
                 continue;
@@ -32,7 +32,7 @@ final class CheckScript {
                     pool.servers.stream().filter(s -> s.host.equals(server.host)).count() == 1;
             String address =
                     server.host.v4() ? server.host.text() : "[" + server.host.compressed() + "]";
-            String port = onlyServerOnHost ? ":\"*" : ":" + port(service, server) + "\"";
+            String port = onlyServerOnHost ? ":\"*" : ":" + realServerPort(service, server) + "\"";
             ServerPool.Check check = server.check.get();
             String run =
                     check.dynamic()
@@ -43,7 +43,7 @@ final class CheckScript {
     }
 
     /** Returns the port that the load balancer passes for the server: only NAT can change it. */
-    private static String port(String service, ServerPool.Server server) {
+    private static String realServerPort(String service, ServerPool.Server server) {
         String servicePort = service.substring(service.lastIndexOf(':') + 1);
         boolean ownPortApplies = servicePort.equals("0") || server.forward.equals("masq");
         return server.port.filter(port -> ownPortApplies && !port.equals("0")).orElse(servicePort);

@@ -40,13 +40,13 @@ final class HealthDirectiveWriter {
     /** One health check directive, without its groups option. */
     private record Line(TrackedItem tracked, int weight) {
         /** Check names must be unique; a process, file or interface is named after its target. */
-        private String name() {
+        private String checkName() {
             return tracked.kind() == TrackedItem.Kind.SCRIPT
                     ? ShellText.sanitizeName(tracked.name())
                     : tracked.target();
         }
 
-        private String text(String name, String groups) {
+        private String render(String name, String groups) {
             String weightOption = weight == 0 ? "" : " weight=-" + weight;
             String settings = tracked.settings() + weightOption + groups;
             return tracked.kind() == TrackedItem.Kind.SCRIPT
@@ -58,7 +58,7 @@ final class HealthDirectiveWriter {
     static List<OutputLine> of(
             KeepalivedConfig host, List<ImportedGroup> importedGroups, Remarks remarks) {
         HealthDirectiveWriter health = new HealthDirectiveWriter(host, importedGroups, remarks);
-        importedGroups.forEach(health::add);
+        importedGroups.forEach(health::addGroupChecks);
         Stream.of(host.scripts, host.processes, host.files)
                 .flatMap(all -> all.values().stream())
                 .forEach(health::reportUnused);
@@ -94,29 +94,30 @@ final class HealthDirectiveWriter {
         tracked.block().ifPresent(Statement::markReported);
     }
 
-    private void add(ImportedGroup importedGroup) {
-        ImportedGroups.syncGroup(importedGroup, host)
-                .ifPresent(group -> addTracks(importedGroup, group));
+    private void addGroupChecks(ImportedGroup importedGroup) {
+        ImportedGroups.syncGroupOn(importedGroup, host)
+                .ifPresent(group -> addTrackedChecks(importedGroup, group));
         for (VrrpInstance member : importedGroup.members()) {
-            Optional<VrrpInstance> hostInstance = ImportedGroups.counterpart(member, host);
+            Optional<VrrpInstance> hostInstance = ImportedGroups.sameInstanceOn(member, host);
             // A host without this instance can now run the group too, so it needs the link check.
-            addLink(importedGroup, hostInstance.orElse(member));
-            hostInstance.ifPresent(instance -> addTracks(importedGroup, instance));
+            addOwnInterfaceCheck(importedGroup, hostInstance.orElse(member));
+            hostInstance.ifPresent(instance -> addTrackedChecks(importedGroup, instance));
         }
     }
 
-    private void addLink(ImportedGroup importedGroup, VrrpInstance instance) {
+    private void addOwnInterfaceCheck(ImportedGroup importedGroup, VrrpInstance instance) {
         if (instance.tracksOwnInterface) {
-            put(importedGroup, new Line(interfaceItem(instance.place, instance.device), 0));
+            assignCheckToGroup(
+                    importedGroup, new Line(interfaceItem(instance.place, instance.device), 0));
         } else if (trackingOffLine.isEmpty()) {
             // Disable automatic tracking; every tracked interface has an explicit line.
             trackingOffLine = Optional.of(new OutputLine(instance.place, "track_interface off"));
         }
     }
 
-    private void addTracks(ImportedGroup importedGroup, VrrpInstance instance) {
+    private void addTrackedChecks(ImportedGroup importedGroup, VrrpInstance instance) {
         for (TrackReference track : instance.tracks) {
-            find(track)
+            resolveTrackedItem(track)
                     .ifPresent(
                             tracked -> addWeightedCheck(importedGroup, instance, track, tracked));
         }
@@ -135,7 +136,7 @@ final class HealthDirectiveWriter {
                 false);
     }
 
-    private Optional<TrackedItem> find(TrackReference track) {
+    private Optional<TrackedItem> resolveTrackedItem(TrackReference track) {
         Map<String, TrackedItem> known =
                 switch (track.kind()) {
                     case SCRIPT -> host.scripts;
@@ -202,13 +203,15 @@ final class HealthDirectiveWriter {
             return;
         }
         IneffectiveSettings.checkWeight(remarks, importedGroup, instance, track, weight);
-        put(importedGroup, new Line(tracked, Math.min(Math.abs(weight), 253)));
+        assignCheckToGroup(importedGroup, new Line(tracked, Math.min(Math.abs(weight), 253)));
     }
 
-    private void put(ImportedGroup importedGroup, Line line) {
+    private void assignCheckToGroup(ImportedGroup importedGroup, Line line) {
         for (Line other : lines.keySet()) {
             boolean same = other.tracked().kind() == line.tracked().kind();
-            if (same && other.name().equals(line.name()) && other.weight() == line.weight()) {
+            if (same
+                    && other.checkName().equals(line.checkName())
+                    && other.weight() == line.weight()) {
                 List<ImportedGroup> known = lines.get(other);
                 if (!known.contains(importedGroup)) {
                     known.add(importedGroup);
@@ -225,21 +228,21 @@ final class HealthDirectiveWriter {
         // A check without a weight, which makes the node unhealthy, keeps the plain name.
         List<Line> order = new ArrayList<>(lines.keySet());
         order.sort(Comparator.comparing(line -> line.weight() != 0));
-        order.forEach(line -> named.putIfAbsent(line.name(), line));
+        order.forEach(line -> named.putIfAbsent(line.checkName(), line));
         lines.forEach(
                 (line, dependentGroups) -> {
-                    Line main = named.get(line.name());
+                    Line main = named.get(line.checkName());
                     List<ImportedGroup> remainingGroups = new ArrayList<>(dependentGroups);
                     if (!main.equals(line) && main.weight() == 0) {
                         remainingGroups.removeAll(lines.get(main));
                     }
                     SourcePosition place = line.tracked().place();
                     if (main.equals(line) || line.tracked().kind() == TrackedItem.Kind.SCRIPT) {
-                        String name = main.equals(line) ? line.name() : weightedName(line);
+                        String name = main.equals(line) ? line.checkName() : weightedName(line);
                         texts.add(
                                 new OutputLine(
                                         place,
-                                        line.text(
+                                        line.render(
                                                 name,
                                                 groupsOption(dependentGroups, importedGroups))));
                     } else if (remainingGroups.isEmpty()) {
@@ -247,7 +250,7 @@ final class HealthDirectiveWriter {
                                 place,
                                 "%s weight %d: the weight has no effect, because the group cannot"
                                         + " run at all while this check fails",
-                                line.name(),
+                                line.checkName(),
                                 line.weight());
                     } else if (line.tracked().kind() == TrackedItem.Kind.INTERFACE) {
                         texts.add(
@@ -261,9 +264,9 @@ final class HealthDirectiveWriter {
                                 place,
                                 "%s is tracked with two weights, but only one is supported; for"
                                         + " %s, write a track_script that checks it",
-                                line.name(),
+                                line.checkName(),
                                 remainingGroups.stream()
-                                        .map(ImportedGroup::title)
+                                        .map(ImportedGroup::keepalivedName)
                                         .collect(Collectors.joining(", ")));
                     }
                 });
@@ -271,13 +274,13 @@ final class HealthDirectiveWriter {
     }
 
     private static String weightedName(Line line) {
-        return line.name() + "-" + line.weight();
+        return line.checkName() + "-" + line.weight();
     }
 
     /** An interface can have only one track_interface line, so a script checks its carrier. */
     private static String carrierScriptLine(Line line, String groups) {
         return "track_script %s interval=1s fall=1 weight=-%d%s grep -q 1 /sys/class/net/%s/carrier"
-                .formatted(weightedName(line), line.weight(), groups, line.name());
+                .formatted(weightedName(line), line.weight(), groups, line.checkName());
     }
 
     /** Returns the groups option; empty if the line applies to all groups. */
@@ -285,7 +288,7 @@ final class HealthDirectiveWriter {
         return dependentGroups.size() == all.size()
                 ? ""
                 : dependentGroups.stream()
-                        .map(ImportedGroup::key)
+                        .map(ImportedGroup::haresourcesName)
                         .collect(Collectors.joining(",", " groups=", ""));
     }
 }

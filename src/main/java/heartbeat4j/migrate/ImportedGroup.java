@@ -17,13 +17,13 @@ record ImportedGroup(
         List<VrrpInstance> members,
         NodeRanking ranking,
         List<String> resources) {
-    VrrpInstance first() {
+    VrrpInstance firstInstance() {
         return members.getFirst();
     }
 
     /** The name of the sync group, or else of the instance. */
-    String title() {
-        return syncGroup.orElse(first()).name;
+    String keepalivedName() {
+        return syncGroup.orElse(firstInstance()).name;
     }
 
     /** The sync group, where there is one, and its instances. */
@@ -35,7 +35,7 @@ record ImportedGroup(
     }
 
     /** The name by which ha.cf directives refer to the group. */
-    String key() {
+    String haresourcesName() {
         return resources.getFirst();
     }
 }

@@ -53,14 +53,14 @@ final class ImportedGroups {
     static List<ImportedGroup> of(
             List<KeepalivedConfig> hosts, List<String> nodes, Remarks remarks) {
         ImportedGroups found = new ImportedGroups(hosts, nodes, remarks);
-        hosts.forEach(found::add);
+        hosts.forEach(found::addInstancesOf);
         return found.drafts.stream().flatMap(draft -> found.buildGroup(draft).stream()).toList();
     }
 
-    private void add(KeepalivedConfig host) {
-        host.syncGroups.forEach(sync -> add(host, sync));
+    private void addInstancesOf(KeepalivedConfig host) {
+        host.syncGroups.forEach(sync -> addSyncGroup(host, sync));
         host.instances.stream()
-                .filter(instance -> draftOf(instance).isEmpty())
+                .filter(instance -> draftContaining(instance).isEmpty())
                 .forEach(
                         instance ->
                                 drafts.add(
@@ -69,20 +69,20 @@ final class ImportedGroups {
                                                 new ArrayList<>(List.of(instance)))));
     }
 
-    private Optional<Draft> draftOf(VrrpInstance instance) {
+    private Optional<Draft> draftContaining(VrrpInstance instance) {
         return drafts.stream().filter(draft -> draft.contains(instance)).findFirst();
     }
 
-    private void add(KeepalivedConfig host, VrrpInstance sync) {
+    private void addSyncGroup(KeepalivedConfig host, VrrpInstance sync) {
         List<VrrpInstance> members = resolveMembers(host, sync);
         Optional<Draft> known =
-                members.stream().map(this::draftOf).flatMap(Optional::stream).findFirst();
+                members.stream().map(this::draftContaining).flatMap(Optional::stream).findFirst();
         Draft draft = known.orElseGet(() -> new Draft(Optional.of(sync), new ArrayList<>()));
         if (known.isEmpty() && !members.isEmpty()) {
             drafts.add(draft);
         }
         for (VrrpInstance member : members) {
-            Optional<Draft> draftOf = draftOf(member);
+            Optional<Draft> draftOf = draftContaining(member);
             if (draftOf.isEmpty()) {
                 draft.members().add(member);
                 if (known.isPresent()) {
@@ -119,18 +119,19 @@ final class ImportedGroups {
                                             word.place(),
                                             "%s: there is no such vrrp_instance%s",
                                             word.text(),
-                                            ConfigText.didYouMean(word.text(), names(host))));
+                                            ConfigText.didYouMean(
+                                                    word.text(), instanceNames(host))));
         }
         return members;
     }
 
-    private static List<String> names(KeepalivedConfig host) {
+    private static List<String> instanceNames(KeepalivedConfig host) {
         return host.instances.stream().map(i -> i.name).toList();
     }
 
     private Optional<ImportedGroup> buildGroup(Draft draft) {
         List<VrrpInstance> members = draft.members();
-        List<String> resources = resources(draft);
+        List<String> resources = buildResources(draft);
         if (resources.isEmpty()) {
             members.forEach(
                     member ->
@@ -141,9 +142,9 @@ final class ImportedGroups {
                                     member.name));
             return Optional.empty();
         }
-        NodeRanking rank = rank(members.getFirst());
+        NodeRanking rank = rankNodes(members.getFirst());
         for (VrrpInstance member : members) {
-            String wanted = rank(member).nodes().getFirst();
+            String wanted = rankNodes(member).nodes().getFirst();
             if (!wanted.equals(rank.nodes().getFirst())) {
                 remarks.reportDifferent(
                         member.place,
@@ -157,8 +158,8 @@ final class ImportedGroups {
     }
 
     /** If notify commands move the virtual IP, haresources needs a placeholder resource. */
-    private List<String> resources(Draft draft) {
-        List<String> addresses = addresses(draft);
+    private List<String> buildResources(Draft draft) {
+        List<String> addresses = collectVirtualIps(draft);
         VrrpInstance first = draft.members().getFirst();
         boolean hasNotifyCommands =
                 Stream.concat(draft.sync().stream(), draft.members().stream())
@@ -177,16 +178,16 @@ final class ImportedGroups {
     }
 
     /** Returns the group's virtual IPs from all hosts, without duplicates. */
-    private List<String> addresses(Draft draft) {
+    private List<String> collectVirtualIps(Draft draft) {
         List<String> resources = new ArrayList<>();
         for (VrrpInstance member : draft.members()) {
             for (KeepalivedConfig host : hosts) {
                 for (VirtualAddress address :
-                        counterpart(member, host).map(i -> i.addresses).orElse(List.of())) {
+                        sameInstanceOn(member, host).map(i -> i.addresses).orElse(List.of())) {
                     Taken own = new Taken(address, host);
                     Taken earlier = firstDefinitions.putIfAbsent(address.address(), own);
                     if (earlier == null) {
-                        resources.add(address.resource());
+                        resources.add(address.toResourceText());
                         if (!member.addresses.contains(address)) {
                             remarks.reportDifferent(
                                     address.place(),
@@ -197,7 +198,7 @@ final class ImportedGroups {
                                     member.name);
                         }
                     } else {
-                        reportDuplicate(own, earlier);
+                        reportDuplicateAddress(own, earlier);
                     }
                 }
             }
@@ -205,7 +206,7 @@ final class ImportedGroups {
         return resources;
     }
 
-    private void reportDuplicate(Taken own, Taken earlier) {
+    private void reportDuplicateAddress(Taken own, Taken earlier) {
         VirtualAddress address = own.address();
         VirtualAddress first = earlier.address();
         boolean sameHost = own.host() == earlier.host();
@@ -213,24 +214,24 @@ final class ImportedGroups {
             remarks.reportDifferent(
                     address.place(),
                     "%s: also defined on line %d%s, as %s; that definition is used",
-                    address.resource(),
+                    address.toResourceText(),
                     first.place().line(),
                     sameHost ? "" : " of " + first.place().file(),
-                    first.resource());
+                    first.toResourceText());
         }
     }
 
-    static Optional<VrrpInstance> counterpart(VrrpInstance instance, KeepalivedConfig host) {
+    static Optional<VrrpInstance> sameInstanceOn(VrrpInstance instance, KeepalivedConfig host) {
         return host.instances.stream()
                 .filter(other -> other.identity == instance.identity)
                 .findFirst();
     }
 
     /** Returns the vrrp_sync_group that contains the group's instances on this host. */
-    static Optional<VrrpInstance> syncGroup(ImportedGroup group, KeepalivedConfig host) {
+    static Optional<VrrpInstance> syncGroupOn(ImportedGroup group, KeepalivedConfig host) {
         List<String> names =
                 group.members().stream()
-                        .flatMap(member -> counterpart(member, host).stream())
+                        .flatMap(member -> sameInstanceOn(member, host).stream())
                         .map(member -> member.name)
                         .toList();
         return host.syncGroups.stream()
@@ -238,11 +239,11 @@ final class ImportedGroups {
                 .findFirst();
     }
 
-    private NodeRanking rank(VrrpInstance instance) {
+    private NodeRanking rankNodes(VrrpInstance instance) {
         record Candidate(String node, int priority, boolean master) {}
         List<Candidate> known = new ArrayList<>();
         for (KeepalivedConfig host : hosts) {
-            counterpart(instance, host)
+            sameInstanceOn(instance, host)
                     .map(own -> new Candidate(host.node, own.effectivePriority(), own.master))
                     .ifPresent(known::add);
         }
@@ -256,7 +257,7 @@ final class ImportedGroups {
             int priorityGap = known.get(0).priority() - known.get(1).priority();
             return new NodeRanking(order, Optional.of(priorityGap));
         }
-        if (hosts.size() == 1 && instance.isBackup()) {
+        if (hosts.size() == 1 && instance.isProbablyBackup()) {
             order.addLast(order.removeFirst());
         }
         return new NodeRanking(order, Optional.empty());

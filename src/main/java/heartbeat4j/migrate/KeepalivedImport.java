@@ -107,7 +107,7 @@ public final class KeepalivedImport {
     /**
      * Returns the name in lower case, as heartbeat uses it; empty if it is not a valid node name.
      */
-    public static Optional<String> nodeName(String name) {
+    public static Optional<String> normalizeNodeName(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         return NodeName.isValid(lower) ? Optional.of(lower) : Optional.empty();
     }
@@ -119,9 +119,9 @@ public final class KeepalivedImport {
 
     private ImportResult convert(List<Input> inputs) {
         List<KeepalivedConfig> hosts = new ArrayList<>();
-        inputs.forEach(input -> read(input, hosts));
+        inputs.forEach(input -> readConfigsOfInput(input, hosts));
         if (problems.hasErrors()) {
-            return new ImportResult.Refused(problems.sorted());
+            return new ImportResult.Refused(problems.toSortedList());
         }
         InstanceMatcher.assignIdentities(hosts, remarks);
         Map<String, String> files = new LinkedHashMap<>();
@@ -131,23 +131,25 @@ public final class KeepalivedImport {
                     "copy the missing included files to this host and import again; their"
                             + " settings are not in the generated files");
         }
-        List<String> nodes = nodes(hosts);
-        reportUnknownHosts(nodes);
+        List<String> nodes = inferNodeNames(hosts);
+        reportUnmatchedConditions(nodes);
         List<ImportedGroup> groups = ImportedGroups.of(hosts, nodes, remarks);
         if (!groups.isEmpty()) {
             ClusterFiles cluster = new ClusterFiles(hosts, nodes, groups, remarks);
-            files.put(ConfigFiles.HA_CF, cluster.haCf());
-            files.put(ConfigFiles.AUTHKEYS, authkeys());
-            files.put(ConfigFiles.HARESOURCES, cluster.haresources());
+            files.put(ConfigFiles.HA_CF, cluster.renderHaCf());
+            files.put(ConfigFiles.AUTHKEYS, renderAuthkeys());
+            files.put(ConfigFiles.HARESOURCES, cluster.renderHaresources());
             toDo.addAll(cluster.operatorTasks());
-            List<Problem> errors = validate(files, nodes.getFirst());
-            if (cluster.omitInvalid(errors, files.get(ConfigFiles.HA_CF))) {
-                files.put(ConfigFiles.HA_CF, cluster.haCf());
-                errors = validate(files, nodes.getFirst());
+            List<Problem> errors = validateGeneratedFiles(files, nodes.getFirst());
+            if (cluster.omitInvalidLines(errors, files.get(ConfigFiles.HA_CF))) {
+                files.put(ConfigFiles.HA_CF, cluster.renderHaCf());
+                errors = validateGeneratedFiles(files, nodes.getFirst());
             }
             if (!errors.isEmpty()) {
                 return new ImportResult.Unusable(
-                        errors.stream().map(e -> withLine(e, files.get(e.file()))).toList());
+                        errors.stream()
+                                .map(e -> withOffendingLine(e, files.get(e.file())))
+                                .toList());
             }
         }
         addBalancerFiles(hosts, files, toDo);
@@ -158,12 +160,12 @@ public final class KeepalivedImport {
                 hosts.stream().flatMap(host -> host.statements.stream()).toList(), remarks);
         return !problems.hasErrors()
                 ? new ImportResult.Ready(files, remarks.sorted(), toDo)
-                : new ImportResult.Refused(problems.sorted());
+                : new ImportResult.Refused(problems.toSortedList());
     }
 
     private void addBalancerFiles(
             List<KeepalivedConfig> hosts, Map<String, String> files, List<String> toDo) {
-        hosts.forEach(this::reportUnusedGroups);
+        hosts.forEach(this::reportUnusedServerGroups);
         if (hosts.stream().allMatch(host -> host.virtualServers.isEmpty())) {
             return;
         }
@@ -183,12 +185,12 @@ public final class KeepalivedImport {
                                 + " virtual IP in haresources");
     }
 
-    private void reportUnusedGroups(KeepalivedConfig host) {
+    private void reportUnusedServerGroups(KeepalivedConfig host) {
         host.serverGroups.forEach(
                 (name, block) -> {
                     boolean used =
                             host.virtualServers.stream()
-                                    .anyMatch(s -> s.title().endsWith(" group " + name));
+                                    .anyMatch(s -> s.textWithoutBlock().endsWith(" group " + name));
                     if (!used) {
                         remarks.reportOmitted(block, "%s: no virtual_server uses it", name);
                     }
@@ -210,8 +212,8 @@ public final class KeepalivedImport {
     }
 
     /** Reports {@code @ID} lines that match no node and would otherwise be dropped silently. */
-    private void reportUnknownHosts(List<String> nodes) {
-        List<String> known = nodes.stream().map(this::id).toList();
+    private void reportUnmatchedConditions(List<String> nodes) {
+        List<String> known = nodes.stream().map(this::configIdOf).toList();
         coverage.conditions()
                 .forEach(
                         (id, place) -> {
@@ -229,21 +231,22 @@ public final class KeepalivedImport {
                         });
     }
 
-    private String id(String node) {
-        return ids.getOrDefault(node, ConfigText.untilFirst(".", node));
+    private String configIdOf(String node) {
+        return ids.getOrDefault(node, ConfigText.beforeAnyOf(".", node));
     }
 
-    private void read(Input input, List<KeepalivedConfig> hosts) {
-        Preprocessor preprocessor = readInto(input, hosts);
+    private void readConfigsOfInput(Input input, List<KeepalivedConfig> hosts) {
+        Preprocessor preprocessor = readHostConfig(input, hosts);
         // A file with conditional lines describes the peers too.
         if (preprocessor.hasConditionalLines() && hosts.size() == 1) {
-            peers.forEach(peer -> readInto(new Input(peer, input.file(), input.text()), hosts));
+            peers.forEach(
+                    peer -> readHostConfig(new Input(peer, input.file(), input.text()), hosts));
         }
     }
 
-    private Preprocessor readInto(Input input, List<KeepalivedConfig> hosts) {
+    private Preprocessor readHostConfig(Input input, List<KeepalivedConfig> hosts) {
         Preprocessor preprocessor =
-                new Preprocessor(id(input.node()), sources, coverage, problems, remarks);
+                new Preprocessor(configIdOf(input.node()), sources, coverage, problems, remarks);
         List<SourceLine> lines = preprocessor.read(input.file(), input.text());
         List<Statement> statements = BlockReader.read(lines, problems);
         hosts.add(
@@ -252,7 +255,7 @@ public final class KeepalivedImport {
         return preprocessor;
     }
 
-    private List<String> nodes(List<KeepalivedConfig> hosts) {
+    private List<String> inferNodeNames(List<KeepalivedConfig> hosts) {
         List<String> nodes = new ArrayList<>(hosts.stream().map(host -> host.node).toList());
         peers.stream().filter(peer -> !nodes.contains(peer)).forEach(nodes::add);
         int nodeCount =
@@ -267,7 +270,7 @@ public final class KeepalivedImport {
         return nodes;
     }
 
-    private String authkeys() {
+    private String renderAuthkeys() {
         return """
                 # Shared secret that authenticates cluster messages. Copy this file to each \
                 node
@@ -279,7 +282,7 @@ public final class KeepalivedImport {
     }
 
     /** Validates the generated files as {@code ha check} would. */
-    private static List<Problem> validate(Map<String, String> files, String node) {
+    private static List<Problem> validateGeneratedFiles(Map<String, String> files, String node) {
         ConfigFiles config =
                 new ConfigFiles(
                         Optional.of(files.get(ConfigFiles.HA_CF)),
@@ -291,7 +294,7 @@ public final class KeepalivedImport {
     }
 
     /** Quotes the offending line, because the file is not written and cannot be consulted. */
-    private static Problem withLine(Problem problem, String text) {
+    private static Problem withOffendingLine(Problem problem, String text) {
         if (problem.line() == 0) {
             return problem;
         }

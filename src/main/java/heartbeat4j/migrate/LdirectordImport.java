@@ -34,12 +34,12 @@ public final class LdirectordImport {
     public static ImportResult run(String file, String text) {
         Problems problems = KeepalivedImport.newProblems(file);
         Remarks remarks = new Remarks();
-        FileLayout layout = read(file, text, problems, remarks);
+        FileLayout layout = parseAndReportProblems(file, text, problems, remarks);
         if (problems.hasErrors()) {
-            return new ImportResult.Refused(problems.sorted());
+            return new ImportResult.Refused(problems.toSortedList());
         }
         FileLayout extended = DataPlaneDirective.addTo(layout);
-        String written = extended.text();
+        String written = extended.canonicalText();
         List<String> toDo = new ArrayList<>(BalancerValidation.operatorTasks(written));
         if (!extended.equals(layout)) {
             toDo.add(
@@ -49,11 +49,12 @@ public final class LdirectordImport {
         return new ImportResult.Ready(Map.of(LDIRECTORD_CF, written), remarks.sorted(), toDo);
     }
 
-    static FileLayout read(String file, String text, Problems problems, Remarks remarks) {
+    static FileLayout parseAndReportProblems(
+            String file, String text, Problems problems, Remarks remarks) {
         List<String> lines =
                 TextNormalizer.lines(file, text).stream().map(SourceLine::text).toList();
         FileLayout.Parsed parsed =
-                FileLayout.read(
+                FileLayout.parse(
                         String.join("\n", lines) + "\n", new TargetHost(TargetHost.Lacks.NOTHING));
         for (Problem finding : parsed.problems()) {
             String line = lines.get(finding.line() - 1);

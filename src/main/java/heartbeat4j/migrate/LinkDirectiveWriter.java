@@ -37,7 +37,7 @@ final class LinkDirectiveWriter {
             for (VrrpInstance instance : host.instances) {
                 VrrpInstance before = known.putIfAbsent(instance.identity, instance);
                 if (before == null) {
-                    links.add(instance, remarks);
+                    links.addLinkFor(instance, remarks);
                 } else if (!before.device.equals(instance.device)) {
                     remarks.reportDifferent(
                             instance.place,
@@ -54,7 +54,7 @@ final class LinkDirectiveWriter {
         return links;
     }
 
-    private void add(VrrpInstance instance, Remarks remarks) {
+    private void addLinkFor(VrrpInstance instance, Remarks remarks) {
         if (!devices.contains(instance.device) && devices.size() == INTERFACES_MAX) {
             remarks.reportDifferent(
                     instance.place,
@@ -80,7 +80,7 @@ final class LinkDirectiveWriter {
         devices.add(instance.device);
         Set<IpAddress> addresses = new LinkedHashSet<>();
         for (KeepalivedConfig host : hosts) {
-            Optional<VrrpInstance> own = ImportedGroups.counterpart(instance, host);
+            Optional<VrrpInstance> own = ImportedGroups.sameInstanceOn(instance, host);
             own.flatMap(i -> i.source).ifPresent(addresses::add);
             own.ifPresent(i -> addresses.addAll(i.peers));
         }

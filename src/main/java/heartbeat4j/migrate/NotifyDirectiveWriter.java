@@ -37,20 +37,21 @@ final class NotifyDirectiveWriter {
     static List<OutputLine> of(
             KeepalivedConfig host, List<ImportedGroup> importedGroups, Remarks remarks) {
         NotifyDirectiveWriter notify = new NotifyDirectiveWriter(host, importedGroups, remarks);
-        importedGroups.forEach(notify::add);
+        importedGroups.forEach(notify::addGroupCommands);
         return notify.lines;
     }
 
-    private void add(ImportedGroup importedGroup) {
-        Optional<VrrpInstance> sync = ImportedGroups.syncGroup(importedGroup, host);
-        sync.ifPresent(group -> add(importedGroup, group, true));
+    private void addGroupCommands(ImportedGroup importedGroup) {
+        Optional<VrrpInstance> sync = ImportedGroups.syncGroupOn(importedGroup, host);
+        sync.ifPresent(group -> addInstanceCommands(importedGroup, group, true));
         importedGroup.members().stream()
-                .flatMap(member -> ImportedGroups.counterpart(member, host).stream())
-                .forEach(instance -> add(importedGroup, instance, false));
+                .flatMap(member -> ImportedGroups.sameInstanceOn(member, host).stream())
+                .forEach(instance -> addInstanceCommands(importedGroup, instance, false));
         addMailCommands(importedGroup, sync);
     }
 
-    private void add(ImportedGroup importedGroup, VrrpInstance instance, boolean group) {
+    private void addInstanceCommands(
+            ImportedGroup importedGroup, VrrpInstance instance, boolean group) {
         // keepalived runs the generic notify command last.
         instance.notifications.stream()
                 .sorted(Comparator.comparing(NotifyCommand::isGeneric))
@@ -68,7 +69,7 @@ final class NotifyDirectiveWriter {
             NotifyCommand notifyCommand) {
         String user = notifyCommand.user().map(u -> " user=" + u).orElse("");
         if (!notifyCommand.isGeneric()) {
-            add(
+            addLine(
                     notifyCommand.place(),
                     importedGroup,
                     notifyCommand.keyword(),
@@ -82,11 +83,11 @@ final class NotifyDirectiveWriter {
                     "%s %s %s %d"
                             .formatted(
                                     kind,
-                                    quoted(instance.name),
+                                    quoteIfNeeded(instance.name),
                                     state,
                                     VrrpInstance.PRIORITY_DEFAULT);
             String command = notifyCommand.command() + " " + arguments;
-            add(notifyCommand.place(), importedGroup, "notify_" + role, user + " " + command);
+            addLine(notifyCommand.place(), importedGroup, "notify_" + role, user + " " + command);
         }
         remarks.reportDifferent(
                 notifyCommand.place(),
@@ -95,7 +96,7 @@ final class NotifyDirectiveWriter {
                 VrrpInstance.PRIORITY_DEFAULT);
     }
 
-    private void add(
+    private void addLine(
             SourcePosition place, ImportedGroup importedGroup, String directive, String rest) {
         String text =
                 directive
@@ -107,7 +108,7 @@ final class NotifyDirectiveWriter {
     private void addRouteCommands(ImportedGroup importedGroup, String kind, List<Statement> all) {
         for (Statement line : all) {
             String arguments =
-                    line.useAllWords().stream()
+                    line.consumeAllWords().stream()
                             .map(Word::text)
                             .filter(word -> !word.equals("no_track"))
                             .map(word -> word.equals("gw") ? "via" : word)
@@ -122,13 +123,13 @@ final class NotifyDirectiveWriter {
                 continue;
             }
             String addVerb = kind.equals("route") ? "replace" : "add";
-            add(
+            addLine(
                     line.place(),
                     importedGroup,
                     "notify_master",
                     " ip " + kind + " " + addVerb + " " + arguments);
             for (String role : ROLES.subList(1, ROLES.size())) {
-                add(
+                addLine(
                         line.place(),
                         importedGroup,
                         "notify_" + role,
@@ -145,7 +146,7 @@ final class NotifyDirectiveWriter {
 
     private void addMailCommands(ImportedGroup importedGroup, Optional<VrrpInstance> sync) {
         Optional<VrrpInstance> hostInstance =
-                ImportedGroups.counterpart(importedGroup.first(), host);
+                ImportedGroups.sameInstanceOn(importedGroup.firstInstance(), host);
         boolean wanted =
                 sync.flatMap(group -> group.smtpAlert)
                         .or(() -> hostInstance.flatMap(instance -> instance.smtpAlert))
@@ -160,19 +161,19 @@ final class NotifyDirectiveWriter {
             remarks.reportOmitted(
                     place,
                     "notification_email: no mail is sent about %s, as in keepalived without %s",
-                    importedGroup.title(),
+                    importedGroup.keepalivedName(),
                     wanted ? "smtp_server" : "smtp_alert");
             return;
         }
         String recipients = String.join(",", host.globals.mailTo);
-        String title = quoted(importedGroup.title());
-        add(
+        String title = quoteIfNeeded(importedGroup.keepalivedName());
+        addLine(
                 place,
                 importedGroup,
                 "notify_master",
                 " " + MAIL + " " + recipients + " " + title + " start");
         for (String role : ROLES.subList(1, ROLES.size())) {
-            add(
+            addLine(
                     place,
                     importedGroup,
                     "notify_" + role,
@@ -184,7 +185,7 @@ final class NotifyDirectiveWriter {
                         + " acquires or releases a group");
     }
 
-    private static String quoted(String name) {
+    private static String quoteIfNeeded(String name) {
         return name.matches("\\S*") ? name : "'" + name + "'";
     }
 }

@@ -67,7 +67,11 @@ final class OperatorTasks {
 
     private static String describePreferredNodes(List<ImportedGroup> groups) {
         return groups.stream()
-                .map(group -> group.title() + " prefers " + group.ranking().nodes().getFirst())
+                .map(
+                        group ->
+                                group.keepalivedName()
+                                        + " prefers "
+                                        + group.ranking().nodes().getFirst())
                 .collect(Collectors.joining(", "));
     }
 }

@@ -59,32 +59,32 @@ final class SharedChecks {
         if (pool.servers.isEmpty()) {
             return;
         }
-        selectCheck();
+        selectServiceLevelCheck();
         reportUdpChecks();
-        setShared("checkport", _ -> Optional.empty());
-        setShared("checktimeout", this::highest);
-        setShared("checkinterval", this::lowest);
-        setShared("failurecount", this::highest);
-        setShared("quiescent", _ -> Optional.of("yes"));
-        setShared("status", _ -> Optional.empty());
+        setServiceLevelValue("checkport", _ -> Optional.empty());
+        setServiceLevelValue("checktimeout", this::highestServerValue);
+        setServiceLevelValue("checkinterval", this::lowestServerValue);
+        setServiceLevelValue("failurecount", this::highestServerValue);
+        setServiceLevelValue("quiescent", _ -> Optional.of("yes"));
+        setServiceLevelValue("status", _ -> Optional.empty());
         IMPLIED.forEach(serviceSettings::remove);
     }
 
-    private static Optional<String> value(Server server, String directive) {
+    private static Optional<String> settingOrDefault(Server server, String directive) {
         return Optional.ofNullable(server.settings.get(directive))
                 .map(Setting::value)
                 .or(() -> Optional.ofNullable(DEFAULTS.get(directive)));
     }
 
     private static Optional<String> checktype(Server server) {
-        return value(server, "checktype");
+        return settingOrDefault(server, "checktype");
     }
 
-    private boolean allEqual(Function<Server, Optional<String>> value) {
+    private boolean isSameForAllServers(Function<Server, Optional<String>> value) {
         return pool.servers.stream().map(value).distinct().count() == 1;
     }
 
-    private void selectCheck() {
+    private void selectServiceLevelCheck() {
         pool.servers.stream()
                 .filter(server -> !checktype(server).equals(NEGOTIATE))
                 .flatMap(server -> Optional.ofNullable(server.settings.get("virtualhost")).stream())
@@ -96,15 +96,15 @@ final class SharedChecks {
                                                 + " requests no URL",
                                         name.original()));
         Server first = pool.servers.getFirst();
-        boolean sameCheckType = allEqual(SharedChecks::checktype);
+        boolean sameCheckType = isSameForAllServers(SharedChecks::checktype);
         boolean sameServiceAndHost =
                 !checktype(first).equals(NEGOTIATE)
-                        || (allEqual(s -> value(s, "service"))
-                                && allEqual(s -> value(s, "virtualhost")));
+                        || (isSameForAllServers(s -> settingOrDefault(s, "service"))
+                                && isSameForAllServers(s -> settingOrDefault(s, "virtualhost")));
         if (sameCheckType && sameServiceAndHost) {
             REQUEST_DIRECTIVES.forEach(
                     directive ->
-                            value(first, directive)
+                            settingOrDefault(first, directive)
                                     .ifPresent(v -> serviceSettings.put(directive, v)));
             if (serviceSettings.get("checktype").equals("negotiate")) {
                 request =
@@ -116,7 +116,8 @@ final class SharedChecks {
             }
             return;
         }
-        boolean ping = pool.servers.stream().anyMatch(s -> value(s, "checktype").equals(PING));
+        boolean ping =
+                pool.servers.stream().anyMatch(s -> settingOrDefault(s, "checktype").equals(PING));
         serviceSettings.put("checktype", ping ? "ping" : "connect");
     }
 
@@ -139,22 +140,26 @@ final class SharedChecks {
     }
 
     /** Sets the value that all servers share, or else the one that {@code otherwise} gives. */
-    private void setShared(String directive, Function<String, Optional<String>> otherwise) {
-        Optional<String> value = value(pool.servers.getFirst(), directive);
-        (allEqual(server -> value(server, directive)) ? value : otherwise.apply(directive))
+    private void setServiceLevelValue(
+            String directive, Function<String, Optional<String>> otherwise) {
+        Optional<String> value = settingOrDefault(pool.servers.getFirst(), directive);
+        (isSameForAllServers(server -> settingOrDefault(server, directive))
+                        ? value
+                        : otherwise.apply(directive))
                 .ifPresent(v -> serviceSettings.put(directive, v));
     }
 
-    private Optional<String> lowest(String directive) {
-        return values(directive).min(NUMBERS);
+    private Optional<String> lowestServerValue(String directive) {
+        return serverValues(directive).min(NUMBERS);
     }
 
-    private Optional<String> highest(String directive) {
-        return values(directive).max(NUMBERS);
+    private Optional<String> highestServerValue(String directive) {
+        return serverValues(directive).max(NUMBERS);
     }
 
-    private Stream<String> values(String directive) {
-        return pool.servers.stream().flatMap(server -> value(server, directive).stream());
+    private Stream<String> serverValues(String directive) {
+        return pool.servers.stream()
+                .flatMap(server -> settingOrDefault(server, directive).stream());
     }
 
     /** Returns the per-server options for a server's line; ldirectord ignores them. */
@@ -162,8 +167,8 @@ final class SharedChecks {
         StringBuilder text = new StringBuilder();
         boolean needsOwnRequest =
                 checktype(server).equals(NEGOTIATE) && !serviceSettings.containsKey("service");
-        for (String directive : DirectorDirective.names(DirectorDirective.Scope.SERVER)) {
-            Optional<String> value = value(server, directive);
+        for (String directive : DirectorDirective.namesAllowedIn(DirectorDirective.Scope.SERVER)) {
+            Optional<String> value = settingOrDefault(server, directive);
             boolean isRequestDirective =
                     directive.equals("service") || directive.equals("virtualhost");
             if ((needsOwnRequest || !isRequestDirective)

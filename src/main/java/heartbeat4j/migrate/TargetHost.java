@@ -63,7 +63,7 @@ final class TargetHost implements HostResolver {
     }
 
     @Override
-    public String name() {
+    public String localHostName() {
         return "";
     }
 
@@ -76,7 +76,7 @@ final class TargetHost implements HostResolver {
     }
 
     @Override
-    public OptionalInt port(String service, String protocol) {
+    public OptionalInt resolveServicePort(String service, String protocol) {
         int placeholder = ports.computeIfAbsent(service, _ -> 61_000 + ports.size() % 4000);
         return OptionalInt.of(CHECKED_PORTS.getOrDefault(service, placeholder));
     }

@@ -65,6 +65,6 @@ record TimingDirectives(long advertMillis, long keepaliveMillis, long deadMillis
         Duration dead = Duration.ofMillis(deadMillis);
         Duration keepalive = Duration.ofMillis(keepaliveMillis);
         Timing timing = new Timing(keepalive, dead, dead, dead, keepalive);
-        return new AddressLease.Auto().seconds(timing).isPresent();
+        return new AddressLease.Auto().effectiveSeconds(timing).isPresent();
     }
 }

@@ -60,7 +60,7 @@ final class Endpoints {
      * Returns the response for a path, which is decoded and has no query. No response echoes the
      * path.
      */
-    Response get(String path) throws InterruptedException {
+    Response responseFor(String path) throws InterruptedException {
         if (path.startsWith(OWNER)) {
             String group = path.substring(OWNER.length());
             return status.get().map(it -> ownerResponse(it, group)).orElse(STALLED);
@@ -90,14 +90,14 @@ final class Endpoints {
                 : Response.text(SC_SERVICE_UNAVAILABLE, "not the owner; state: " + group.state());
     }
 
-    private boolean isReusable(Rendered last, boolean up, Duration ageMax) {
+    private boolean isCachedResponseCurrent(Rendered last, boolean up, Duration ageMax) {
         return last.up() == up && !source.now().hasReached(last.at().plus(ageMax));
     }
 
     private synchronized Response pageResponse(Optional<PublicStatus> current)
             throws InterruptedException {
         if (cachedPage.isPresent()
-                && isReusable(cachedPage.get(), current.isPresent(), PAGE_AGE_MAX)) {
+                && isCachedResponseCurrent(cachedPage.get(), current.isPresent(), PAGE_AGE_MAX)) {
             return cachedPage.get().response();
         }
         String html =
@@ -105,7 +105,7 @@ final class Endpoints {
                         ? StatusPage.render(current.get(), services.get(), source.failovers())
                         : StatusPage.renderUnknown();
         Response response =
-                Response.large(
+                Response.gzipped(
                         current.isPresent() ? SC_OK : SC_SERVICE_UNAVAILABLE,
                         StatusPage.CONTENT_TYPE,
                         out -> out.write(html.getBytes(StandardCharsets.UTF_8)));
@@ -117,13 +117,14 @@ final class Endpoints {
     private synchronized Response metricsResponse(Optional<PublicStatus> current)
             throws InterruptedException {
         Optional<Rendered> recent =
-                cachedMetrics.filter(it -> isReusable(it, current.isPresent(), METRICS_AGE_MAX));
+                cachedMetrics.filter(
+                        it -> isCachedResponseCurrent(it, current.isPresent(), METRICS_AGE_MAX));
         if (recent.isPresent()) {
             return recent.get().response();
         }
         Optional<List<VirtualService>> virtualServices = services.get();
         Response response =
-                Response.large(
+                Response.gzipped(
                         SC_OK,
                         MetricWriter.CONTENT_TYPE,
                         out -> {

@@ -36,8 +36,8 @@ final class FailoverTimelines {
     }
 
     /** Adds the section. The failovers are passed oldest first, and shown newest first. */
-    void add(List<Failover> all) {
-        List<Incident> incidents = Incident.of(all.stream().filter(this::isListed).toList());
+    void addSection(List<Failover> all) {
+        List<Incident> incidents = Incident.of(all.stream().filter(this::shouldShow).toList());
         html.add("<section id=failovers><h2>Recent failovers to {}</h2>", status.self());
         if (incidents.isEmpty()) {
             html.add("<p class=note>None. <code>ha history</code> covers all nodes.</p>");
@@ -48,7 +48,7 @@ final class FailoverTimelines {
     }
 
     /** A disabled group changes its owner without starting. */
-    private boolean isListed(Failover failover) {
+    private boolean shouldShow(Failover failover) {
         PublicStatus.ResourceGroup group = status.groups().get(publicName(failover));
         boolean disabled = group != null && group.disabled();
         return !isInitialStart(failover)
@@ -90,14 +90,14 @@ final class FailoverTimelines {
                 failover.reason().replace('_', ' '),
                 failover.result() == Failover.Result.INCOMPLETE
                         ? "unknown"
-                        : Formats.thousandths(failover.durationMillis()));
-        failover.stages()
+                        : Formats.secondsWithMillis(failover.durationMillis()));
+        failover.stageDurations()
                 .forEach(
                         (stage, millis) ->
                                 html.add(
                                         " &middot; <span class=time>{} {}</span>",
                                         stage.code(),
-                                        Formats.thousandths(millis)));
+                                        Formats.secondsWithMillis(millis)));
         html.add("</p>");
     }
 
@@ -139,14 +139,14 @@ final class FailoverTimelines {
                 <li><span class=time>+{}</span> <span>{}</span><svg aria-hidden=true>\
                 <rect x='{}%' width='{}%' y='3' height='8'/><circle cx='{}%' cy='7' r='4'/></svg>
                 """,
-                Formats.thousandths(offset),
-                describe(step, group),
+                Formats.secondsWithMillis(offset),
+                describeRedactedStep(step, group),
                 begin / 10.0,
                 Math.max(0, end - begin) / 10.0,
                 end / 10.0);
     }
 
-    private static String describe(TimedEvent step, String group) {
+    private static String describeRedactedStep(TimedEvent step, String group) {
         HistoryEvent event = step.event().redacted().withGroup(group);
         String resource = step.event().resource();
         if (resource.isEmpty()) {

@@ -88,7 +88,7 @@ final class HttpListener implements AutoCloseable {
 
     static HttpListener open(InetSocketAddress address, Supplier<Moment> clock, Handler handler)
             throws IOException {
-        ServerSocketChannel server = channelFor(address);
+        ServerSocketChannel server = openChannelFor(address);
         try {
             // A restarted daemon binds while connections of its predecessor are in TIME_WAIT.
             server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
@@ -103,7 +103,8 @@ final class HttpListener implements AutoCloseable {
     }
 
     /** With the default family, 0.0.0.0 would also listen on all IPv6 addresses. */
-    private static ServerSocketChannel channelFor(InetSocketAddress address) throws IOException {
+    private static ServerSocketChannel openChannelFor(InetSocketAddress address)
+            throws IOException {
         boolean v6 = address.getAddress() instanceof Inet6Address;
         try {
             return ServerSocketChannel.open(
@@ -168,12 +169,12 @@ final class HttpListener implements AutoCloseable {
     private void serve(Connection connection) {
         try (Socket socket = connection.socket) {
             socket.setTcpNoDelay(true);
-            connection.wait = newWait(REQUEST_TIME_MAX);
+            connection.wait = newClientDeadline(REQUEST_TIME_MAX);
             HttpCodec.Request request = HttpCodec.read(socket.getInputStream());
             connection.wait = Wait.NONE;
             switch (request) {
                 case HttpCodec.Request.Valid(String path, boolean head, boolean gzip) ->
-                        send(connection, respond(path, gzip), head, gzip);
+                        send(connection, responseFor(path, gzip), head, gzip);
                 case HttpCodec.Request.Refused(Response response) ->
                         send(connection, response, false, false);
             }
@@ -186,10 +187,10 @@ final class HttpListener implements AutoCloseable {
         }
     }
 
-    private Response respond(String path, boolean gzip) throws InterruptedException {
+    private Response responseFor(String path, boolean gzip) throws InterruptedException {
         try {
             Response response = handler.get(path);
-            return !response.isCompressed() || gzip || admitUncompressed()
+            return !response.isCompressed() || gzip || tryAcquireUncompressedPermit()
                     ? response
                     : Response.text(
                             HttpStatus.SC_TOO_MANY_REQUESTS,
@@ -200,7 +201,7 @@ final class HttpListener implements AutoCloseable {
         }
     }
 
-    private synchronized boolean admitUncompressed() {
+    private synchronized boolean tryAcquireUncompressedPermit() {
         Moment now = clock.get();
         if (now.hasReached(secondEnd)) {
             secondEnd = now.plus(Duration.ofSeconds(1));
@@ -211,11 +212,11 @@ final class HttpListener implements AutoCloseable {
 
     private void send(Connection connection, Response response, boolean head, boolean gzip)
             throws IOException {
-        connection.wait = newWait(WRITE_TIME_MAX);
+        connection.wait = newClientDeadline(WRITE_TIME_MAX);
         HttpCodec.write(connection.socket.getOutputStream(), response, head, gzip);
     }
 
-    private Wait newWait(Duration limit) {
+    private Wait newClientDeadline(Duration limit) {
         Moment now = clock.get();
         return new Wait(now, now.plus(limit));
     }

@@ -23,7 +23,7 @@ record Incident(List<Failover> failovers) {
         List<List<Failover>> incidents = new ArrayList<>();
         for (Failover next : all) {
             incidents.reversed().stream()
-                    .filter(it -> belongsTo(it, next))
+                    .filter(it -> isSameIncident(it, next))
                     .findFirst()
                     .ifPresentOrElse(
                             it -> it.add(next),
@@ -32,7 +32,7 @@ record Incident(List<Failover> failovers) {
         return incidents.stream().map(Incident::new).toList();
     }
 
-    private static boolean belongsTo(List<Failover> incident, Failover next) {
+    private static boolean isSameIncident(List<Failover> incident, Failover next) {
         return incident.stream().noneMatch(it -> it.group().equals(next.group()))
                 && incident.stream().anyMatch(it -> haveSameCause(it, next));
     }

@@ -53,12 +53,17 @@ final class Metrics {
 
     void writeTakeovers(TakeoverStatistics statistics) throws IOException {
         out.writeCounter(
-                "takeovers", "Groups that this node has acquired.", statistics.takeovers());
-        out.writeCounter("releases", "Groups that this node has released.", statistics.releases());
+                "takeovers",
+                "Groups that this node has acquired.",
+                statistics.takeoverCountSamples());
+        out.writeCounter(
+                "releases",
+                "Groups that this node has released.",
+                statistics.releaseCountSamples());
         out.writeHistogram(
                 "takeover_duration_seconds",
                 "How long the phases of successful takeovers by this node took.",
-                statistics.durations());
+                statistics.durationHistograms());
     }
 
     void writeGroupChanges(Map<String, Long> unixMillis) throws IOException {
@@ -194,23 +199,25 @@ final class Metrics {
     }
 
     private void writePackets(PublicStatus status) throws IOException {
-        out.writeCounter("packets_sent", "Packets sent.", perLink(status, "sent"));
-        out.writeCounter("packets_received", "Packets received.", perLink(status, "received"));
+        out.writeCounter("packets_sent", "Packets sent.", linkCounterSamples(status, "sent"));
+        out.writeCounter(
+                "packets_received", "Packets received.", linkCounterSamples(status, "received"));
         out.writeCounter(
                 "packets_dropped",
                 "Packets not sent because the link was closed or too slow.",
-                perLink(status, "dropped"));
+                linkCounterSamples(status, "dropped"));
         out.writeCounter(
                 "link_errors",
                 "Packets that the kernel refused to send.",
-                perLink(status, "send_errors"));
+                linkCounterSamples(status, "send_errors"));
         out.writeCounter(
                 "packets_refused",
                 "Received packets that were discarded.",
-                Stream.of(Counter.values()).map(reason -> refusedSample(status, reason.label())));
+                Stream.of(Counter.values())
+                        .map(reason -> refusedPacketsSample(status, reason.label())));
     }
 
-    private static Stream<Sample> perLink(PublicStatus status, String counter) {
+    private static Stream<Sample> linkCounterSamples(PublicStatus status, String counter) {
         return status.links().stream()
                 .map(
                         it ->
@@ -220,7 +227,7 @@ final class Metrics {
                                         it.link()));
     }
 
-    private static Sample refusedSample(PublicStatus status, String reason) {
+    private static Sample refusedPacketsSample(PublicStatus status, String reason) {
         return Sample.of(status.refused().getOrDefault(reason, 0L).doubleValue(), "reason", reason);
     }
 
@@ -241,14 +248,15 @@ final class Metrics {
         out.writeGauge(
                 "director_server_up",
                 "1 if the health check of the real server passes.",
-                services.stream().flatMap(it -> perServer(it, server -> server.isUp() ? 1 : 0)));
+                services.stream()
+                        .flatMap(it -> realServerSamples(it, server -> server.isUp() ? 1 : 0)));
         out.writeGauge(
                 "director_server_weight",
                 "The effective weight of the real server.",
-                services.stream().flatMap(it -> perServer(it, RealServer::weight)));
+                services.stream().flatMap(it -> realServerSamples(it, RealServer::weight)));
     }
 
-    private static Stream<Sample> perServer(
+    private static Stream<Sample> realServerSamples(
             VirtualService service, ToDoubleFunction<RealServer> value) {
         return service.servers().stream()
                 .map(

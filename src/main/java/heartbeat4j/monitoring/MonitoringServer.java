@@ -16,7 +16,9 @@ public final class MonitoringServer implements AutoCloseable {
             throws IOException {
         listener =
                 HttpListener.open(
-                        address, source::now, new Endpoints(source, loopDelay, takeovers)::get);
+                        address,
+                        source::now,
+                        new Endpoints(source, loopDelay, takeovers)::responseFor);
     }
 
     /** Records how late a timer of the event loop ran; neither blocks nor allocates. */

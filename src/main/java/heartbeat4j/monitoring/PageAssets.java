@@ -130,12 +130,12 @@ final class PageAssets {
     /** The Content-Security-Policy: only this style sheet and script, and no other origin. */
     static final String POLICY =
             "default-src 'none'; connect-src 'self'; base-uri 'none'; form-action 'none'; "
-                    + ("frame-ancestors 'none'; style-src " + hash(STYLE))
-                    + ("; script-src " + hash(SCRIPT));
+                    + ("frame-ancestors 'none'; style-src " + cspHash(STYLE))
+                    + ("; script-src " + cspHash(SCRIPT));
 
     private PageAssets() {}
 
-    private static String hash(String text) {
+    private static String cspHash(String text) {
         try {
             byte[] digest =
                     MessageDigest.getInstance("SHA-256")

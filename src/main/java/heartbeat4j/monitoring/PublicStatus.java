@@ -195,7 +195,7 @@ record PublicStatus(
                 group.state().is(GroupStatus.RUNNING)
                         && document.admin().transitions().contains(lost)
                         && !document.admin().unmanaged().contains(group.name());
-        boolean partial = group.state().is(GroupStatus.RUNNING) && document.isPartial(group);
+        boolean partial = group.state().is(GroupStatus.RUNNING) && document.isPartlyRunning(group);
         return incomplete || partial ? OpenEnum.of(GroupStatus.STOPPED) : group.state();
     }
 

@@ -43,7 +43,7 @@ final class Response {
         return new Response(status, "text/plain; charset=utf-8", bytes, false, bytes.length);
     }
 
-    static Response large(int status, String contentType, Content content) {
+    static Response gzipped(int status, String contentType, Content content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         long length;
         try (FastGzip gzip = new FastGzip(bytes)) {

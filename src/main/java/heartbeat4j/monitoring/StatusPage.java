@@ -50,10 +50,10 @@ final class StatusPage {
     /** The page while the event loop does not answer. */
     static String renderUnknown() {
         StatusPage page = new StatusPage();
-        page.begin("UNKNOWN", "heartbeat4j", "");
+        page.beginDocument("UNKNOWN", "heartbeat4j", "");
         page.html.add(UNKNOWN, "verdict", "The daemon's event loop does not answer.");
         page.html.add("</section>");
-        return page.end();
+        return page.endDocument();
     }
 
     /** The services are absent while the load balancer's thread is stalled. */
@@ -62,7 +62,7 @@ final class StatusPage {
             Optional<List<VirtualService>> services,
             List<Failover> failovers) {
         StatusPage page = new StatusPage();
-        page.begin(
+        page.beginDocument(
                 status.problems().verdict().name(),
                 status.clusterName(),
                 "as seen by " + status.self() + " at " + PageTimes.formatDate(status.unixMillis()));
@@ -71,11 +71,11 @@ final class StatusPage {
         page.addNodes(status);
         page.addGroups(status);
         page.addBalancer(services);
-        new FailoverTimelines(page.html, status).add(failovers);
-        return page.end();
+        new FailoverTimelines(page.html, status).addSection(failovers);
+        return page.endDocument();
     }
 
-    private void begin(String verdict, String name, String viewpoint) {
+    private void beginDocument(String verdict, String name, String viewpoint) {
         html.add(
                 """
                 <!doctype html><html lang=en><head><meta charset=utf-8>
@@ -95,7 +95,7 @@ final class StatusPage {
         html.add("<p id=since class=note></p></section><main>");
     }
 
-    private String end() {
+    private String endDocument() {
         html.add("</main><script>" + PageAssets.SCRIPT + "</script></body></html>\n");
         return html.toString();
     }
@@ -175,10 +175,10 @@ final class StatusPage {
 
     private static Tone nodeTone(Node node) {
         boolean linksUp = node.links().stream().allMatch(it -> it.state().is(LinkStatus.UP));
-        return tone(Tone.ofNode(node.state()), node.standby() || !linksUp);
+        return atLeastWarningIf(Tone.ofNode(node.state()), node.standby() || !linksUp);
     }
 
-    private static Tone tone(Tone ofState, boolean hasProblem) {
+    private static Tone atLeastWarningIf(Tone ofState, boolean hasProblem) {
         return ofState == Tone.OK && hasProblem ? Tone.WARNING : ofState;
     }
 
@@ -193,7 +193,7 @@ final class StatusPage {
                         status.groups().values(),
                         GROUPS_MAX,
                         it ->
-                                tone(
+                                atLeastWarningIf(
                                         Tone.ofGroup(it.cluster().state()),
                                         withProblem.contains(it.name())));
         html.add("<section id=groups><h2>Groups</h2>");
@@ -244,7 +244,7 @@ final class StatusPage {
     }
 
     private static Tone serviceTone(VirtualService service) {
-        return tone(
+        return atLeastWarningIf(
                 Tone.ofService(service), !service.servers().stream().allMatch(RealServer::isUp));
     }
 

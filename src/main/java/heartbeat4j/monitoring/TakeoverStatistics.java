@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 public final class TakeoverStatistics implements History.Listener {
     private static final String TOTAL = "total";
 
-    private final Map<String, AtomicLong> takeovers = countersByReason();
-    private final Map<String, AtomicLong> releases = countersByReason();
+    private final Map<String, AtomicLong> takeovers = newCountersByReason();
+    private final Map<String, AtomicLong> releases = newCountersByReason();
     private final Map<String, DurationHistogram> durations =
             Stream.concat(
                             Stream.of(Failover.Stage.values())
@@ -44,7 +44,7 @@ public final class TakeoverStatistics implements History.Listener {
     }
 
     /** Adopting a group that already runs here is no takeover. */
-    private static Map<String, AtomicLong> countersByReason() {
+    private static Map<String, AtomicLong> newCountersByReason() {
         return Stream.of(OwnershipReason.values())
                 .filter(reason -> reason != OwnershipReason.ALREADY_RUNNING)
                 .collect(
@@ -70,7 +70,7 @@ public final class TakeoverStatistics implements History.Listener {
     @Override
     public void onFailoverCompleted(Failover failover) {
         if (failover.result() == Failover.Result.OK) {
-            failover.stages().entrySet().stream()
+            failover.stageDurations().entrySet().stream()
                     .filter(it -> isMeasuredLocally(it.getKey()))
                     .forEach(it -> recordDuration(it.getKey().code(), it.getValue()));
             recordDuration(TOTAL, failover.durationMillis());
@@ -81,20 +81,20 @@ public final class TakeoverStatistics implements History.Listener {
         durations.get(phase).record(Duration.ofMillis(millis));
     }
 
-    Stream<Sample> takeovers() {
-        return samples(takeovers);
+    Stream<Sample> takeoverCountSamples() {
+        return samplesByReason(takeovers);
     }
 
-    Stream<Sample> releases() {
-        return samples(releases);
+    Stream<Sample> releaseCountSamples() {
+        return samplesByReason(releases);
     }
 
-    private static Stream<Sample> samples(Map<String, AtomicLong> counters) {
+    private static Stream<Sample> samplesByReason(Map<String, AtomicLong> counters) {
         return counters.entrySet().stream()
                 .map(it -> Sample.of(it.getValue().doubleValue(), "reason", it.getKey()));
     }
 
-    List<HistogramDataPointSnapshot> durations() {
+    List<HistogramDataPointSnapshot> durationHistograms() {
         return durations.entrySet().stream()
                 .map(it -> it.getValue().snapshot(Labels.of("phase", it.getKey())))
                 .toList();

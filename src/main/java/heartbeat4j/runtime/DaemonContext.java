@@ -59,7 +59,7 @@ public final class DaemonContext {
     public DaemonContext(DaemonOptions options, Configuration configuration, Journal journal) {
         this.options = options;
         this.journal = journal;
-        this.priority = priority(options, configuration);
+        this.priority = realtimePriority(options, configuration);
         Path resourceDirectory = options.paths().configuration().resolve("resource.d");
         this.scripts =
                 new ScriptLocator(List.of(resourceDirectory, INIT_D), AddressScripts.installed());
@@ -72,7 +72,8 @@ public final class DaemonContext {
         virtualIps = virtualIpsOf(changed);
     }
 
-    private static OptionalInt priority(DaemonOptions options, Configuration configuration) {
+    private static OptionalInt realtimePriority(
+            DaemonOptions options, Configuration configuration) {
         return options.realtime() && configuration.daemon().realtime()
                 ? OptionalInt.of(configuration.daemon().realtimePriority().orElse(PRIORITY))
                 : OptionalInt.empty();
@@ -82,12 +83,12 @@ public final class DaemonContext {
      * The realtime priority of the threads that heartbeats or virtual IPs depend on. It is not
      * inherited, so each thread requests it. Only a restart changes it.
      */
-    public OptionalInt priority() {
+    public OptionalInt realtimePriority() {
         return priority;
     }
 
     /** Gives the calling thread realtime priority; the event loop has already logged a refusal. */
-    public void enableRealtime() {
+    public void makeCurrentThreadRealtime() {
         priority.ifPresent(Libc::setRealtimePriority);
     }
 
@@ -98,7 +99,7 @@ public final class DaemonContext {
         priority.ifPresent(Libc::prioritizeOtherThreads);
     }
 
-    public void logOrphan(ScriptRunner.ReapedOrphan orphan) {
+    public void logOrphanedScript(ScriptRunner.ReapedOrphan orphan) {
         String found =
                 "script %s (pid %d) was left running by a killed heartbeat daemon"
                         .formatted(orphan.script(), orphan.pid());
@@ -140,16 +141,16 @@ public final class DaemonContext {
         Log.write(new Notice(level, line, ""));
     }
 
-    public EventLoop<Engine> loop() {
+    public EventLoop<Engine> eventLoop() {
         return loop;
     }
 
     /** Runs the work on the event loop's thread, after the current event. */
-    public void runLater(Runnable work) {
-        loop.postAsync(_ -> work.run());
+    public void runOnEventLoop(Runnable work) {
+        loop.postWithoutBlocking(_ -> work.run());
     }
 
-    public ScriptLocator scripts() {
+    public ScriptLocator scriptLocator() {
         return scripts;
     }
 
@@ -157,11 +158,11 @@ public final class DaemonContext {
         return configuration;
     }
 
-    public Optional<String> parameter(String name) {
+    public Optional<String> directiveValue(String name) {
         return Directive.named(name).flatMap(configuration::parameter);
     }
 
-    public ScriptEnvironment environment() {
+    public ScriptEnvironment scriptEnvironment() {
         Configuration.Logging logging = configuration.logging();
         Map<String, String> values = new TreeMap<>(configuration.parameters());
         if (TOOLS.isPresent()) {

@@ -76,7 +76,7 @@ public final class SystemdNotifier {
     }
 
     /** Whether systemd started this process and expects notifications. */
-    public boolean isPresent() {
+    public boolean isRunningUnderSystemd() {
         return present;
     }
 
@@ -111,7 +111,7 @@ public final class SystemdNotifier {
      * Lowers systemd's watchdog interval to deadtime. A daemon that hangs for that long has lost
      * its groups to the peers, and the restarted daemon stops what still runs here.
      */
-    public void setDeadtime(Duration changedDeadtime) {
+    public void limitWatchdogToDeadtime(Duration changedDeadtime) {
         deadtime = changedDeadtime;
         applyWatchdogInterval();
     }
@@ -122,7 +122,7 @@ public final class SystemdNotifier {
      *
      * @param timeout of the device; zero when none is armed
      */
-    public void setDeviceTimeout(Duration timeout) {
+    public void setWatchdogDeviceTimeout(Duration timeout) {
         if (!timeout.equals(deviceTimeout)) {
             deviceTimeout = timeout;
             applyWatchdogInterval();

@@ -34,7 +34,7 @@ record AddressAdoption(List<AddressResource> found, boolean leased, List<String>
         try (Netlink netlink = Netlink.open()) {
             NetworkSnapshot network = NetworkSnapshot.read(netlink);
             for (AddressResource address : candidates) {
-                for (InterfaceAddress entry : network.occurrences(address)) {
+                for (InterfaceAddress entry : network.findAssignedEntries(address)) {
                     leased |= !entry.lifetime().isForever();
                     switch (shortenLifetime(netlink, entry, lease)) {
                         case AddressChange.Made _, AddressChange.AlreadyThere _ ->
@@ -57,7 +57,8 @@ record AddressAdoption(List<AddressResource> found, boolean leased, List<String>
                         && lease.isPresent()
                         && entry.lifetime().validSeconds() > lease.getAsInt();
         return tooLong
-                ? netlink.refresh(entry.withLifetime(Lifetime.ofSeconds(lease.getAsInt())))
+                ? netlink.refreshAddressLifetime(
+                        entry.withLifetime(Lifetime.ofSeconds(lease.getAsInt())))
                 : new AddressChange.AlreadyThere();
     }
 }

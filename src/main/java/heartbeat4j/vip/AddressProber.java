@@ -47,12 +47,12 @@ final class AddressProber implements AutoCloseable {
         return executor;
     }
 
-    void probe(AddressAction.Probe probe, List<AddressResource> addresses) {
+    void startProbe(AddressAction.Probe probe, List<AddressResource> addresses) {
         executor.execute(
                 () -> {
                     List<ProbeResult> results = runProbes(probe, addresses);
                     AddressEvent event = new AddressEvent.Probed(probe, context.now(), results);
-                    context.loop().post(engine -> engine.onAddressEvent(context.now(), event));
+                    context.eventLoop().post(engine -> engine.onAddressEvent(context.now(), event));
                 });
     }
 
@@ -60,7 +60,7 @@ final class AddressProber implements AutoCloseable {
     private static List<ProbeResult> runProbes(
             AddressAction.Probe probe, List<AddressResource> addresses) {
         try {
-            List<InetAddress> hosts = VipManager.parseSources(probe.sources());
+            List<InetAddress> hosts = VipManager.parseSourceAddresses(probe.sources());
             var findings = ConflictSearch.find(addresses, probe.time(), hosts);
             return addresses.stream().map(it -> toResult(findings.get(it))).toList();
         } catch (RuntimeException e) {
@@ -76,17 +76,18 @@ final class AddressProber implements AutoCloseable {
                             ? new ProbeResult.Failed(reason)
                             : new ProbeResult.NoInterface(reason);
             case AddressProbe.Answer.Contested(var mac) ->
-                    conflict(ProbeResult.Evidence.PROBE, mac, found);
+                    conflictResult(ProbeResult.Evidence.PROBE, mac, found);
             case AddressProbe.Answer.Taken(var mac) ->
                     switch (found.origin()) {
-                        case HOST -> conflict(ProbeResult.Evidence.REPLY, mac, found);
-                        case PROXY_FOR_LIVE_HOST -> conflict(ProbeResult.Evidence.PING, mac, found);
+                        case HOST -> conflictResult(ProbeResult.Evidence.REPLY, mac, found);
+                        case PROXY_FOR_LIVE_HOST ->
+                                conflictResult(ProbeResult.Evidence.PING, mac, found);
                         case PROXY -> new ProbeResult.Proxied(mac.toString(), found.iface());
                     };
         };
     }
 
-    private static ProbeResult conflict(
+    private static ProbeResult conflictResult(
             ProbeResult.Evidence evidence, MacAddress mac, ConflictSearch.Finding found) {
         return new ProbeResult.Conflict(
                 evidence,
@@ -101,17 +102,18 @@ final class AddressProber implements AutoCloseable {
      * @param force use it even if the kernel has found a duplicate
      * @param callback gets, on the loop's thread, why the start has failed, or nothing
      */
-    void awaitUsable(AddressResource address, boolean force, Consumer<Optional<String>> callback) {
+    void awaitUsableAsync(
+            AddressResource address, boolean force, Consumer<Optional<String>> callback) {
         executor.execute(
                 () -> {
                     Optional<String> refusal = awaitDuplicateDetection(address, force);
-                    context.loop().post(_ -> callback.accept(refusal));
+                    context.eventLoop().post(_ -> callback.accept(refusal));
                 });
     }
 
     private Optional<String> awaitDuplicateDetection(AddressResource address, boolean force) {
         try {
-            return switch (DuplicateDetection.await(address)) {
+            return switch (DuplicateDetection.awaitVerdict(address)) {
                 case DuplicateDetection.Verdict.Used _ -> Optional.empty();
                 case DuplicateDetection.Verdict.Pending(String interfaceName) -> {
                     String what = "address %s is not in use yet: it is still tentative on %s";

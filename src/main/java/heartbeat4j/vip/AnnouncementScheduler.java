@@ -117,11 +117,11 @@ final class AnnouncementScheduler implements AutoCloseable {
     }
 
     /** Starts announcing these addresses, immediately and in one round. */
-    void start(List<AddressResource> addresses) {
+    void startAnnouncing(List<AddressResource> addresses) {
         execute(
                 () -> {
                     for (AddressResource address : addresses) {
-                        if (states.putIfAbsent(key(address), new AnnouncementState(address))
+                        if (states.putIfAbsent(addressKey(address), new AnnouncementState(address))
                                 == null) {
                             scheduleNow(address);
                         }
@@ -130,10 +130,10 @@ final class AnnouncementScheduler implements AutoCloseable {
     }
 
     /** Stops announcing these addresses, then runs the callback. */
-    void stop(List<AddressResource> addresses, Runnable callback) {
+    void stopAnnouncing(List<AddressResource> addresses, Runnable callback) {
         execute(
                 () -> {
-                    addresses.forEach(address -> forget(key(address)));
+                    addresses.forEach(address -> removeAddressState(addressKey(address)));
                     callback.run();
                 });
     }
@@ -141,23 +141,23 @@ final class AnnouncementScheduler implements AutoCloseable {
     /** Stops announcing all other addresses. */
     void retainOnly(Collection<AddressResource> wanted) {
         Set<String> keys =
-                wanted.stream().map(AnnouncementScheduler::key).collect(Collectors.toSet());
+                wanted.stream().map(AnnouncementScheduler::addressKey).collect(Collectors.toSet());
         execute(
                 () ->
                         List.copyOf(states.keySet()).stream()
                                 .filter(key -> !keys.contains(key))
-                                .forEach(this::forget));
+                                .forEach(this::removeAddressState));
     }
 
     /** Restarts the initial rounds, after a network change that may have reset ARP caches. */
-    void restart(Predicate<AddressResource> filter) {
+    void restartInitialRounds(Predicate<AddressResource> filter) {
         execute(
                 () ->
                         List.copyOf(states.values()).stream()
                                 .filter(address -> filter.test(address.resource()))
                                 .forEach(
                                         address -> {
-                                            address.restart();
+                                            address.restartInitialRounds();
                                             scheduleNow(address.resource());
                                         }));
     }
@@ -176,15 +176,15 @@ final class AnnouncementScheduler implements AutoCloseable {
     }
 
     /** Returns the announcement status of an address; may be called on any thread. */
-    Optional<AnnouncementState.View> view(AddressResource address) {
-        return Optional.ofNullable(views.get(key(address)));
+    Optional<AnnouncementState.View> statusOf(AddressResource address) {
+        return Optional.ofNullable(views.get(addressKey(address)));
     }
 
-    private static String key(AddressResource address) {
+    private static String addressKey(AddressResource address) {
         return address.resource().text();
     }
 
-    private void forget(String key) {
+    private void removeAddressState(String key) {
         states.remove(key);
         views.remove(key);
         dueTimes.remove(key);
@@ -208,7 +208,7 @@ final class AnnouncementScheduler implements AutoCloseable {
 
     private void scheduleNow(AddressResource address) {
         Moment now = inputs.clock().get();
-        dueTimes.put(key(address), now);
+        dueTimes.put(addressKey(address), now);
         scheduleRound(now);
     }
 
@@ -237,11 +237,11 @@ final class AnnouncementScheduler implements AutoCloseable {
                         .toList();
         boolean allowed = inputs.mayAnnounce().getAsBoolean();
         if (allowed && !ready.isEmpty()) {
-            announce(ready);
+            announceAll(ready);
         }
         for (AnnouncementState address : ready) {
-            String key = key(address.resource());
-            publishView(key, address);
+            String key = addressKey(address.resource());
+            publishStatus(key, address);
             dueTimes.remove(key);
             (allowed ? address.nextDelay(inputs.refresh().get()) : Optional.of(RETRY_DELAY))
                     .ifPresent(delay -> dueTimes.put(key, now.plus(delay)));
@@ -249,13 +249,13 @@ final class AnnouncementScheduler implements AutoCloseable {
         dueTimes.values().stream().min(Comparator.naturalOrder()).ifPresent(this::scheduleRound);
     }
 
-    private void publishView(String key, AnnouncementState address) {
-        views.put(key, address.view());
+    private void publishStatus(String key, AnnouncementState address) {
+        views.put(key, address.currentStatus());
     }
 
     /**
      * Reorders the addresses and returns the new network state. It runs on the scheduler's thread,
-     * so that no address is modified after {@link #stop} has run for it.
+     * so that no address is modified after {@link #stopAnnouncing} has run for it.
      */
     private NetworkSnapshot moveBehindHostAddresses(
             Netlink netlink, NetworkSnapshot before, Collection<AnnouncementState> addresses)
@@ -273,7 +273,8 @@ final class AnnouncementScheduler implements AutoCloseable {
             Netlink netlink, NetworkSnapshot network, AnnouncementState address)
             throws IOException {
         Optional<AddressChange> change =
-                AddressOrder.reorder(netlink, network, address.resource(), inputs.isVirtualIp());
+                AddressOrder.moveBehindHostAddresses(
+                        netlink, network, address.resource(), inputs.isVirtualIp());
         if (change.isEmpty()) {
             return network;
         }
@@ -291,7 +292,7 @@ final class AnnouncementScheduler implements AutoCloseable {
     }
 
     /** Never throws, so that the next round is always scheduled. */
-    private void announce(List<AnnouncementState> ready) {
+    private void announceAll(List<AnnouncementState> ready) {
         try (Netlink netlink = Netlink.open();
                 Announcer announcer = new Announcer()) {
             NetworkSnapshot network =
@@ -300,21 +301,21 @@ final class AnnouncementScheduler implements AutoCloseable {
                     new HostAddresses(network.interfaces(), network.addresses());
             List<Runnable> checks = new ArrayList<>();
             for (AnnouncementState address : ready) {
-                announce(
+                announceAddress(
                         announcer,
                         address,
                         network,
-                        hostAddresses.occurrences(address.resource()),
+                        hostAddresses.findAssignedEntries(address.resource()),
                         checks);
             }
             // Announce all addresses before checking the first neighbour.
             checks.forEach(checkPool::execute);
         } catch (IOException | RuntimeException e) {
-            ready.forEach(address -> address.recordFailure(describe(e)));
+            ready.forEach(address -> address.recordFailure(describeException(e)));
         }
     }
 
-    private void announce(
+    private void announceAddress(
             Announcer announcer,
             AnnouncementState address,
             NetworkSnapshot network,
@@ -325,19 +326,19 @@ final class AnnouncementScheduler implements AutoCloseable {
         }
         try {
             for (InterfaceAddress entry : entries) {
-                announce(announcer, address, network, entry).ifPresent(checks::add);
+                announceOnInterface(announcer, address, network, entry).ifPresent(checks::add);
             }
         } catch (RuntimeException e) {
-            address.recordFailure(describe(e));
+            address.recordFailure(describeException(e));
         }
     }
 
-    private static String describe(Exception e) {
+    private static String describeException(Exception e) {
         return e.getMessage() == null ? e.toString() : e.getMessage();
     }
 
     /** Announces one address; returns the neighbour check if one is due. */
-    private Optional<Runnable> announce(
+    private Optional<Runnable> announceOnInterface(
             Announcer announcer,
             AnnouncementState address,
             NetworkSnapshot network,
@@ -364,7 +365,7 @@ final class AnnouncementScheduler implements AutoCloseable {
                 logAnnouncement(entry.address(), iface.get());
                 inputs.onAnnounced().accept(address.resource());
             }
-            Optional<Moment> roundsStartedAt = address.beginCheck();
+            Optional<Moment> roundsStartedAt = address.tryBeginNeighbourCheck();
             if (roundsStartedAt.isPresent()) {
                 Runnable check =
                         () ->
@@ -379,7 +380,7 @@ final class AnnouncementScheduler implements AutoCloseable {
                         () ->
                                 runGuarded(
                                         () ->
-                                                runNeighbourCheck(
+                                                runNeighbourCheckGuarded(
                                                         address, roundsStartedAt.get(), check)));
             }
         }
@@ -396,13 +397,13 @@ final class AnnouncementScheduler implements AutoCloseable {
     // ---- on a neighbour check thread ----
 
     /** Completes the check even if it throws, so that the next one can start. */
-    private void runNeighbourCheck(
+    private void runNeighbourCheckGuarded(
             AnnouncementState address, Moment roundsStartedAt, Runnable check) {
         try {
             check.run();
         } catch (RuntimeException e) {
             Moment now = inputs.clock().get();
-            execute(() -> address.recordCheckResults(roundsStartedAt, now, Map.of()));
+            execute(() -> address.recordNeighbourAnswers(roundsStartedAt, now, Map.of()));
             throw e;
         }
     }
@@ -417,7 +418,7 @@ final class AnnouncementScheduler implements AutoCloseable {
         Map<InetAddress, NeighbourCheck.Answer> answers = new LinkedHashMap<>();
         Collection<InetAddress> knownHosts =
                 network.isOnLoopback(entry) ? List.of() : inputs.knownHosts().get();
-        withRoutes(network, entry).neighbours(entry, knownHosts).stream()
+        withRoutesIfReadable(network, entry).onLinkNeighbours(entry, knownHosts).stream()
                 .limit(NEIGHBOURS_MAX)
                 .forEach(
                         neighbour ->
@@ -433,21 +434,22 @@ final class AnnouncementScheduler implements AutoCloseable {
         Optional<AddressProbe.Answer> conflict =
                 probeConflict
                         ? Optional.of(
-                                ConflictSearch.probeHeld(
+                                ConflictSearch.probeHeldAddress(
                                         network, iface, entry.address(), CONFLICT_TIMEOUT))
                         : Optional.empty();
         execute(
                 () -> {
-                    address.recordCheckResults(roundsStartedAt, now, answers);
+                    address.recordNeighbourAnswers(roundsStartedAt, now, answers);
                     conflict.ifPresent(answer -> recordConflict(address, answer, iface));
-                    if (states.get(key(address.resource())) == address) {
-                        publishView(key(address.resource()), address);
+                    if (states.get(addressKey(address.resource())) == address) {
+                        publishStatus(addressKey(address.resource()), address);
                     }
                 });
     }
 
     /** If the routes cannot be read, no gateway is checked. */
-    private static NetworkSnapshot withRoutes(NetworkSnapshot network, InterfaceAddress entry) {
+    private static NetworkSnapshot withRoutesIfReadable(
+            NetworkSnapshot network, InterfaceAddress entry) {
         try (Netlink netlink = Netlink.open()) {
             return network.withRoutes(netlink, List.of(entry.address()));
         } catch (IOException _) {

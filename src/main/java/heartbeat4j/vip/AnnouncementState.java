@@ -49,7 +49,7 @@ final class AnnouncementState {
                     iface, VipStatus.NOT_KEPT, "cannot renew the lease: " + renewalError, true);
         }
 
-        StatusDocument.Address row(
+        StatusDocument.Address toStatusRow(
                 AddressResource address, GroupName group, Optional<StatusDocument.Lease> lease) {
             return new StatusDocument.Address(
                     address.toString(),
@@ -83,7 +83,7 @@ final class AnnouncementState {
     }
 
     /** Restarts the initial rounds, as after a takeover. */
-    void restart() {
+    void restartInitialRounds() {
         round = 0;
         firstAnnouncedAt = Moment.NEVER;
         confirmedAfter = Optional.empty();
@@ -129,7 +129,7 @@ final class AnnouncementState {
     }
 
     /** Begins a neighbour check; returns empty while the previous one is running. */
-    Optional<Moment> beginCheck() {
+    Optional<Moment> tryBeginNeighbourCheck() {
         if (checking) {
             return Optional.empty();
         }
@@ -140,10 +140,10 @@ final class AnnouncementState {
     /**
      * Records the results of a neighbour check.
      *
-     * @param roundsStartedAt the result of {@link #beginCheck}; a check from before a restart of
-     *     the rounds is discarded
+     * @param roundsStartedAt the result of {@link #tryBeginNeighbourCheck}; a check from before a
+     *     restart of the rounds is discarded
      */
-    void recordCheckResults(
+    void recordNeighbourAnswers(
             Moment roundsStartedAt, Moment now, Map<InetAddress, NeighbourCheck.Answer> results) {
         checking = false;
         if (!roundsStartedAt.equals(firstAnnouncedAt)) {
@@ -168,12 +168,13 @@ final class AnnouncementState {
         return isNew;
     }
 
-    View view() {
+    View currentStatus() {
         if (!error.isEmpty()) {
-            return viewOf(duplicate ? VipStatus.CONFLICT : VipStatus.NOT_ANNOUNCED, error, true);
+            return buildStatus(
+                    duplicate ? VipStatus.CONFLICT : VipStatus.NOT_ANNOUNCED, error, true);
         }
         if (!conflictingMac.isEmpty()) {
-            return viewOf(
+            return buildStatus(
                     VipStatus.CONFLICT, "%s also answers for it".formatted(conflictingMac), true);
         }
         String times = "announced %dx".formatted(count);
@@ -181,40 +182,43 @@ final class AnnouncementState {
                 neighboursWithAnswer(NeighbourCheck.Answer.Misdirected.class);
         if (misdirected.isPresent()) {
             String format = "%s, not confirmed: %s sends to another host";
-            return viewOf(
+            return buildStatus(
                     VipStatus.NOT_CONFIRMED, format.formatted(times, misdirected.get()), true);
         }
         Optional<String> confirmed = neighboursWithAnswer(NeighbourCheck.Answer.Confirmed.class);
         if (confirmed.isPresent() && confirmedAfter.isPresent()) {
             String format = "%s, confirmed by %s after %d ms";
             long after = confirmedAfter.get().toMillis();
-            return viewOf(
+            return buildStatus(
                     VipStatus.CONFIRMED, format.formatted(times, confirmed.get(), after), false);
         }
-        return unconfirmedView(times);
+        return unconfirmedStatus(times);
     }
 
-    private View unconfirmedView(String times) {
+    private View unconfirmedStatus(String times) {
         Optional<String> silent = neighboursWithAnswer(NeighbourCheck.Answer.Silent.class);
         if (silent.isPresent()) {
             String format = "%s, not confirmed: %s does not answer";
-            return viewOf(VipStatus.NOT_CONFIRMED, format.formatted(times, silent.get()), true);
+            return buildStatus(
+                    VipStatus.NOT_CONFIRMED, format.formatted(times, silent.get()), true);
         }
         Optional<String> unproven = neighboursWithAnswer(NeighbourCheck.Answer.Unproven.class);
         if (unproven.isPresent()) {
             String format = "%s, not confirmed: %s does not answer pings";
-            return viewOf(VipStatus.NOT_CONFIRMED, format.formatted(times, unproven.get()), false);
+            return buildStatus(
+                    VipStatus.NOT_CONFIRMED, format.formatted(times, unproven.get()), false);
         }
         for (NeighbourCheck.Answer answer : answers.values()) {
             if (answer instanceof NeighbourCheck.Answer.Failed(String reason)) {
-                return viewOf(VipStatus.NOT_CONFIRMED, times + ", not confirmed: " + reason, true);
+                return buildStatus(
+                        VipStatus.NOT_CONFIRMED, times + ", not confirmed: " + reason, true);
             }
         }
         String suffix =
                 checking
                         ? ", checking the neighbours"
                         : ", not confirmed: no gateway, ping node or live peer in its subnet";
-        return viewOf(VipStatus.ANNOUNCED, times + suffix, false);
+        return buildStatus(VipStatus.ANNOUNCED, times + suffix, false);
     }
 
     private Optional<String> neighboursWithAnswer(Class<? extends NeighbourCheck.Answer> kind) {
@@ -226,7 +230,7 @@ final class AnnouncementState {
         return names.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", names));
     }
 
-    private View viewOf(VipStatus state, String reason, boolean attention) {
+    private View buildStatus(VipStatus state, String reason, boolean attention) {
         return new View(iface, state, reason, attention);
     }
 }

@@ -58,24 +58,26 @@ public final class KernelLeases {
     public KernelLeases(DaemonContext context, VipManager vipManager) {
         this.context = context;
         this.vipManager = vipManager;
-        this.renewer = new LeaseRenewer(this::onRenewed, Netlink::open, context::enableRealtime);
+        this.renewer =
+                new LeaseRenewer(
+                        this::onRenewed, Netlink::open, context::makeCurrentThreadRealtime);
     }
 
     /** Finds the addresses that the previous daemon left, before the first heartbeat. */
-    public List<AddressEvent> adopt(List<Group> leftoverGroups) {
+    public List<AddressEvent> adoptLeftoverAddresses(List<Group> leftoverGroups) {
         Configuration configuration = context.configuration();
         AddressAdoption adoption =
                 AddressAdoption.adopt(
                         leftoverGroups.stream()
                                 .flatMap(group -> vipManager.resolve(group).stream())
-                                .filter(this::supportsLease)
+                                .filter(this::scriptSupportsLease)
                                 .toList(),
-                        configuration.lease().seconds(configuration.timing()));
+                        configuration.lease().effectiveSeconds(configuration.timing()));
         adoption.errors().forEach(error -> context.log(ERROR, error));
         List<AddressEvent> events = new ArrayList<>();
         for (Group group : leftoverGroups) {
             List<Vip> found =
-                    vips(
+                    toVips(
                             vipManager.resolve(group).stream()
                                     .filter(adoption.found()::contains)
                                     .toList());
@@ -84,10 +86,10 @@ public final class KernelLeases {
         return events;
     }
 
-    private boolean supportsLease(AddressResource address) {
-        return context.scripts().locate(address.resource().script())
+    private boolean scriptSupportsLease(AddressResource address) {
+        return context.scriptLocator().locate(address.resource().script())
                         instanceof ScriptLocator.Located.Found(Path script)
-                && AddressResource.supportsVariables(script);
+                && AddressResource.scriptSupportsAddressVariables(script);
     }
 
     public void onHeartbeatSent(Moment now, OptionalInt lease) {
@@ -131,24 +133,24 @@ public final class KernelLeases {
     private void onRenewed(LeaseRenewer.Result result) {
         Map<String, String> refused = new TreeMap<>();
         result.refused()
-                .forEach((address, reason) -> refused.put(VipManager.vip(address).id(), reason));
+                .forEach((address, reason) -> refused.put(VipManager.toVip(address).id(), reason));
         AddressEvent event =
                 new AddressEvent.Renewed(
-                        result.at(), vips(result.renewed()), vips(result.missing()), refused);
-        context.loop()
-                .postAsync(
+                        result.at(), toVips(result.renewed()), toVips(result.missing()), refused);
+        context.eventLoop()
+                .postWithoutBlocking(
                         engine -> {
                             result.errors().forEach(error -> context.log(ERROR, error));
                             engine.onAddressEvent(context.now(), event);
                         });
     }
 
-    private static List<Vip> vips(Collection<AddressResource> resources) {
-        return resources.stream().map(VipManager::vip).toList();
+    private static List<Vip> toVips(Collection<AddressResource> resources) {
+        return resources.stream().map(VipManager::toVip).toList();
     }
 
     /** Extends the leases for a planned restart; blocks until the kernel has done so. */
-    public void extend(AddressAction.Extend command) {
+    public void extendForRestart(AddressAction.Extend command) {
         CompletableFuture<LeaseRenewer.Result> done = new CompletableFuture<>();
         renewer.submit(
                 new LeaseRenewer.Request.Extend(
@@ -165,7 +167,7 @@ public final class KernelLeases {
         }
     }
 
-    public void drop(AddressAction.Drop command) {
+    public void removeAddresses(AddressAction.Drop command) {
         renewer.submit(new LeaseRenewer.Request.Drop(vipManager.resolve(command.vips())));
     }
 
@@ -175,16 +177,17 @@ public final class KernelLeases {
             InterfaceAddress gone,
             String interfaceName,
             List<InterfaceState> interfaces) {
-        reportRemoved(engine, interfaceName, it -> matches(it, gone, interfaces));
+        reportRemovedVips(engine, interfaceName, it -> isEntryOfResource(it, gone, interfaces));
     }
 
     /** The kernel has exactly these addresses; notifications may have been lost. */
-    public void reconcile(
+    public void reportMissingAddresses(
             Engine engine, List<InterfaceAddress> all, List<InterfaceState> interfaces) {
-        reportRemoved(engine, "its interface", it -> it.occurrences(interfaces, all).isEmpty());
+        reportRemovedVips(
+                engine, "its interface", it -> it.findAssignedEntries(interfaces, all).isEmpty());
     }
 
-    private void reportRemoved(
+    private void reportRemovedVips(
             Engine engine, String interfaceName, Predicate<AddressResource> gone) {
         List<Vip> vips =
                 engine.managedAddresses().stream()
@@ -197,7 +200,7 @@ public final class KernelLeases {
      * Records that this daemon adds the address, so that it is not attributed to another program.
      * The kernel's notification may arrive after the address has been stopped again.
      */
-    public void expectAdded(AddressResource address) {
+    public void expectOwnAddition(AddressResource address) {
         expectedAdditions.add(address.address());
     }
 
@@ -212,12 +215,12 @@ public final class KernelLeases {
         }
         boolean foreign = false;
         for (AddressResource it : vipManager.resourcesWithAddress(address.address())) {
-            if (engine.addressStatus(VipManager.vip(it))
+            if (engine.addressStatus(VipManager.toVip(it))
                     .filter(AddressStatus::managed)
                     .isPresent()) {
                 return;
             }
-            foreign |= matches(it, address, interfaces) && supportsLease(it);
+            foreign |= isEntryOfResource(it, address, interfaces) && scriptSupportsLease(it);
         }
         if (foreign) {
             context.log(
@@ -228,10 +231,10 @@ public final class KernelLeases {
         }
     }
 
-    private static boolean matches(
+    private static boolean isEntryOfResource(
             AddressResource resource, InterfaceAddress address, List<InterfaceState> interfaces) {
         return resource.address().equals(address.address())
-                && !resource.occurrences(interfaces, List.of(address)).isEmpty();
+                && !resource.findAssignedEntries(interfaces, List.of(address)).isEmpty();
     }
 
     public void close() {

@@ -43,14 +43,14 @@ public final class KnownInterfaces {
         return List.copyOf(states.values());
     }
 
-    public String name(InterfaceAddress address) {
+    public String interfaceNameOf(InterfaceAddress address) {
         return Optional.ofNullable(states.get(address.index()))
                 .map(InterfaceState::name)
                 .orElse("an interface");
     }
 
     /** Whether the interface has been up since the daemon started. */
-    public boolean wasUp(InterfaceState state) {
+    public boolean wasUpSinceStartup(InterfaceState state) {
         return wereUp.contains(state.index());
     }
 
@@ -62,8 +62,8 @@ public final class KnownInterfaces {
     public Optional<String> adminDownReason(AddressResource address) {
         return address.interfaceName()
                 .flatMap(name -> InterfaceState.findByName(name, states.values()))
-                .map(state -> state.ipInterface(states.values()))
-                .filter(state -> !state.up() && wasUp(state))
+                .map(state -> state.topmostMasterOrSelf(states.values()))
+                .filter(state -> !state.up() && wasUpSinceStartup(state))
                 .map("%s was set down (ip link set %1$s up)"::formatted);
     }
 }

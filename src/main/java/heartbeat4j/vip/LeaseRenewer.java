@@ -156,9 +156,10 @@ public final class LeaseRenewer {
 
     private void execute(Netlink netlink, Request request) {
         switch (request) {
-            case Request.Refresh refresh -> listener.accept(refresh(netlink, refresh));
-            case Request.Extend extend -> extend.done().complete(extend(netlink, extend));
-            case Request.Drop(List<AddressResource> addresses) -> drop(netlink, addresses);
+            case Request.Refresh refresh -> listener.accept(renewAfterHeartbeat(netlink, refresh));
+            case Request.Extend extend -> extend.done().complete(extendForRestart(netlink, extend));
+            case Request.Drop(List<AddressResource> addresses) ->
+                    deleteAddresses(netlink, addresses);
         }
     }
 
@@ -173,22 +174,22 @@ public final class LeaseRenewer {
         }
     }
 
-    private Result refresh(Netlink netlink, Request.Refresh request) {
+    private Result renewAfterHeartbeat(Netlink netlink, Request.Refresh request) {
         Moment begin = BootClock.now();
-        if (lifetime(request, begin).isEmpty() || outlastsLateRenewal(request, begin)) {
+        if (lifetimeToGrant(request, begin).isEmpty() || isLateRenewalRedundant(request, begin)) {
             return new Result(
                     begin, Set.of(), Set.of(), Map.of(), takeOverdueErrors(request, begin));
         }
         boolean finite = !request.lifetime().isForever();
         Result result =
-                refresh(
+                renewWithRetry(
                         netlink,
                         request.addresses(),
                         request.added(),
                         finite,
-                        () -> lifetime(request, BootClock.now()));
+                        () -> lifetimeToGrant(request, BootClock.now()));
         validUntil =
-                lifetime(request, BootClock.now())
+                lifetimeToGrant(request, BootClock.now())
                         .filter(_ -> finite && result.errors().isEmpty())
                         .map(given -> begin.plus(Duration.ofSeconds(given.validSeconds())));
         if (!finite) {
@@ -212,20 +213,20 @@ public final class LeaseRenewer {
     }
 
     /** Whether the addresses already outlast what this late renewal would give them. */
-    private boolean outlastsLateRenewal(Request.Refresh request, Moment now) {
+    private boolean isLateRenewalRedundant(Request.Refresh request, Moment now) {
         Moment next =
-                lifetime(request, now)
+                lifetimeToGrant(request, now)
                         .map(given -> now.plus(Duration.ofSeconds(given.validSeconds())))
                         .orElse(now);
-        return isLate(request, now)
+        return isRenewalLate(request, now)
                 && locatedEntries.keySet().containsAll(request.addresses())
                 && validUntil.filter(until -> until.hasReached(next)).isPresent();
     }
 
     /** The full lease, or its remainder if the renewal runs late after its heartbeat. */
-    private static Optional<Lifetime> lifetime(Request.Refresh request, Moment now) {
+    private static Optional<Lifetime> lifetimeToGrant(Request.Refresh request, Moment now) {
         Lifetime fullLifetime = request.lifetime();
-        if (fullLifetime.isForever() || !isLate(request, now)) {
+        if (fullLifetime.isForever() || !isRenewalLate(request, now)) {
             return Optional.of(fullLifetime);
         }
         Duration allowed =
@@ -234,13 +235,13 @@ public final class LeaseRenewer {
         return Lifetime.ofRemaining(allowed.minus(now.since(request.heartbeat())));
     }
 
-    private static boolean isLate(Request.Refresh request, Moment now) {
+    private static boolean isRenewalLate(Request.Refresh request, Moment now) {
         return now.since(request.heartbeat()).compareTo(AddressLease.RENEWAL_DELAY_MAX) > 0;
     }
 
-    private Result extend(Netlink netlink, Request.Extend request) {
+    private Result extendForRestart(Netlink netlink, Request.Extend request) {
         Result result =
-                refresh(
+                renewWithRetry(
                         netlink,
                         request.addresses(),
                         Set.of(),
@@ -266,20 +267,20 @@ public final class LeaseRenewer {
      * @param finite whether the lifetime is finite
      * @param lifetime evaluated for each address, because this thread may stall in between
      */
-    private Result refresh(
+    private Result renewWithRetry(
             Netlink netlink,
             List<AddressResource> addresses,
             Set<AddressResource> added,
             boolean finite,
             Supplier<Optional<Lifetime>> lifetime) {
-        Result first = refreshLocated(netlink, addresses, added, finite, lifetime);
+        Result first = locateAndRenew(netlink, addresses, added, finite, lifetime);
         // A missing address may have been restored on another interface, so locate it again.
         return first.missing().isEmpty()
                 ? first
-                : refreshLocated(netlink, addresses, added, finite, lifetime);
+                : locateAndRenew(netlink, addresses, added, finite, lifetime);
     }
 
-    private Result refreshLocated(
+    private Result locateAndRenew(
             Netlink netlink,
             List<AddressResource> addresses,
             Set<AddressResource> added,
@@ -287,7 +288,7 @@ public final class LeaseRenewer {
             Supplier<Optional<Lifetime>> lifetime) {
         List<String> errors = new ArrayList<>();
         locatedEntries.keySet().retainAll(new HashSet<>(addresses));
-        Optional<String> lookupError = locate(netlink, addresses, finite);
+        Optional<String> lookupError = locateNewAddresses(netlink, addresses, finite);
         lookupError.ifPresent(errors::add);
         Set<AddressResource> renewed = new HashSet<>();
         Set<AddressResource> missing = new HashSet<>(lookupError.isEmpty() ? added : Set.of());
@@ -301,7 +302,7 @@ public final class LeaseRenewer {
                     // delay.
                     return new Result(BootClock.now(), renewed, missing, refused, errors);
                 }
-                switch (netlink.refresh(entry.withLifetime(next.get()))) {
+                switch (netlink.refreshAddressLifetime(entry.withLifetime(next.get()))) {
                     case AddressChange.Made _, AddressChange.AlreadyThere _ -> renewed.add(address);
                     case AddressChange.NotThere _ -> missing.add(address);
                     case AddressChange.Refused(String reason) -> refused.put(address, reason);
@@ -315,24 +316,24 @@ public final class LeaseRenewer {
     }
 
     /** Locates the addresses whose interface is not known yet; returns the error, if any. */
-    private Optional<String> locate(
+    private Optional<String> locateNewAddresses(
             Netlink netlink, List<AddressResource> addresses, boolean finite) {
         if (locatedEntries.keySet().containsAll(addresses)) {
             return Optional.empty();
         }
-        if (netlink.interfaces()
+        if (netlink.listInterfaces()
                         instanceof NetlinkAnswer.Success<List<InterfaceState>>(var interfaces)
-                && netlink.addresses()
+                && netlink.listAddresses()
                         instanceof NetlinkAnswer.Success<List<InterfaceAddress>>(var all)) {
             HostAddresses hostAddresses = new HostAddresses(interfaces, all);
             for (AddressResource address : addresses) {
-                List<InterfaceAddress> found = hostAddresses.occurrences(address);
+                List<InterfaceAddress> found = hostAddresses.findAssignedEntries(address);
                 if (!found.isEmpty() && !locatedEntries.containsKey(address)) {
                     locatedEntries.put(
                             address, finite ? detachPrefixRoutes(netlink, found) : found);
                 }
             }
-            locatedEntries.values().forEach(found -> promoteSecondaries(netlink, found));
+            locatedEntries.values().forEach(found -> enablePromoteSecondaries(netlink, found));
             return Optional.empty();
         }
         return Optional.of("cannot list the addresses through netlink");
@@ -344,18 +345,18 @@ public final class LeaseRenewer {
     }
 
     /** Enables promote_secondaries, or an expiring address would remove others of its subnet. */
-    private void promoteSecondaries(Netlink netlink, List<InterfaceAddress> found) {
+    private void enablePromoteSecondaries(Netlink netlink, List<InterfaceAddress> found) {
         for (InterfaceAddress entry : found) {
             if (entry.isIpv4() && promoted.add(entry.index())) {
-                netlink.promoteSecondaries(entry.index());
+                netlink.enablePromoteSecondaries(entry.index());
             }
         }
     }
 
-    private void drop(Netlink netlink, List<AddressResource> addresses) {
-        locate(netlink, addresses, false);
+    private void deleteAddresses(Netlink netlink, List<AddressResource> addresses) {
+        locateNewAddresses(netlink, addresses, false);
         for (AddressResource address : addresses) {
-            locatedEntries.getOrDefault(address, List.of()).forEach(netlink::delete);
+            locatedEntries.getOrDefault(address, List.of()).forEach(netlink::deleteAddress);
         }
         locatedEntries.clear();
     }

@@ -35,35 +35,37 @@ public final class StrandedAddresses {
      *
      * @param before the interfaces before the change
      */
-    public void remove(List<Vip> managed, List<InterfaceState> before) {
+    public void startRemoval(List<Vip> managed, List<InterfaceState> before) {
         List<AddressResource> addresses = vipManager.resolve(managed);
         if (!addresses.isEmpty()) {
             Thread.ofPlatform()
                     .daemon()
                     .name("stranded addresses")
-                    .start(() -> removeAll(addresses, before));
+                    .start(() -> findAndRemove(addresses, before));
         }
     }
 
-    private void removeAll(List<AddressResource> addresses, List<InterfaceState> before) {
+    private void findAndRemove(List<AddressResource> addresses, List<InterfaceState> before) {
         try (Netlink netlink = Netlink.open()) {
             NetworkSnapshot network = NetworkSnapshot.read(netlink);
             for (AddressResource address : addresses) {
-                List<InterfaceAddress> current = network.occurrences(address);
-                for (InterfaceAddress entry : address.occurrences(before, network.addresses())) {
+                List<InterfaceAddress> current = network.findAssignedEntries(address);
+                for (InterfaceAddress entry :
+                        address.findAssignedEntries(before, network.addresses())) {
                     if (!current.contains(entry)
                             || network.interfaceOf(entry)
-                                    .filter(InterfaceState::isPort)
+                                    .filter(InterfaceState::isBridgeOrBondPort)
                                     .isPresent()) {
                         delete(netlink, entry);
                     }
                 }
                 // The kernel's notification from a former master matches no resource.
-                if (current.isEmpty() && hadMaster(address, before)) {
+                if (current.isEmpty() && wasOnBridgeOrBondPort(address, before)) {
                     var event =
                             new AddressEvent.Removed(
-                                    List.of(VipManager.vip(address)), "its former bridge or bond");
-                    context.loop().post(engine -> engine.onAddressEvent(context.now(), event));
+                                    List.of(VipManager.toVip(address)),
+                                    "its former bridge or bond");
+                    context.eventLoop().post(engine -> engine.onAddressEvent(context.now(), event));
                 }
             }
         } catch (IOException e) {
@@ -73,9 +75,9 @@ public final class StrandedAddresses {
 
     private void delete(Netlink netlink, InterfaceAddress entry) {
         if (entry.isIpv4()) {
-            netlink.promoteSecondaries(entry.index());
+            netlink.enablePromoteSecondaries(entry.index());
         }
-        switch (netlink.delete(entry)) {
+        switch (netlink.deleteAddress(entry)) {
             case AddressChange.Made _ ->
                     context.log(
                             WARN,
@@ -86,10 +88,11 @@ public final class StrandedAddresses {
         }
     }
 
-    private static boolean hadMaster(AddressResource address, List<InterfaceState> before) {
+    private static boolean wasOnBridgeOrBondPort(
+            AddressResource address, List<InterfaceState> before) {
         return address.interfaceName()
                 .flatMap(name -> InterfaceState.findByName(name, before))
-                .filter(InterfaceState::isPort)
+                .filter(InterfaceState::isBridgeOrBondPort)
                 .isPresent();
     }
 }

@@ -90,7 +90,7 @@ public final class VipManager implements AutoCloseable {
                                 context::now,
                                 this::hasRecentHeartbeat,
                                 () -> configuration.addressRules().announceRefresh(),
-                                this::knownHosts,
+                                this::pingAndPeerAddresses,
                                 context::isVirtualIp,
                                 address -> announced.accept(address.resource()),
                                 context::log));
@@ -111,46 +111,48 @@ public final class VipManager implements AutoCloseable {
                         ? configuration.groups().stream().flatMap(g -> resolve(g).stream()).toList()
                         : List.of();
         nextScriptCheck = Moment.LONG_AGO;
-        refreshMacs();
+        scheduleMacRefresh();
     }
 
-    private void refreshMacs() {
-        refreshMacs(Duration.ZERO);
+    private void scheduleMacRefresh() {
+        scheduleMacRefresh(Duration.ZERO);
     }
 
     /** Rereads the MAC addresses after a delay; calls during the delay are coalesced. */
-    private void refreshMacs(Duration delay) {
+    private void scheduleMacRefresh(Duration delay) {
         if (!configured.isEmpty() && macRefreshPending.compareAndSet(false, true)) {
             CompletableFuture.delayedExecutor(
                             delay.toNanos(), TimeUnit.NANOSECONDS, prober.executor())
                     .execute(
                             () -> {
                                 macRefreshPending.set(false);
-                                macs = PeerEndpoints.advertise(ConflictSearch.macs(configured));
+                                macs =
+                                        PeerEndpoints.macAddressFields(
+                                                ConflictSearch.readInterfaceMacs(configured));
                             });
         }
     }
 
     /** Handles an event from {@code NetworkEventDispatcher}. */
-    public void handle(NetworkEvent event) {
+    public void onNetworkEvent(NetworkEvent event) {
         switch (event) {
             case NetworkEvent.Resync _,
                     NetworkEvent.MacChanged _,
                     NetworkEvent.MasterChanged _,
                     NetworkEvent.InterfaceUp _,
                     NetworkEvent.InterfaceRenamed _ -> {
-                refreshMacs();
-                announcements.restart(_ -> true);
+                scheduleMacRefresh();
+                announcements.restartInitialRounds(_ -> true);
             }
             case NetworkEvent.AddressAdded(var entry) -> {
                 if (pendingAdditions.isEmpty()) {
-                    context.loop().postAsync(_ -> handleAdded());
+                    context.eventLoop().postWithoutBlocking(_ -> handleAddedAddresses());
                 }
                 pendingAdditions.add(entry.address());
             }
             case NetworkEvent.AddressChanged(var before, var after) -> {
                 if (before.isUsable() != after.isUsable()) {
-                    announcements.restart(a -> a.address().equals(after.address()));
+                    announcements.restartInitialRounds(a -> a.address().equals(after.address()));
                 }
             }
             case NetworkEvent.AddressRemoved _,
@@ -161,11 +163,11 @@ public final class VipManager implements AutoCloseable {
     }
 
     /** Handles added addresses in one batch, since a takeover adds hundreds. */
-    private void handleAdded() {
+    private void handleAddedAddresses() {
         Set<InetAddress> all = Set.copyOf(pendingAdditions);
         pendingAdditions.clear();
-        refreshMacs(ADD_BATCH_DELAY);
-        announcements.restart(a -> all.contains(a.address()));
+        scheduleMacRefresh(ADD_BATCH_DELAY);
+        announcements.restartInitialRounds(a -> all.contains(a.address()));
         if (all.stream().anyMatch(it -> it instanceof Inet4Address && !context.isVirtualIp(it))) {
             announcements.moveBehindHostAddresses();
         }
@@ -189,7 +191,7 @@ public final class VipManager implements AutoCloseable {
         return vips.stream().map(this::resolve).toList();
     }
 
-    public static Vip vip(AddressResource address) {
+    public static Vip toVip(AddressResource address) {
         return Vip.of(address.resource(), address.toString());
     }
 
@@ -206,7 +208,7 @@ public final class VipManager implements AutoCloseable {
     }
 
     /** Reads source addresses of heartbeats; skips one whose scope has ceased to exist. */
-    public static List<InetAddress> parseSources(List<String> sources) {
+    public static List<InetAddress> parseSourceAddresses(List<String> sources) {
         List<InetAddress> parsed = new ArrayList<>();
         for (String source : sources) {
             try {
@@ -218,14 +220,14 @@ public final class VipManager implements AutoCloseable {
         return parsed;
     }
 
-    public void probe(AddressAction.Probe probe) {
-        prober.probe(probe, resolve(probe.vips()));
+    public void startConflictProbe(AddressAction.Probe probe) {
+        prober.startProbe(probe, resolve(probe.vips()));
     }
 
     /**
      * The script environment, which disables the script's announcements if the daemon sends them.
      */
-    public Map<String, String> environment(
+    public Map<String, String> scriptEnvironment(
             Optional<AddressResource> address, Map<String, String> baseEnvironment) {
         if (!canAnnounce || address.isEmpty()) {
             return baseEnvironment;
@@ -252,14 +254,14 @@ public final class VipManager implements AutoCloseable {
         if (address.address() instanceof Inet4Address) {
             announce.accept(Optional.empty());
         } else {
-            prober.awaitUsable(address, force, announce);
+            prober.awaitUsableAsync(address, force, announce);
         }
     }
 
     /** Starts announcing the addresses; thread-safe. */
     public void startAnnouncing(List<AddressResource> addresses) {
         if (canAnnounce && !addresses.isEmpty()) {
-            announcements.start(addresses);
+            announcements.startAnnouncing(addresses);
         }
     }
 
@@ -267,10 +269,11 @@ public final class VipManager implements AutoCloseable {
     public void stopAnnouncing(List<Resource> resources, Runnable callback) {
         List<AddressResource> addresses =
                 resources.stream().flatMap(r -> resolve(r).stream()).toList();
-        announcements.stop(addresses, () -> context.loop().post(_ -> callback.run()));
+        announcements.stopAnnouncing(
+                addresses, () -> context.eventLoop().post(_ -> callback.run()));
     }
 
-    public void announce(AddressAction.Announce command) {
+    public void updateAnnouncedAddresses(AddressAction.Announce command) {
         if (canAnnounce) {
             List<AddressResource> all = new ArrayList<>(resolve(command.active()));
             startAnnouncing(List.copyOf(all));
@@ -289,15 +292,15 @@ public final class VipManager implements AutoCloseable {
             boolean several =
                     configuration.groups().stream().anyMatch(it -> resolve(it).size() > 1);
             nextScriptCheck = several ? lastHeartbeat.plus(SCRIPT_CHECK_INTERVAL) : Moment.NEVER;
-            reportBuiltIn();
+            reportUnmodifiedScripts();
         }
     }
 
     /** Live peers are among the neighbours that confirm an announcement. */
-    public void observePeers(List<Peer> peers) {
+    public void recordLivePeerAddresses(List<Peer> peers) {
         List<String> sources = new ArrayList<>();
         for (Peer peer : peers) {
-            if (peer.isAlive() && !peer.hasDeparted()) {
+            if (peer.isAlive() && !peer.hasShutDownCleanly()) {
                 sources.addAll(peer.endpoints().sources());
             }
         }
@@ -305,12 +308,14 @@ public final class VipManager implements AutoCloseable {
     }
 
     /** Reports the unmodified scripts to the core; all others run in haresources order. */
-    private void reportBuiltIn() {
+    private void reportUnmodifiedScripts() {
         BuiltInAddresses current =
                 new BuiltInAddresses(unmodifiedScripts(false), unmodifiedScripts(true));
         if (!current.equals(builtIn)) {
             builtIn = current;
-            context.loop().postAsync(engine -> engine.setBuiltInAddresses(context.now(), current));
+            context.eventLoop()
+                    .postWithoutBlocking(
+                            engine -> engine.setBuiltInAddresses(context.now(), current));
         }
     }
 
@@ -319,7 +324,7 @@ public final class VipManager implements AutoCloseable {
                 .filter(_ -> canAnnounce)
                 .filter(
                         name ->
-                                context.scripts().locate(name)
+                                context.scriptLocator().locate(name)
                                                 instanceof ScriptLocator.Located.Found(var script)
                                         && AddressScripts.isAsShipped(script, v6))
                 .toList();
@@ -336,7 +341,7 @@ public final class VipManager implements AutoCloseable {
     }
 
     /** The ping nodes and live peers, which may confirm an announcement; thread-safe. */
-    private Collection<InetAddress> knownHosts() {
+    private Collection<InetAddress> pingAndPeerAddresses() {
         Configuration current = configuration;
         Set<InetAddress> all = new LinkedHashSet<>();
         for (MediumConfig medium : current.media()) {
@@ -352,29 +357,29 @@ public final class VipManager implements AutoCloseable {
                         MediumConfig.PingGroup _ -> {}
             }
         }
-        all.addAll(parseSources(livePeers));
+        all.addAll(parseSourceAddresses(livePeers));
         return all;
     }
 
     /** The heartbeat fields that advertise this node's MAC addresses. */
-    public List<Message.Text> heartbeatFields() {
+    public List<Message.Text> macHeartbeatFields() {
         return macs;
     }
 
     // ---- status ----
 
     /** The virtual IPs that this host has or is adding, in haresources order. */
-    public List<StatusDocument.Address> view(Engine engine) {
+    public List<StatusDocument.Address> statusRows(Engine engine) {
         List<StatusDocument.Address> rows = new ArrayList<>();
         for (Group group : configuration.groups()) {
             for (AddressResource address : resolve(group)) {
-                Optional<AddressStatus> status = engine.addressStatus(vip(address));
+                Optional<AddressStatus> status = engine.addressStatus(toVip(address));
                 Optional<AnnouncementState.View> announced =
                         status.flatMap(AddressStatus::skipped)
-                                .map(VipManager::skippedView)
-                                .or(() -> announcements.view(address));
+                                .map(VipManager::skippedAddressStatus)
+                                .or(() -> announcements.statusOf(address));
                 Optional<StatusDocument.Lease> lease =
-                        status.filter(AddressStatus::managed).map(this::lease);
+                        status.filter(AddressStatus::managed).map(this::leaseStatus);
                 if (announced.isPresent() || lease.isPresent()) {
                     AnnouncementState.View view =
                             announced.orElse(canAnnounce ? AnnouncementState.STARTING : BY_SCRIPT);
@@ -382,19 +387,19 @@ public final class VipManager implements AutoCloseable {
                     rows.add(
                             refused.map(view::withRenewalError)
                                     .orElse(view)
-                                    .row(address, group.name(), lease));
+                                    .toStatusRow(address, group.name(), lease));
                 }
             }
         }
         return rows;
     }
 
-    private static AnnouncementState.View skippedView(String reason) {
+    private static AnnouncementState.View skippedAddressStatus(String reason) {
         return new AnnouncementState.View(
                 "", VipStatus.MISSING, "its group runs without it: " + reason, true);
     }
 
-    private StatusDocument.Lease lease(AddressStatus status) {
+    private StatusDocument.Lease leaseStatus(AddressStatus status) {
         return new StatusDocument.Lease(
                 status.leaseSeconds(),
                 status.renewedAt().map(at -> context.now().since(at).toMillis()),

@@ -42,56 +42,60 @@ final class AdminFields {
         List<String> states = new ArrayList<>();
         report.transitions().forEach((group, state) -> states.add(group + " " + state.name()));
         fields.add(Field.text("h4j_admin", report.digest()));
-        write("h4j_details", report.detailsDigest().stream().toList(), fields);
+        writeListIfNotEmpty("h4j_details", report.detailsDigest().stream().toList(), fields);
         List<AdminSetting> settings = report.settings();
-        write("h4j_settings", settings.stream().map(AdminSetting::formatRow).toList(), fields);
-        write("h4j_follows", settings.stream().map(AdminSetting::formatResources).toList(), fields);
+        writeListIfNotEmpty(
+                "h4j_settings", settings.stream().map(AdminSetting::formatRow).toList(), fields);
+        writeListIfNotEmpty(
+                "h4j_follows",
+                settings.stream().map(AdminSetting::formatResources).toList(),
+                fields);
         if (!report.history().equals(SettingHistory.NONE)) {
             fields.add(Field.text("h4j_history", report.history().formatRow()));
         }
-        write("h4j_unprobed", report.unprobedOwned(), fields);
-        write("h4j_probing", report.unprobedOthers(), fields);
-        write("h4j_states", states, fields);
+        writeListIfNotEmpty("h4j_unprobed", report.unprobedOwned(), fields);
+        writeListIfNotEmpty("h4j_probing", report.unprobedOthers(), fields);
+        writeListIfNotEmpty("h4j_states", states, fields);
     }
 
-    private static void write(String name, List<String> items, List<Field> fields) {
+    private static void writeListIfNotEmpty(String name, List<String> items, List<Field> fields) {
         if (!items.isEmpty()) {
             fields.add(Field.text(name, String.join(" ", items)));
         }
     }
 
     static Optional<AdminReport> read(FieldMap map) {
-        return map.text("h4j_admin")
+        return map.optionalText("h4j_admin")
                 .map(
                         digest ->
                                 new AdminReport(
                                         digest,
-                                        map.text("h4j_details"),
+                                        map.optionalText("h4j_details"),
                                         readSettings(map),
                                         readHistory(map),
                                         readChecksums(map, "h4j_unprobed"),
                                         readChecksums(map, "h4j_probing"),
-                                        readStates(map)));
+                                        readGroupStates(map)));
     }
 
     private static List<AdminSetting> readSettings(FieldMap map) {
         List<String> tokens = readTokens(map, "h4j_settings", ROW_TOKENS);
         List<String> resourceTokens = readTokens(map, "h4j_follows", 1);
         if (!resourceTokens.isEmpty() && resourceTokens.size() * ROW_TOKENS != tokens.size()) {
-            map.fail("h4j_follows does not match h4j_settings");
+            map.recordError("h4j_follows does not match h4j_settings");
             return List.of();
         }
         List<AdminSetting> settings = new ArrayList<>();
         for (int i = 0; i < tokens.size(); i += ROW_TOKENS) {
             Optional<List<String>> resources =
-                    map.parse(
+                    map.parseCached(
                             RESOURCES_PARSER,
                             resourceTokens.isEmpty() ? "-" : resourceTokens.get(i / ROW_TOKENS));
             if (resources.isEmpty()) {
-                map.fail("h4j_follows is not a list of checksums");
+                map.recordError("h4j_follows is not a list of checksums");
             }
             // Skip kinds that a later release may add; its heartbeat must still be accepted.
-            map.parse(SETTING_PARSER, String.join(" ", tokens.subList(i, i + ROW_TOKENS)))
+            map.parseCached(SETTING_PARSER, String.join(" ", tokens.subList(i, i + ROW_TOKENS)))
                     .flatMap(it -> resources.map(it::withResources))
                     .ifPresent(settings::add);
         }
@@ -99,10 +103,10 @@ final class AdminFields {
     }
 
     private static SettingHistory readHistory(FieldMap map) {
-        Optional<String> row = map.text("h4j_history");
+        Optional<String> row = map.optionalText("h4j_history");
         Optional<SettingHistory> history = row.flatMap(SettingHistory::parse);
         if (row.isPresent() && history.isEmpty()) {
-            map.fail("h4j_history is not a list of versions");
+            map.recordError("h4j_history is not a list of versions");
         }
         return history.orElse(SettingHistory.NONE);
     }
@@ -110,12 +114,12 @@ final class AdminFields {
     private static List<String> readChecksums(FieldMap map, String name) {
         List<String> checksums = readTokens(map, name, 1);
         if (!checksums.isEmpty() && !checksums.stream().allMatch(CHECKSUM.asMatchPredicate())) {
-            map.fail(name + " is not a list of checksums");
+            map.recordError(name + " is not a list of checksums");
         }
         return checksums;
     }
 
-    private static SortedMap<String, GroupState> readStates(FieldMap map) {
+    private static SortedMap<String, GroupState> readGroupStates(FieldMap map) {
         List<String> tokens = readTokens(map, "h4j_states", 2);
         SortedMap<String, GroupState> states = new TreeMap<>();
         for (int i = 0; i < tokens.size(); i += 2) {
@@ -130,9 +134,9 @@ final class AdminFields {
 
     private static List<String> readTokens(FieldMap map, String name, int perRow) {
         List<String> tokens =
-                map.text(name).map(it -> List.of(it.split(" ", -1))).orElse(List.of());
+                map.optionalText(name).map(it -> List.of(it.split(" ", -1))).orElse(List.of());
         if (tokens.size() % perRow != 0 || tokens.size() > perRow * AdminReport.ENTRIES_MAX) {
-            map.fail(name + " has an incomplete row, or too many");
+            map.recordError(name + " has an incomplete row, or too many");
             return List.of();
         }
         return tokens;

@@ -28,45 +28,50 @@ final class BodyReader {
             case "NS_rexmit" -> readRetransmit(map);
             case "NS_nak_rexmit" ->
                     new Body.CannotRetransmit(
-                            map.requiredHex("firstseq"), map.text("info").orElse(""));
-            case "NS_st" -> new Body.PingStatus(map.required("st"), map.text("info").orElse(""));
+                            map.requiredHex("firstseq"), map.optionalText("info").orElse(""));
+            case "NS_st" ->
+                    new Body.PingStatus(
+                            map.requiredText("st"), map.optionalText("info").orElse(""));
             case "reqnodes" -> new Body.RequestNodes();
             case "repnodes" ->
                     new Body.ReplyNodes(
-                            NodeLists.parse(map.required("nodelist")),
-                            NodeLists.parse(map.text("delnodelist").orElse("")));
+                            NodeLists.parse(map.requiredText("nodelist")),
+                            NodeLists.parse(map.optionalText("delnodelist").orElse("")));
             case "starting" -> new Body.Starting();
             case "resource" -> readResourceReport(map);
-            case "ask_resources" -> new Body.AskResources(map.holdings("rsc_hold"), readStep(map));
-            case "hb_takeover" -> new Body.TakeoverRequest(map.required("rsc_hold"));
+            case "ask_resources" ->
+                    new Body.AskResources(
+                            map.requiredHoldings("rsc_hold"), readAskResourcesStep(map));
+            case "hb_takeover" -> new Body.TakeoverRequest(map.requiredText("rsc_hold"));
             case "h4j_move" -> readMove(map);
             case "shutdone" -> readShutdownDone(map);
-            case "stonith" -> new Body.FenceReport(map.required("node"), map.required("result"));
-            case "ip-request" -> new Body.GroupRequest(map.required("ipaddr"));
+            case "stonith" ->
+                    new Body.FenceReport(map.requiredText("node"), map.requiredText("result"));
+            case "ip-request" -> new Body.GroupRequest(map.requiredText("ipaddr"));
             case "ip-request-resp" ->
                     new Body.GroupRequestAnswer(
-                            map.required("ipaddr"),
-                            map.text("weown").orElse(""),
-                            map.text("ok").orElse(""));
+                            map.requiredText("ipaddr"),
+                            map.optionalText("weown").orElse(""),
+                            map.optionalText("ok").orElse(""));
             case "query-cstatus" ->
-                    new Body.ClientQuery(map.required("cn"), map.required("from_id"));
+                    new Body.ClientQuery(map.requiredText("cn"), map.requiredText("from_id"));
             case "respond-cstatus" -> readClientAnswer(map);
             default -> new Body.Custom(type);
         };
     }
 
     private static Body readStatus(FieldMap map) {
-        String state = map.required("st");
-        var deadtime = map.hex("dt");
+        String state = map.requiredText("st");
+        var deadtime = map.optionalHex("dt");
         // Only its presence matters, as in Heartbeat 3; any value means flow control.
-        boolean protocol = map.text("protocol").isPresent();
+        boolean protocol = map.optionalText("protocol").isPresent();
         return new Body.Status(
                 state,
                 deadtime,
                 protocol,
                 readClaim(map),
                 OwnershipFields.read(map),
-                new AddressReport(readLease(map), map.flag("h4j_asks").orElse(false)),
+                new AddressReport(readLease(map), map.optionalFlag("h4j_asks").orElse(false)),
                 HealthFields.read(map),
                 FenceFields.read(map),
                 ConfigDigestFields.read(map),
@@ -82,7 +87,7 @@ final class BodyReader {
         }
         long seconds = map.requiredDecimal("h4j_lease");
         if (seconds < 1 || seconds > AddressLease.SECONDS_MAX) {
-            map.fail("h4j_lease=" + seconds + " is out of range");
+            map.recordError("h4j_lease=" + seconds + " is out of range");
             return OptionalInt.empty();
         }
         return OptionalInt.of((int) seconds);
@@ -92,17 +97,17 @@ final class BodyReader {
         long first = map.requiredDecimal("firstseq");
         long last = map.requiredDecimal("lastseq");
         if (last < first) {
-            map.fail("lastseq=" + last + " is below firstseq=" + first);
+            map.recordError("lastseq=" + last + " is below firstseq=" + first);
         }
         return new Body.Retransmit(first, last);
     }
 
     private static Body readResourceReport(FieldMap map) {
         return new Body.ResourceReport(
-                map.holdings("rsc_hold"),
+                map.requiredHoldings("rsc_hold"),
                 map.consumeIfEquals("rtype", "full"),
-                map.flag("isstable"),
-                map.text("info").orElse(""),
+                map.optionalFlag("isstable"),
+                map.optionalText("info").orElse(""),
                 readClaim(map));
     }
 
@@ -110,16 +115,16 @@ final class BodyReader {
         if (!map.has("h4j_hold") && !map.has("h4j_stable") && !map.has("h4j_heard")) {
             return Optional.empty();
         }
-        Holdings holdings = map.holdings("h4j_hold");
-        map.required("h4j_stable");
-        boolean stable = map.flag("h4j_stable").orElse(false);
+        Holdings holdings = map.requiredHoldings("h4j_hold");
+        map.requiredText("h4j_stable");
+        boolean stable = map.optionalFlag("h4j_stable").orElse(false);
         Generation ackedGeneration = new Generation(map.requiredHex("h4j_heard"));
         long ackedSequence = map.requiredHex("h4j_beat");
         return Optional.of(new Body.Claim(holdings, stable, ackedGeneration, ackedSequence));
     }
 
-    private static Body.AskResources.Step readStep(FieldMap map) {
-        String token = map.oneOf("info", STEPS);
+    private static Body.AskResources.Step readAskResourcesStep(FieldMap map) {
+        String token = map.requiredOneOf("info", STEPS);
         for (Body.AskResources.Step step : Body.AskResources.Step.values()) {
             if (BodyWriter.wireName(step).equals(token)) {
                 return step;
@@ -129,18 +134,18 @@ final class BodyReader {
     }
 
     private static Body readMove(FieldMap map) {
-        String group = map.nonEmpty("group");
-        String to = map.required("to");
+        String group = map.requiredNonEmptyText("group");
+        String to = map.requiredText("to");
         long remainingMillis = map.requiredHex("millis");
         if (!NodeName.isValid(to) || remainingMillis < 0) {
-            map.fail("to or millis is malformed");
+            map.recordError("to or millis is malformed");
             return new Body.Custom("h4j_move");
         }
         return new Body.MoveRequest(
                 new GroupName(group),
                 NodeName.of(to),
                 Duration.ofMillis(remainingMillis),
-                map.text("reason").orElse(""));
+                map.optionalText("reason").orElse(""));
     }
 
     private static Body readShutdownDone(FieldMap map) {
@@ -150,6 +155,7 @@ final class BodyReader {
 
     private static Body readClientAnswer(FieldMap map) {
         map.consumeIfEquals("result", "OK");
-        return new Body.ClientAnswer(map.required("cn"), map.required("to_id"), map.required("cs"));
+        return new Body.ClientAnswer(
+                map.requiredText("cn"), map.requiredText("to_id"), map.requiredText("cs"));
     }
 }

@@ -22,7 +22,7 @@ final class BodyWriter {
         this.fields = fields;
     }
 
-    static String type(Body body) {
+    static String messageType(Body body) {
         return switch (body) {
             case Body.Status _ -> "status";
             case Body.Ack _ -> "NS_ackmsg";
@@ -49,7 +49,7 @@ final class BodyWriter {
 
     static void write(Body body, Optional<NodeName> destination, List<Field> fields) {
         BodyWriter writer = new BodyWriter(destination, fields);
-        String type = type(body);
+        String type = messageType(body);
         switch (body) {
             case Body.ReplyNodes reply ->
                     writer.addDestination().addText("t", type).writeNodeLists(reply);
@@ -173,7 +173,7 @@ final class BodyWriter {
     private static String formatNodeList(List<String> nodes) {
         StringBuilder list = new StringBuilder();
         for (String node : nodes) {
-            check(NodeLists.isToken(node), "node \"%s\" in a list of nodes", node);
+            check(NodeLists.isValidEntry(node), "node \"%s\" in a list of nodes", node);
             list.append(node).append(' ');
         }
         return list.toString();

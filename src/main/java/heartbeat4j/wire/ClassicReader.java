@@ -28,7 +28,7 @@ final class ClassicReader extends FieldReader {
             if (end == to) {
                 return fail("the closing <<< is missing");
             }
-            if (end > offset && countField()) {
+            if (end > offset && countFieldAgainstLimit()) {
                 fields.add(readField(offset, end, depth));
             }
             offset = end + 1;

@@ -23,14 +23,14 @@ public enum Compression {
 
     public static Optional<Compression> parse(String word) {
         for (Compression compression : values()) {
-            if (compression.word().equals(word)) {
+            if (compression.keyword().equals(word)) {
                 return Optional.of(compression);
             }
         }
         return Optional.empty();
     }
 
-    public String word() {
+    public String keyword() {
         return name().toLowerCase(Locale.ROOT);
     }
 
@@ -66,7 +66,7 @@ public enum Compression {
                                     + " bytes");
         } catch (IOException | RuntimeException e) {
             // The bzip2 reader throws various runtime exceptions on corrupt input.
-            return new Decoded.Rejected<>("damaged " + word() + " data: " + e.getMessage());
+            return new Decoded.Rejected<>("damaged " + keyword() + " data: " + e.getMessage());
         }
     }
 

@@ -31,7 +31,7 @@ final class ConfigDigestFields {
     private static final Pattern KIND = Pattern.compile("[a-z_]{1,30}=[A-Za-z0-9_-]{1,20}");
     private static final Pattern CHECKSUM = Pattern.compile("[A-Za-z0-9_-]{1,20}|\\*");
     private static final Function<String, Optional<ConfigDigest>> FILES_PARSER =
-            ConfigDigestFields::parseFiles;
+            ConfigDigestFields::parseDigest;
     private static final Function<String, Optional<SortedSet<String>>> SUMS_PARSER =
             ConfigDigestFields::parseChecksums;
 
@@ -56,17 +56,18 @@ final class ConfigDigestFields {
         if (!map.has("h4j_files")) {
             return ConfigDigest.NONE;
         }
-        ConfigDigest digest = parse(map, "h4j_files", FILES_PARSER).orElse(ConfigDigest.NONE);
+        ConfigDigest digest =
+                parseRequiredField(map, "h4j_files", FILES_PARSER).orElse(ConfigDigest.NONE);
         if (!digest.sums().containsKey(ConfigDigest.GROUPS)) {
-            map.fail("h4j_files does not name " + ConfigDigest.GROUPS);
+            map.recordError("h4j_files does not name " + ConfigDigest.GROUPS);
             return ConfigDigest.NONE;
         }
         return map.has("h4j_runs")
-                ? new ConfigDigest(digest.sums(), Optional.of(readHeld(map)))
+                ? new ConfigDigest(digest.sums(), Optional.of(readResourceChecksums(map)))
                 : digest;
     }
 
-    private static Optional<ConfigDigest> parseFiles(String text) {
+    private static Optional<ConfigDigest> parseDigest(String text) {
         return splitTokens(text, KIND, KINDS_MAX).map(ConfigDigestFields::toDigest);
     }
 
@@ -79,7 +80,7 @@ final class ConfigDigestFields {
         return new ConfigDigest(sums, Optional.empty());
     }
 
-    private static Held readHeld(FieldMap map) {
+    private static Held readResourceChecksums(FieldMap map) {
         return new Held(
                 readChecksums(map, "h4j_runs"),
                 readChecksums(map, "h4j_wants"),
@@ -87,7 +88,7 @@ final class ConfigDigestFields {
     }
 
     private static SortedSet<String> readChecksums(FieldMap map, String name) {
-        return parse(map, name, SUMS_PARSER).orElseGet(TreeSet::new);
+        return parseRequiredField(map, name, SUMS_PARSER).orElseGet(TreeSet::new);
     }
 
     private static Optional<SortedSet<String>> parseChecksums(String text) {
@@ -95,11 +96,11 @@ final class ConfigDigestFields {
                 .map(sums -> Collections.unmodifiableSortedSet(new TreeSet<>(sums)));
     }
 
-    private static <T> Optional<T> parse(
+    private static <T> Optional<T> parseRequiredField(
             FieldMap map, String name, Function<String, Optional<T>> parser) {
-        Optional<T> value = map.parse(parser, map.required(name));
+        Optional<T> value = map.parseCached(parser, map.requiredText(name));
         if (value.isEmpty()) {
-            map.fail(name + " is malformed");
+            map.recordError(name + " is malformed");
         }
         return value;
     }

@@ -80,12 +80,12 @@ final class ConnectivityFields {
         Optional<List<Holder>> holders = parseHolders(readTokens(map, HOLDERS));
         Optional<List<Report>> reports = parseReports(readTokens(map, RELAY));
         if (!dead.stream().allMatch(NodeName::isValid) || holders.isEmpty() || reports.isEmpty()) {
-            map.fail("%s, %s or %s is malformed".formatted(DEAD, HOLDERS, RELAY));
+            map.recordError("%s, %s or %s is malformed".formatted(DEAD, HOLDERS, RELAY));
             return Optional.empty();
         }
         return Optional.of(
                 new Connectivity(
-                        map.flag(RENEW).orElse(false),
+                        map.optionalFlag(RENEW).orElse(false),
                         dead.stream().map(NodeName::of).toList(),
                         holders.get(),
                         reports.get()));
@@ -93,7 +93,9 @@ final class ConnectivityFields {
 
     private static List<String> readTokens(FieldMap map, String name) {
         return map.has(name)
-                ? Arrays.stream(map.required(name).split(" ")).filter(it -> !it.isEmpty()).toList()
+                ? Arrays.stream(map.requiredText(name).split(" "))
+                        .filter(it -> !it.isEmpty())
+                        .toList()
                 : List.of();
     }
 

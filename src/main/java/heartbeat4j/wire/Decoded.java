@@ -15,7 +15,7 @@ public sealed interface Decoded<T> {
     record Rejected<T>(String reason) implements Decoded<T> {}
 
     /** Applies the next decoding step to an accepted value. */
-    default <R> Decoded<R> then(Function<T, Decoded<R>> next) {
+    default <R> Decoded<R> flatMap(Function<T, Decoded<R>> next) {
         return switch (this) {
             case Accepted<T>(T value) -> next.apply(value);
             case Rejected<T>(String reason) -> new Rejected<>(reason);

@@ -25,26 +25,26 @@ public enum Encoding {
     /** Empty if the bytes are not a Heartbeat packet. */
     public static Optional<Encoding> of(byte[] bytes) {
         for (Encoding encoding : values()) {
-            if (encoding.startsAt(bytes, 0, bytes.length)) {
+            if (encoding.hasStartMarkerAt(bytes, 0, bytes.length)) {
                 return Optional.of(encoding);
             }
         }
         return Optional.empty();
     }
 
-    boolean startsAt(byte[] bytes, int from, int to) {
+    boolean hasStartMarkerAt(byte[] bytes, int from, int to) {
         return Octets.matchesAt(start, bytes, from, to);
     }
 
-    boolean endsAt(byte[] bytes, int from, int to) {
+    boolean hasEndMarkerAt(byte[] bytes, int from, int to) {
         return Octets.matchesAt(end, bytes, from, to);
     }
 
-    String start() {
+    String startMarker() {
         return start;
     }
 
-    String end() {
+    String endMarker() {
         return end;
     }
 }

@@ -25,10 +25,10 @@ public sealed interface Envelope {
         if (packet.length > Limits.PACKET_BYTES_MAX) {
             return new Rejected("longer than " + Limits.PACKET_BYTES_MAX + " bytes");
         }
-        if (Encoding.NETSTRING.startsAt(packet, 0, packet.length)) {
+        if (Encoding.NETSTRING.hasStartMarkerAt(packet, 0, packet.length)) {
             return openNetstring(packet);
         }
-        if (Encoding.CLASSIC.startsAt(packet, 0, packet.length)) {
+        if (Encoding.CLASSIC.hasStartMarkerAt(packet, 0, packet.length)) {
             return openClassic(packet);
         }
         return new Rejected("not a Heartbeat packet: it begins with neither ### nor >>>");
@@ -36,20 +36,25 @@ public sealed interface Envelope {
 
     private static Envelope openNetstring(byte[] packet) {
         Netstrings items = new Netstrings(packet, Encoding.MARK_BYTES, packet.length);
-        while (!Encoding.NETSTRING.endsAt(packet, items.position(), packet.length)) {
-            if (!items.next()) {
+        while (!Encoding.NETSTRING.hasEndMarkerAt(packet, items.position(), packet.length)) {
+            if (!items.tryAdvance()) {
                 return new Rejected("malformed netstring at byte " + items.position());
             }
         }
         int bodyEnd = items.position() + Encoding.MARK_BYTES;
         // What follows the signature is ignored, as Heartbeat does; nothing ever reads it.
         Netstrings trailer = new Netstrings(packet, bodyEnd, packet.length);
-        if (bodyEnd == packet.length || !trailer.next()) {
+        if (bodyEnd == packet.length || !trailer.tryAdvance()) {
             return new Rejected("not signed");
         }
         byte[] body = Arrays.copyOf(packet, bodyEnd);
         return parseSignature(
-                Encoding.NETSTRING, body, packet, trailer.start(), trailer.end(), body);
+                Encoding.NETSTRING,
+                body,
+                packet,
+                trailer.contentStart(),
+                trailer.contentEnd(),
+                body);
     }
 
     private static Envelope openClassic(byte[] packet) {
@@ -57,7 +62,7 @@ public sealed interface Envelope {
         int tokenStart = -1;
         int tokenEnd = -1;
         int at = Encoding.MARK_BYTES;
-        while (!Encoding.CLASSIC.endsAt(packet, at, packet.length)) {
+        while (!Encoding.CLASSIC.hasEndMarkerAt(packet, at, packet.length)) {
             int end = lineEnd(packet, at);
             if (end == packet.length) {
                 return new Rejected("the closing <<< is missing");

@@ -54,7 +54,7 @@ final class FenceFields {
             return FencingState.NONE;
         }
         List<String> tokens =
-                Arrays.stream(map.required(NAME).split(" ")).filter(w -> !w.isEmpty()).toList();
+                Arrays.stream(map.requiredText(NAME).split(" ")).filter(w -> !w.isEmpty()).toList();
         boolean validHeader =
                 tokens.size() % ROW_TOKENS == 2
                         && tokens.size() / ROW_TOKENS <= NODES_MAX
@@ -65,7 +65,7 @@ final class FenceFields {
             parseRow(tokens.subList(i, i + ROW_TOKENS)).ifPresent(rows::add);
         }
         if (!validHeader || rows.size() != tokens.size() / ROW_TOKENS) {
-            map.fail(NAME + " is malformed");
+            map.recordError(NAME + " is malformed");
             return FencingState.NONE;
         }
         return new FencingState(
@@ -76,7 +76,9 @@ final class FenceFields {
         if (!map.has(SELF_FENCE)) {
             return SelfFenceState.OFF;
         }
-        return map.required(SELF_FENCE).equals("1") ? SelfFenceState.ARMED : SelfFenceState.UNARMED;
+        return map.requiredText(SELF_FENCE).equals("1")
+                ? SelfFenceState.ARMED
+                : SelfFenceState.UNARMED;
     }
 
     private static boolean isFlag(String token) {

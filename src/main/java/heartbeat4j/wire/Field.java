@@ -17,7 +17,7 @@ public record Field(String name, Value value) {
 
     /** A field value; its kind determines the type digit that precedes the name. */
     public sealed interface Value {
-        default char digit() {
+        default char typeDigit() {
             return switch (this) {
                 case Text _ -> '0';
                 case Binary _ -> '1';
@@ -28,7 +28,7 @@ public record Field(String name, Value value) {
         }
 
         /** The name of the kind, for display. */
-        default String kind() {
+        default String typeName() {
             return switch (this) {
                 case Text _ -> "text";
                 case Binary _ -> "binary";
@@ -62,6 +62,6 @@ public record Field(String name, Value value) {
         }
     }
 
-    /** Type 4, a compressed struct; {@link PacketCodec#unpack} opens it. */
+    /** Type 4, a compressed struct; {@link PacketCodec#inflateStruct} opens it. */
     public record Compressed(Octets octets) implements Value {}
 }

@@ -60,12 +60,12 @@ final class FieldMap {
         return new FieldMap(fields, firstByName, consumed, parseCache);
     }
 
-    Optional<String> problem() {
+    Optional<String> firstError() {
         return problem.isEmpty() ? Optional.empty() : Optional.of(problem);
     }
 
     /** The value, or the first error. */
-    <T> Decoded<T> result(Supplier<T> value) {
+    <T> Decoded<T> acceptUnlessFailed(Supplier<T> value) {
         return problem.isEmpty()
                 ? new Decoded.Accepted<>(value.get())
                 : new Decoded.Rejected<>(problem);
@@ -90,45 +90,45 @@ final class FieldMap {
         consumed.add(name);
     }
 
-    void fail(String reason) {
+    void recordError(String reason) {
         if (problem.isEmpty()) {
             problem = reason;
         }
     }
 
-    private void failValue(String name, String value, String expected) {
-        fail(name + "=" + FieldValidator.excerpt(value) + " is not " + expected);
+    private void recordInvalidValue(String name, String value, String expected) {
+        recordError(name + "=" + FieldValidator.excerpt(value) + " is not " + expected);
     }
 
-    Optional<String> text(String name) {
+    Optional<String> optionalText(String name) {
         consume(name);
         return switch (firstByName.get(name)) {
             case null -> Optional.empty();
             case Field.Text(String text) -> Optional.of(text);
             case Field.Binary _, Field.Struct _, Field.TextList _, Field.Compressed _ -> {
-                fail(name + " is not a text field");
+                recordError(name + " is not a text field");
                 yield Optional.empty();
             }
         };
     }
 
-    String required(String name) {
-        Optional<String> text = text(name);
+    String requiredText(String name) {
+        Optional<String> text = optionalText(name);
         if (text.isEmpty()) {
-            fail(name + " is missing");
+            recordError(name + " is missing");
         }
         return text.orElse("");
     }
 
     /** Parses a text that rarely changes between messages; see {@link ParsedTexts#parse}. */
-    <T> T parse(Function<String, T> parser, String text) {
+    <T> T parseCached(Function<String, T> parser, String text) {
         return parseCache.parse(parser, text);
     }
 
-    String nonEmpty(String name) {
-        String text = required(name);
+    String requiredNonEmptyText(String name) {
+        String text = requiredText(name);
         if (text.isEmpty()) {
-            fail(name + " is empty");
+            recordError(name + " is empty");
         }
         return text;
     }
@@ -147,62 +147,62 @@ final class FieldMap {
         return firstByName.containsKey(name);
     }
 
-    OptionalLong hex(String name) {
-        Optional<String> text = text(name);
-        return text.isEmpty() ? OptionalLong.empty() : hex(name, text.get());
+    OptionalLong optionalHex(String name) {
+        Optional<String> text = optionalText(name);
+        return text.isEmpty() ? OptionalLong.empty() : parseHex(name, text.get());
     }
 
-    private OptionalLong hex(String name, String text) {
-        return number(name, text, 16, "a hexadecimal number");
+    private OptionalLong parseHex(String name, String text) {
+        return parseNumber(name, text, 16, "a hexadecimal number");
     }
 
     long requiredHex(String name) {
-        return hex(name, required(name)).orElse(0);
+        return parseHex(name, requiredText(name)).orElse(0);
     }
 
-    long positiveHex(String name) {
-        String text = required(name);
-        long value = hex(name, text).orElse(0);
+    long requiredPositiveHex(String name) {
+        String text = requiredText(name);
+        long value = parseHex(name, text).orElse(0);
         if (value == 0) {
-            failValue(name, text, "a hexadecimal number above 0");
+            recordInvalidValue(name, text, "a hexadecimal number above 0");
         }
         return value;
     }
 
     long requiredDecimal(String name) {
-        return number(name, required(name), 10, "a decimal number").orElse(0);
+        return parseNumber(name, requiredText(name), 10, "a decimal number").orElse(0);
     }
 
-    private OptionalLong number(String name, String text, int radix, String expected) {
+    private OptionalLong parseNumber(String name, String text, int radix, String expected) {
         OptionalLong number = Numbers.parse(text, radix);
         if (number.isEmpty()) {
-            failValue(name, text, expected + " of up to 63 bits");
+            recordInvalidValue(name, text, expected + " of up to 63 bits");
         }
         return number;
     }
 
     /** The TTL is informational, so a missing or malformed value becomes 0. */
     int ttl() {
-        long ttl = Numbers.parse(text("ttl").orElse("0"), 10).orElse(0);
+        long ttl = Numbers.parse(optionalText("ttl").orElse("0"), 10).orElse(0);
         return ttl > Integer.MAX_VALUE ? 0 : (int) ttl;
     }
 
-    NodeName node(String name) {
-        required(name);
+    NodeName requiredNode(String name) {
+        requiredText(name);
         return optionalNode(name).orElse(INVALID_NODE);
     }
 
     /** Not converted to lower case: Heartbeat compares node names in packets exactly. */
     Optional<NodeName> optionalNode(String name) {
-        Optional<String> text = text(name);
+        Optional<String> text = optionalText(name);
         if (text.isPresent() && !NodeName.isValid(text.get())) {
-            failValue(name, text.get(), "a node name");
+            recordInvalidValue(name, text.get(), "a node name");
             return Optional.empty();
         }
         return text.map(NodeName::new);
     }
 
-    NodeUuid uuid(String name) {
+    NodeUuid uuidOrUnknown(String name) {
         consume(name);
         return switch (firstByName.get(name)) {
             case null -> NodeUuid.UNKNOWN;
@@ -213,34 +213,34 @@ final class FieldMap {
                     Field.Struct _,
                     Field.TextList _,
                     Field.Compressed _ -> {
-                fail(name + " is not 16 bytes of binary");
+                recordError(name + " is not 16 bytes of binary");
                 yield NodeUuid.UNKNOWN;
             }
         };
     }
 
-    Holdings holdings(String name) {
-        String token = required(name);
+    Holdings requiredHoldings(String name) {
+        String token = requiredText(name);
         Optional<Holdings> holdings = Holdings.parse(token);
         if (holdings.isEmpty()) {
-            failValue(name, token, "none, local, foreign or all");
+            recordInvalidValue(name, token, "none, local, foreign or all");
         }
         return holdings.orElse(Holdings.NONE);
     }
 
-    Optional<Boolean> flag(String name) {
-        Optional<String> text = text(name);
+    Optional<Boolean> optionalFlag(String name) {
+        Optional<String> text = optionalText(name);
         if (text.isPresent() && !text.get().equals("0") && !text.get().equals("1")) {
-            failValue(name, text.get(), "0 or 1");
+            recordInvalidValue(name, text.get(), "0 or 1");
         }
         return text.map("1"::equals);
     }
 
     /** A required text field with one of these values. */
-    String oneOf(String name, List<String> allowed) {
-        String text = required(name);
+    String requiredOneOf(String name, List<String> allowed) {
+        String text = requiredText(name);
         if (!allowed.contains(text)) {
-            failValue(name, text, "one of " + String.join(", ", allowed));
+            recordInvalidValue(name, text, "one of " + String.join(", ", allowed));
         }
         return text;
     }

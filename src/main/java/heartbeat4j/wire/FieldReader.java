@@ -39,7 +39,7 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
     }
 
     /** Counts a field; records an error and returns false if the packet has too many. */
-    final boolean countField() {
+    final boolean countFieldAgainstLimit() {
         if (--fieldsRemaining < 0) {
             fail("more than " + Limits.FIELDS_MAX + " fields");
         }
@@ -57,11 +57,11 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
     final Field.Value readList(String name, int from, int to) {
         List<String> texts = new ArrayList<>();
         Netstrings items = new Netstrings(bytes, from, to);
-        while (!hasFailed() && !items.isExhausted() && countField()) {
-            if (!items.next() || items.start() == items.end()) {
+        while (!hasFailed() && !items.isExhausted() && countFieldAgainstLimit()) {
+            if (!items.tryAdvance() || items.contentStart() == items.contentEnd()) {
                 fail("field " + name + ": malformed list");
             } else {
-                texts.add(readText(name, items.start(), items.end()).text());
+                texts.add(readText(name, items.contentStart(), items.contentEnd()).text());
             }
         }
         if (texts.isEmpty()) {
@@ -82,13 +82,13 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
     /** Reads the name in front of the equals sign. */
     final String readName(int from, int to) {
         String name = LosslessUtf8.decode(bytes, from, to);
-        if (!isName(name)) {
+        if (!isValidFieldName(name)) {
             fail("malformed field name");
         }
         return name;
     }
 
-    static boolean isName(String name) {
+    static boolean isValidFieldName(String name) {
         return !name.isEmpty()
                 && name.charAt(0) != '('
                 && name.indexOf('=') < 0

@@ -41,7 +41,9 @@ final class FieldValidator {
 
     private String findProblem(Field field, int depth) {
         String name = field.name();
-        if (!FieldReader.isName(name) || !isEncodable(name, depth) || containsNewlineEscape(name)) {
+        if (!FieldReader.isValidFieldName(name)
+                || !isEncodable(name, depth)
+                || containsNewlineEscape(name)) {
             return "malformed field name \"" + excerpt(name) + "\"";
         }
         if (++count > Limits.FIELDS_MAX) {
@@ -51,18 +53,18 @@ final class FieldValidator {
             case Field.Text(String text) ->
                     isEncodable(text, depth) && !containsNewlineEscape(text)
                             ? null
-                            : invalidValue(name, text);
+                            : invalidValueMessage(name, text);
             case Field.Struct(List<Field> fields) -> findProblem(fields, depth + 1);
-            case Field.TextList(List<String> texts) -> listProblem(name, texts, depth);
+            case Field.TextList(List<String> texts) -> findListProblem(name, texts, depth);
             case Field.Binary _, Field.Compressed _ -> null;
         };
     }
 
-    private static String invalidValue(String name, String text) {
+    private static String invalidValueMessage(String name, String text) {
         return "field " + name + " has a value that cannot be sent: \"" + excerpt(text) + "\"";
     }
 
-    private String listProblem(String name, List<String> texts, int depth) {
+    private String findListProblem(String name, List<String> texts, int depth) {
         if (texts.isEmpty()) {
             return "field " + name + ": empty list";
         }
@@ -74,7 +76,7 @@ final class FieldValidator {
             boolean hasNewline =
                     classic && (text.indexOf('\n') >= 0 || containsNewlineEscape(text));
             if (text.isEmpty() || hasNewline || !isEncodable(text, depth)) {
-                return invalidValue(name, text);
+                return invalidValueMessage(name, text);
             }
         }
         return FieldWriter.encodeList(texts).length > Limits.LIST_BYTES_MAX

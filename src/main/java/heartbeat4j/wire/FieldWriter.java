@@ -11,24 +11,24 @@ final class FieldWriter {
 
     static byte[] encodeNetstring(List<Field> fields) {
         ByteBuilder bytes = new ByteBuilder(fields.size() * FIELD_BYTES_ESTIMATE);
-        bytes.addAscii(Encoding.NETSTRING.start());
+        bytes.addAscii(Encoding.NETSTRING.startMarker());
         for (Field field : fields) {
             byte[] name = LosslessUtf8.encode(field.name());
-            byte[] value = netstringValue(field.value());
+            byte[] value = encodeNetstringValue(field.value());
             bytes.addAscii(Integer.toString(name.length + value.length + 4))
                     .add(':')
                     .add('(')
-                    .add(field.value().digit())
+                    .add(field.value().typeDigit())
                     .add(')')
                     .add(name)
                     .add('=')
                     .add(value)
                     .add(',');
         }
-        return bytes.addAscii(Encoding.NETSTRING.end()).toByteArray();
+        return bytes.addAscii(Encoding.NETSTRING.endMarker()).toByteArray();
     }
 
-    private static byte[] netstringValue(Field.Value value) {
+    private static byte[] encodeNetstringValue(Field.Value value) {
         return switch (value) {
             case Field.Text(String text) -> LosslessUtf8.encode(text);
             case Field.Binary(Octets octets) -> octets.bytes();
@@ -48,15 +48,15 @@ final class FieldWriter {
     }
 
     static byte[] encodeClassic(List<Field> fields) {
-        return addClassicMarkers(classicLines(fields), 0);
+        return addClassicMarkers(encodeClassicLines(fields), 0);
     }
 
     /** The lines that a signature of the classic form covers. */
-    static byte[] classicLines(List<Field> fields) {
-        return classicLines(fields, 0);
+    static byte[] encodeClassicLines(List<Field> fields) {
+        return encodeClassicLines(fields, 0);
     }
 
-    /** Adds the start and end markers to the output of {@link #classicLines}. */
+    /** Adds the start and end markers to the output of {@link #encodeClassicLines}. */
     static byte[] addClassicMarkers(byte[] lines, int depth) {
         byte lineEnd = ClassicDelimiters.lineEnd(depth);
         return new ByteBuilder(lines.length + 2 * Encoding.MARK_BYTES)
@@ -68,27 +68,27 @@ final class FieldWriter {
                 .toByteArray();
     }
 
-    private static byte[] classicLines(List<Field> fields, int depth) {
+    private static byte[] encodeClassicLines(List<Field> fields, int depth) {
         ByteBuilder bytes = new ByteBuilder(fields.size() * FIELD_BYTES_ESTIMATE);
         for (Field field : fields) {
             if (!(field.value() instanceof Field.Text)) {
-                bytes.add('(').add(field.value().digit()).add(')');
+                bytes.add('(').add(field.value().typeDigit()).add(')');
             }
             bytes.add(LosslessUtf8.encode(field.name()))
                     .add('=')
-                    .add(classicValue(field.value(), depth))
+                    .add(encodeClassicValue(field.value(), depth))
                     .add(ClassicDelimiters.lineEnd(depth));
         }
         return bytes.toByteArray();
     }
 
-    private static byte[] classicValue(Field.Value value, int depth) {
+    private static byte[] encodeClassicValue(Field.Value value, int depth) {
         return switch (value) {
             case Field.Text(String text) ->
                     LosslessUtf8.encode(text.replace('\n', (char) ClassicDelimiters.TEXT_NEWLINE));
             case Field.Binary(Octets octets) -> Base64.getEncoder().encode(octets.bytes());
             case Field.Struct(List<Field> fields) ->
-                    addClassicMarkers(classicLines(fields, depth + 1), depth + 1);
+                    addClassicMarkers(encodeClassicLines(fields, depth + 1), depth + 1);
             case Field.TextList(List<String> texts) -> encodeList(texts);
             case Field.Compressed(Octets octets) -> Base64.getEncoder().encode(octets.bytes());
         };

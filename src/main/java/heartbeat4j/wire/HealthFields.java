@@ -66,12 +66,13 @@ final class HealthFields {
 
     static HealthReport read(FieldMap map) {
         long health = map.has("h4j_health") ? map.requiredDecimal("h4j_health") : 0;
-        Holdings failedStarts = map.has("h4j_unfit") ? map.holdings("h4j_unfit") : Holdings.NONE;
+        Holdings failedStarts =
+                map.has("h4j_unfit") ? map.requiredHoldings("h4j_unfit") : Holdings.NONE;
         boolean hasTiebreakWait = map.has("h4j_stops");
         long millis = hasTiebreakWait ? map.requiredHex("h4j_stops") : 1;
         boolean inRange = 0 <= health && health <= HealthReport.HEALTH_MAX;
         if (!inRange || millis < 1 || millis > MILLIS_MAX) {
-            map.fail("h4j_health or h4j_stops is out of range");
+            map.recordError("h4j_health or h4j_stops is out of range");
             return HealthReport.HEALTHY;
         }
         Optional<Duration> tiebreakWait =
@@ -81,14 +82,14 @@ final class HealthFields {
                 failedStarts,
                 tiebreakWait,
                 readPenalty(map),
-                map.flag("h4j_undecided").orElse(false));
+                map.optionalFlag("h4j_undecided").orElse(false));
     }
 
     private static HealthPenalty readPenalty(FieldMap map) {
         if (!map.has("h4j_points")) {
             return HealthPenalty.NONE;
         }
-        String[] tokens = map.required("h4j_points").split(" ", -1);
+        String[] tokens = map.requiredText("h4j_points").split(" ", -1);
         OptionalInt others = parsePoints(tokens[0]);
         TreeMap<GroupName, Integer> named = new TreeMap<>();
         for (int i = 1; i + 1 < tokens.length; i += 2) {
@@ -100,7 +101,7 @@ final class HealthFields {
         boolean complete =
                 1 + 2 * named.size() == tokens.length && named.size() <= HealthPenalty.NAMED_MAX;
         if (others.isEmpty() || !complete) {
-            map.fail("h4j_points is malformed");
+            map.recordError("h4j_points is malformed");
             return HealthPenalty.NONE;
         }
         return new HealthPenalty(others.getAsInt(), named);

@@ -66,27 +66,27 @@ final class MemberFields {
     }
 
     static Optional<MemberReport> read(FieldMap map) {
-        Optional<String> members = map.text(MEMBERS);
+        Optional<String> members = map.optionalText(MEMBERS);
         if (members.isEmpty()) {
             return Optional.empty();
         }
-        Optional<String> change = map.text(CHANGE);
+        Optional<String> change = map.optionalText(CHANGE);
         Optional<MemberReport> report =
-                map.parse(LIST_PARSER, members.get())
+                map.parseCached(LIST_PARSER, members.get())
                         .flatMap(
                                 list ->
                                         change.isEmpty()
                                                 ? Optional.of(MemberReport.settled(list))
-                                                : parse(
+                                                : parseMemberChange(
                                                         list,
                                                         List.of(change.get().split(" ", -1))));
         if (report.isEmpty()) {
-            map.fail(MEMBERS + " or " + CHANGE + " is malformed");
+            map.recordError(MEMBERS + " or " + CHANGE + " is malformed");
         }
         return report;
     }
 
-    private static Optional<MemberReport> parse(MemberList list, List<String> tokens) {
+    private static Optional<MemberReport> parseMemberChange(MemberList list, List<String> tokens) {
         if (tokens.size() % COLUMNS != 1) {
             return Optional.empty();
         }

@@ -56,42 +56,42 @@ public final class MessageCodec {
 
     static Decoded<Message> decode(List<Field> fields, ParsedTexts parseCache) {
         FieldMap map = new FieldMap(fields, parseCache);
-        Body body = readBody(map.nonEmpty("t"), map);
+        Body body = readBody(map.requiredNonEmptyText("t"), map);
         Header header =
                 new Header(
-                        map.node("src"),
-                        map.uuid("srcuuid"),
-                        body.isSequenced() ? map.positiveHex("seq") : 0,
-                        new Generation(map.hex("hg").orElse(0)),
-                        map.positiveHex("ts"),
-                        map.text("ld").orElse(""),
+                        map.requiredNode("src"),
+                        map.uuidOrUnknown("srcuuid"),
+                        body.isSequenced() ? map.requiredPositiveHex("seq") : 0,
+                        new Generation(map.optionalHex("hg").orElse(0)),
+                        map.requiredPositiveHex("ts"),
+                        map.optionalText("ld").orElse(""),
                         map.ttl(),
                         map.optionalNode("dest"),
-                        map.uuid("destuuid"));
+                        map.uuidOrUnknown("destuuid"));
         map.consume("auth");
         if (!body.isSequenced()) {
             map.consume("seq");
         }
-        return map.result(() -> new Message(header, body, map.unconsumedTexts()));
+        return map.acceptUnlessFailed(() -> new Message(header, body, map.unconsumedTexts()));
     }
 
     private static Body readBody(String type, FieldMap map) {
         FieldMap bodyFields = map.withOwnErrors();
         Body body = BodyReader.read(type, bodyFields);
         return bodyFields
-                .problem()
+                .firstError()
                 .<Body>map(reason -> new Body.Unreadable(type, reason))
                 .orElse(body);
     }
 
     /** Decodes a message from a local script, which has no header yet. */
-    public static Decoded<Draft> decodeDraft(List<Field> fields) {
+    public static Decoded<Draft> decodeWithoutHeader(List<Field> fields) {
         FieldMap map = new FieldMap(fields);
-        String type = map.nonEmpty("t");
+        String type = map.requiredNonEmptyText("t");
         Optional<NodeName> destination = map.optionalNode("dest");
         HEADER.forEach(map::consume);
         Body body = BodyReader.read(type, map);
-        return map.result(() -> new Draft(destination, body, map.unconsumedTexts()));
+        return map.acceptUnlessFailed(() -> new Draft(destination, body, map.unconsumedTexts()));
     }
 
     /** The fields to send; the daemon has stamped time and load into the header. */
@@ -130,7 +130,7 @@ public final class MessageCodec {
     }
 
     /** All text fields of the message in wire order; handlers receive them as HA_name. */
-    public static List<Text> texts(Message message) {
+    public static List<Text> textFields(Message message) {
         List<Text> texts = new ArrayList<>();
         for (Field field : encode(message)) {
             if (field.value() instanceof Field.Text(String text)) {
@@ -141,7 +141,7 @@ public final class MessageCodec {
     }
 
     /** The value of field {@code t}. */
-    public static String type(Body body) {
-        return BodyWriter.type(body);
+    public static String messageType(Body body) {
+        return BodyWriter.messageType(body);
     }
 }

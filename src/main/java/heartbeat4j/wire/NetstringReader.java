@@ -16,17 +16,17 @@ final class NetstringReader extends FieldReader {
         if (depth > Limits.DEPTH_MAX) {
             return fail("structs nested deeper than " + Limits.DEPTH_MAX);
         }
-        if (!Encoding.NETSTRING.startsAt(bytes, from, to)) {
+        if (!Encoding.NETSTRING.hasStartMarkerAt(bytes, from, to)) {
             return fail("a netstring message must begin with ###");
         }
         List<Field> fields = new ArrayList<>();
         Netstrings items = new Netstrings(bytes, from + Encoding.MARK_BYTES, to);
-        while (!hasFailed() && !Encoding.NETSTRING.endsAt(bytes, items.position(), to)) {
-            if (!items.next()) {
+        while (!hasFailed() && !Encoding.NETSTRING.hasEndMarkerAt(bytes, items.position(), to)) {
+            if (!items.tryAdvance()) {
                 return fail("malformed netstring at byte " + items.position());
             }
-            if (countField()) {
-                fields.add(readField(items.start(), items.end(), depth));
+            if (countFieldAgainstLimit()) {
+                fields.add(readField(items.contentStart(), items.contentEnd(), depth));
             }
         }
         int end = items.position() + Encoding.MARK_BYTES;

@@ -18,7 +18,7 @@ final class Netstrings {
     }
 
     /** Advances over one item; false if there is no well-formed item at this offset. */
-    boolean next() {
+    boolean tryAdvance() {
         int length = 0;
         int i = position;
         while (i < limit && bytes[i] >= '0' && bytes[i] <= '9') {
@@ -41,12 +41,12 @@ final class Netstrings {
     }
 
     /** The offset of the item's content. */
-    int start() {
+    int contentStart() {
         return start;
     }
 
     /** The offset after the item's content. */
-    int end() {
+    int contentEnd() {
         return end;
     }
 

@@ -11,7 +11,7 @@ final class NodeLists {
         return Arrays.stream(text.split("[ \t\n]+")).filter(token -> !token.isEmpty()).toList();
     }
 
-    static boolean isToken(String text) {
+    static boolean isValidEntry(String text) {
         return !text.isEmpty() && text.chars().noneMatch(c -> c == ' ' || c == '\t' || c == '\n');
     }
 }

@@ -38,16 +38,16 @@ final class OwnershipFields {
     private OwnershipFields() {}
 
     static void write(OwnershipReport report, List<Field> fields) {
-        add(fields, "h4j_ready", report.ready() ? "1" : "0");
-        add(fields, "h4j_quorate", report.quorate() ? "1" : "0");
-        add(fields, "h4j_patience", Long.toHexString(report.voteTimeout().toMillis()));
+        addTextField(fields, "h4j_ready", report.ready() ? "1" : "0");
+        addTextField(fields, "h4j_quorate", report.quorate() ? "1" : "0");
+        addTextField(fields, "h4j_patience", Long.toHexString(report.voteTimeout().toMillis()));
         StringBuilder echoes = new StringBuilder();
         for (OwnershipReport.Echo echo : report.echoes()) {
             append(echoes, echo.node().text());
             append(echoes, Long.toHexString(echo.generation().number()));
             append(echoes, Long.toHexString(echo.beat()));
         }
-        add(fields, "h4j_echo", echoes.toString());
+        addTextField(fields, "h4j_echo", echoes.toString());
         StringBuilder groups = new StringBuilder();
         for (OwnershipReport.Entry entry : report.entries()) {
             appendRow(groups, entry.group().text(), entry.stance(), entry.vote(), entry.handover());
@@ -61,9 +61,10 @@ final class OwnershipFields {
                     run.vote(),
                     run.handover());
         }
-        report.runs().ifPresent(runs -> add(fields, "h4j_list", runs.list()));
+        report.runs().ifPresent(runs -> addTextField(fields, "h4j_list", runs.list()));
         // A different field name keeps earlier releases from reading runs as groups.
-        add(fields, report.runs().isPresent() ? "h4j_short" : "h4j_groups", groups.toString());
+        addTextField(
+                fields, report.runs().isPresent() ? "h4j_short" : "h4j_groups", groups.toString());
         report.connectivity().ifPresent(it -> ConnectivityFields.write(it, fields));
     }
 
@@ -80,7 +81,7 @@ final class OwnershipFields {
         append(text, handover.map(OwnershipFields::formatManualMove).orElse(NONE));
     }
 
-    private static void add(List<Field> fields, String name, String value) {
+    private static void addTextField(List<Field> fields, String name, String value) {
         fields.add(Field.text(name, value));
     }
 
@@ -98,23 +99,23 @@ final class OwnershipFields {
         if (!compact && !map.has("h4j_groups")) {
             return Optional.empty();
         }
-        map.required("h4j_ready");
-        map.required("h4j_quorate");
-        boolean ready = map.flag("h4j_ready").orElse(false);
-        boolean quorate = map.flag("h4j_quorate").orElse(false);
+        map.requiredText("h4j_ready");
+        map.requiredText("h4j_quorate");
+        boolean ready = map.optionalFlag("h4j_ready").orElse(false);
+        boolean quorate = map.optionalFlag("h4j_quorate").orElse(false);
         long voteTimeout = map.requiredHex("h4j_patience");
         Optional<List<OwnershipReport.Echo>> echoes =
                 parseRows(
-                        map.required("h4j_echo"),
+                        map.requiredText("h4j_echo"),
                         ECHO_TOKENS,
                         NODES_MAX,
                         OwnershipFields::parseEcho);
         Optional<List<OwnershipReport.Entry>> entries =
                 compact
                         ? Optional.of(List.of())
-                        : map.parse(GROUPS_PARSER, map.required("h4j_groups"));
+                        : map.parseCached(GROUPS_PARSER, map.requiredText("h4j_groups"));
         if (voteTimeout <= 0 || echoes.isEmpty() || entries.isEmpty()) {
-            map.fail("h4j_patience, h4j_echo or h4j_groups is malformed");
+            map.recordError("h4j_patience, h4j_echo or h4j_groups is malformed");
             return Optional.empty();
         }
         return Optional.of(
@@ -130,12 +131,12 @@ final class OwnershipFields {
 
     private static Optional<OwnershipReport.Runs> readRuns(FieldMap map) {
         Optional<List<OwnershipReport.Run>> runs =
-                map.parse(RUNS_PARSER, map.required("h4j_short"));
+                map.parseCached(RUNS_PARSER, map.requiredText("h4j_short"));
         if (runs.isEmpty()) {
-            map.fail("h4j_short is malformed");
+            map.recordError("h4j_short is malformed");
             return Optional.empty();
         }
-        return Optional.of(new OwnershipReport.Runs(map.required("h4j_list"), runs.get()));
+        return Optional.of(new OwnershipReport.Runs(map.requiredText("h4j_list"), runs.get()));
     }
 
     private static Optional<List<OwnershipReport.Entry>> parseGroups(String text) {

@@ -18,11 +18,11 @@ public final class PacketCodec {
      * compressed. Never throws, whatever the input.
      */
     public static Decoded<Packet> decode(byte[] body) {
-        return read(body).then(PacketCodec::inflateIfCompressed);
+        return decodeWithoutInflating(body).flatMap(PacketCodec::inflateIfCompressed);
     }
 
     /** Parses the fields without decompressing. */
-    public static Decoded<Packet> read(byte[] body) {
+    public static Decoded<Packet> decodeWithoutInflating(byte[] body) {
         if (body.length > Limits.INFLATED_BYTES_MAX) {
             return new Decoded.Rejected<>("longer than " + Limits.INFLATED_BYTES_MAX + " bytes");
         }
@@ -50,7 +50,7 @@ public final class PacketCodec {
      * fields.
      */
     private static Decoded<Packet> inflate(Octets octets, List<Field> siblings) {
-        Optional<String> algorithm = firstText(siblings, ALGORITHM);
+        Optional<String> algorithm = firstTextField(siblings, ALGORITHM);
         Optional<Compression> compression = algorithm.flatMap(Compression::parse);
         if (compression.isEmpty()) {
             return new Decoded.Rejected<>(
@@ -59,8 +59,8 @@ public final class PacketCodec {
         return compression
                 .get()
                 .inflate(octets.bytes())
-                .then(PacketCodec::read)
-                .then(p -> accepted(new Packet(p.encoding(), p.fields(), compression)));
+                .flatMap(PacketCodec::decodeWithoutInflating)
+                .flatMap(p -> accepted(new Packet(p.encoding(), p.fields(), compression)));
     }
 
     private static Decoded<Packet> accepted(Packet packet) {
@@ -68,17 +68,19 @@ public final class PacketCodec {
     }
 
     /** Opens a compressed field (type 4) with the algorithm that its siblings name. */
-    public static Decoded<Field.Struct> unpack(Field.Compressed value, List<Field> siblings) {
+    public static Decoded<Field.Struct> inflateStruct(
+            Field.Compressed value, List<Field> siblings) {
         return inflate(value.octets(), siblings)
-                .then(packet -> new Decoded.Accepted<>(new Field.Struct(packet.fields())));
+                .flatMap(packet -> new Decoded.Accepted<>(new Field.Struct(packet.fields())));
     }
 
     /**
      * Packs fields into a compressed field, unless they cannot be sent; the message then needs the
      * text field {@code _compression_algorithm}, too.
      */
-    public static Decoded<Field.Compressed> pack(Field.Struct value, Compression compression) {
-        return switch (write(value.fields(), Encoding.NETSTRING)) {
+    public static Decoded<Field.Compressed> compressStruct(
+            Field.Struct value, Compression compression) {
+        return switch (encodeUnsigned(value.fields(), Encoding.NETSTRING)) {
             case Encoded.Body(byte[] text) ->
                     new Decoded.Accepted<>(
                             new Field.Compressed(Octets.of(compression.compress(text))));
@@ -86,7 +88,7 @@ public final class PacketCodec {
         };
     }
 
-    private static Optional<String> firstText(List<Field> fields, String name) {
+    private static Optional<String> firstTextField(List<Field> fields, String name) {
         for (Field field : fields) {
             if (field.name().equals(name) && field.value() instanceof Field.Text(String text)) {
                 return Optional.of(text);
@@ -106,7 +108,7 @@ public final class PacketCodec {
         // cannot represent the fields.
         boolean withInnerSignature =
                 options.innerSignature()
-                        && fields.stream().allMatch(PacketCodec::isFlat)
+                        && fields.stream().allMatch(PacketCodec::hasNoNestedFields)
                         && FieldValidator.findProblem(fields, true).isEmpty();
         Optional<String> problem =
                 withInnerSignature ? Optional.empty() : FieldValidator.findProblem(fields, false);
@@ -114,38 +116,41 @@ public final class PacketCodec {
             return new Encoded.Refused(problem.get());
         }
         List<Field> complete =
-                withInnerSignature ? append(fields, authField(fields, sign)) : fields;
+                withInnerSignature ? withField(fields, authField(fields, sign)) : fields;
         byte[] body = FieldWriter.encodeNetstring(complete);
         // The threshold applies to the classic text. Even with base64 that is less than twice the
         // size of the netstring, so ordinary packets need not generate it.
         if (options.shouldCompress(2 * body.length)) {
             byte[] text = withInnerSignature ? FieldWriter.encodeClassic(complete) : body;
             if (options.shouldCompress(text.length)) {
-                body = compress(withInnerSignature ? withNul(text) : text, options.compression());
+                body =
+                        compress(
+                                withInnerSignature ? withTrailingNul(text) : text,
+                                options.compression());
             }
         }
-        return checkSize(body, Limits.PACKET_BYTES_MAX - Limits.TRAILER_BYTES_MAX);
+        return refuseIfTooLarge(body, Limits.PACKET_BYTES_MAX - Limits.TRAILER_BYTES_MAX);
     }
 
     private static Field authField(List<Field> fields, Function<byte[], String> sign) {
-        return Field.text(AUTH, sign.apply(FieldWriter.classicLines(fields)));
+        return Field.text(AUTH, sign.apply(FieldWriter.encodeClassicLines(fields)));
     }
 
-    private static boolean isFlat(Field field) {
+    private static boolean hasNoNestedFields(Field field) {
         return switch (field.value()) {
             case Field.Text _, Field.Binary _, Field.TextList _ -> true;
             case Field.Struct _, Field.Compressed _ -> false;
         };
     }
 
-    private static List<Field> append(List<Field> fields, Field last) {
+    private static List<Field> withField(List<Field> fields, Field last) {
         List<Field> all = new ArrayList<>(fields.size() + 1);
         all.addAll(fields);
         all.add(last);
         return all;
     }
 
-    private static byte[] withNul(byte[] text) {
+    private static byte[] withTrailingNul(byte[] text) {
         return new ByteBuilder(text.length + 1).add(text).add((byte) 0).toByteArray();
     }
 
@@ -153,10 +158,10 @@ public final class PacketCodec {
         return FieldWriter.encodeNetstring(
                 List.of(
                         Field.binary(PAYLOAD, compression.compress(text)),
-                        Field.text(ALGORITHM, compression.word())));
+                        Field.text(ALGORITHM, compression.keyword())));
     }
 
-    private static Encoded checkSize(byte[] body, int bytesMax) {
+    private static Encoded refuseIfTooLarge(byte[] body, int bytesMax) {
         return body.length <= bytesMax
                 ? new Encoded.Body(body)
                 : new Encoded.Refused(
@@ -172,13 +177,13 @@ public final class PacketCodec {
         if (problem.isPresent()) {
             return new Encoded.Refused(problem.get());
         }
-        return checkSize(
-                FieldWriter.encodeClassic(append(fields, authField(fields, sign))),
+        return refuseIfTooLarge(
+                FieldWriter.encodeClassic(withField(fields, authField(fields, sign))),
                 Limits.PACKET_BYTES_MAX);
     }
 
     /** Encodes the fields unchanged: nothing is added, compressed or signed. */
-    public static Encoded write(List<Field> fields, Encoding encoding) {
+    public static Encoded encodeUnsigned(List<Field> fields, Encoding encoding) {
         Optional<String> problem = FieldValidator.findProblem(fields, encoding == Encoding.CLASSIC);
         if (problem.isPresent()) {
             return new Encoded.Refused(problem.get());
@@ -188,7 +193,7 @@ public final class PacketCodec {
                     case NETSTRING -> FieldWriter.encodeNetstring(fields);
                     case CLASSIC -> FieldWriter.encodeClassic(fields);
                 };
-        return checkSize(bytes, Limits.INFLATED_BYTES_MAX);
+        return refuseIfTooLarge(bytes, Limits.INFLATED_BYTES_MAX);
     }
 
     /** The text that the inner signature covers: all fields but {@code auth}, in classic form. */
@@ -196,6 +201,6 @@ public final class PacketCodec {
         List<Field> covered = fields.stream().filter(f -> !f.name().equals(AUTH)).toList();
         return FieldValidator.findProblem(covered, true)
                 .<Encoded>map(Encoded.Refused::new)
-                .orElseGet(() -> new Encoded.Body(FieldWriter.classicLines(covered)));
+                .orElseGet(() -> new Encoded.Body(FieldWriter.encodeClassicLines(covered)));
     }
 }

@@ -36,19 +36,20 @@ public final class Reassembler {
      * or else the segment itself, which is addressed to no node.
      */
     public Decoded<Message> decode(byte[] body) {
-        return PacketCodec.decode(body).then(packet -> decode(packet.fields()));
+        return PacketCodec.decode(body).flatMap(packet -> decode(packet.fields()));
     }
 
     private Decoded<Message> decode(List<Field> fields) {
         Decoded<Message> decoded = MessageCodec.decode(fields, parseCache);
         if (decoded instanceof Decoded.Accepted<Message>(Message message)
                 && Segment.TYPE.equals(message.body())) {
-            return Segment.read(fields).then(it -> bufferFor(it.id()).add(it).orElse(decoded));
+            return Segment.read(fields)
+                    .flatMap(it -> getOrCreateBuffer(it.id()).add(it).orElse(decoded));
         }
         return decoded;
     }
 
-    private Buffer bufferFor(Segment.Id id) {
+    private Buffer getOrCreateBuffer(Segment.Id id) {
         Map<Segment.Id, Buffer> buffers =
                 senders.computeIfAbsent(id.source(), _ -> new LinkedHashMap<>());
         if (senders.size() > SENDERS_MAX) {
@@ -80,19 +81,19 @@ public final class Reassembler {
             }
             parts.put(segment.index(), segment.data());
             if (parts.size() == count) {
-                complete = Optional.of(join());
+                complete = Optional.of(joinAndDecode());
                 parts.clear();
             }
             return complete;
         }
 
-        private Decoded<Message> join() {
+        private Decoded<Message> joinAndDecode() {
             ByteBuilder joined = new ByteBuilder(parts.size() * Segment.PAYLOAD_BYTES_MAX);
             parts.values().forEach(part -> joined.add(part.bytes()));
             return Compression.ZLIB
                     .inflate(joined.toByteArray())
-                    .then(PacketCodec::decode)
-                    .then(packet -> MessageCodec.decode(packet.fields(), parseCache));
+                    .flatMap(PacketCodec::decode)
+                    .flatMap(packet -> MessageCodec.decode(packet.fields(), parseCache));
         }
     }
 }

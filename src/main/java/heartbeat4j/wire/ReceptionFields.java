@@ -35,7 +35,7 @@ final class ReceptionFields {
     }
 
     static Optional<ReceptionReport> read(FieldMap map) {
-        return map.text(NAME).map(text -> new ReceptionReport(parseRows(text, map)));
+        return map.optionalText(NAME).map(text -> new ReceptionReport(parseRows(text, map)));
     }
 
     private static List<OwnershipReport.Echo> parseRows(String text, FieldMap map) {
@@ -53,7 +53,7 @@ final class ReceptionFields {
             }
         }
         if (rows.size() * COLUMNS != cells.size()) {
-            map.fail(NAME + " is not a list of node, generation and sequence number");
+            map.recordError(NAME + " is not a list of node, generation and sequence number");
         }
         return rows;
     }

@@ -92,11 +92,11 @@ public record Segment(Id id, int index, Octets data) {
         long index = map.requiredDecimal("seg_index");
         long count = map.requiredDecimal("seg_count");
         if (index >= count || count > COUNT_MAX) {
-            map.fail("segment %d of %d is out of range".formatted(index, count));
+            map.recordError("segment %d of %d is out of range".formatted(index, count));
         }
         Id id =
                 new Id(
-                        map.node("src"),
+                        map.requiredNode("src"),
                         map.requiredHex("hg"),
                         map.requiredHex("seg_seq"),
                         map.requiredHex("seg_crc"),
@@ -105,7 +105,7 @@ public record Segment(Id id, int index, Octets data) {
             if (field.name().equals(DATA)
                     && field.value() instanceof Field.Binary(Octets data)
                     && data.length() <= PAYLOAD_BYTES_MAX) {
-                return map.result(() -> new Segment(id, (int) index, data));
+                return map.acceptUnlessFailed(() -> new Segment(id, (int) index, data));
             }
         }
         return new Decoded.Rejected<>(DATA + " is missing or too long");

@@ -39,7 +39,10 @@ final class ServiceFields {
                 Field.text(
                         "h4j_service",
                         String.join(
-                                " ", report.lines(), report.checks(), encode(report.groups()))));
+                                " ",
+                                report.lines(),
+                                report.checks(),
+                                runLengthEncode(report.groups()))));
         if (!report.scripts().isEmpty()) {
             StringJoiner text = new StringJoiner(" ");
             for (ServiceReport.Script it : report.scripts()) {
@@ -61,12 +64,12 @@ final class ServiceFields {
         }
     }
 
-    private static String encode(List<GroupCondition> conditions) {
+    private static String runLengthEncode(List<GroupCondition> conditions) {
         StringBuilder text = new StringBuilder();
         int start = 0;
         for (int end = 1; end <= conditions.size(); end++) {
             if (end == conditions.size() || conditions.get(end) != conditions.get(start)) {
-                text.append(letter(conditions.get(start)));
+                text.append(conditionLetter(conditions.get(start)));
                 if (end - start > 1) {
                     text.append(end - start);
                 }
@@ -76,7 +79,7 @@ final class ServiceFields {
         return text.toString();
     }
 
-    private static char letter(GroupCondition condition) {
+    private static char conditionLetter(GroupCondition condition) {
         return switch (condition) {
             case RUNNING -> 'R';
             case UNCONFIRMED -> 'C';
@@ -97,11 +100,11 @@ final class ServiceFields {
     }
 
     static Optional<ServiceReport> read(FieldMap map) {
-        String[] tokens = map.text("h4j_service").orElse("").split(" ", -1);
+        String[] tokens = map.optionalText("h4j_service").orElse("").split(" ", -1);
         List<ServiceReport.Script> scripts =
-                map.text("h4j_scripts").map(ServiceFields::parseScripts).orElse(List.of());
+                map.optionalText("h4j_scripts").map(ServiceFields::parseScripts).orElse(List.of());
         Optional<HostProblem> problem =
-                map.text("h4j_problem")
+                map.optionalText("h4j_problem")
                         .map(PROBLEM::matcher)
                         .filter(Matcher::matches)
                         .map(it -> new HostProblem(it.group(2), it.group(1).equals("critical")));
@@ -130,7 +133,7 @@ final class ServiceFields {
 
     private static Optional<GroupCondition> conditionOf(char letter) {
         for (GroupCondition condition : GroupCondition.values()) {
-            if (letter(condition) == letter) {
+            if (conditionLetter(condition) == letter) {
                 return Optional.of(condition);
             }
         }

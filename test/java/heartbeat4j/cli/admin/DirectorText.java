@@ -21,7 +21,7 @@ public final class DirectorText {
             return result.toString();
         }
         StringWriter text = new StringWriter();
-        DirectorCommand.print(
+        DirectorCommand.printStatus(
                 JsonParser.parseString(String.join("", answer.lines())).getAsJsonObject(),
                 new PrintWriter(text));
         return text.toString();

@@ -75,7 +75,7 @@ class ProgressReporterTest {
                         errors::add,
                         () -> nanos += Duration.ofSeconds(1).toNanos());
         ExitCode code =
-                progress.run(
+                progress.runAndAwaitGoal(
                         () -> ExitCode.OK,
                         it -> WaitGoals.allStopped(WaitGoals.groupsNamed(it, GROUP.text())),
                         Duration.ofMinutes(1));
@@ -99,7 +99,7 @@ class ProgressReporterTest {
     }
 
     @Test
-    void aFailedStopIsTheResult() {
+    void blockedGroupFailsTheCommand() {
         assertEquals(ExitCode.FAILURE, disable(disabled(List.of(), GroupState.BLOCKED)));
 
         assertEquals(
@@ -110,7 +110,7 @@ class ProgressReporterTest {
     }
 
     @Test
-    void aScriptThatRunsOnEndsTheWaitAtTheTimeout() {
+    void waitTimesOutWhileTheGroupIsStillStopping() {
         String reason = "group 192.0.2.11 is still stopping on secondary";
 
         assertEquals(ExitCode.FAILURE, disable(disabled(List.of(), GroupState.STOPPING)));
@@ -127,13 +127,13 @@ class ProgressReporterTest {
     }
 
     @Test
-    void aPeerThatDoesNotConfirmIsNamed() {
+    void errorNamesThePeerThatHasNotConfirmed() {
         assertEquals(ExitCode.FAILURE, disable(disabled(List.of(PEER))));
         assertTrue(errors.getFirst().contains("secondary has not confirmed"), errors.toString());
     }
 
     @Test
-    void aMoveWaitsForAStartOnlyOnAnotherNodeThanItsTarget() {
+    void moveWaitsForAStartInProgressExceptOnItsTarget() {
         StatusDocument status = disabled(List.of(), GroupState.STARTING);
 
         assertEquals(

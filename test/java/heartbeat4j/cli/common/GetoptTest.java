@@ -43,7 +43,7 @@ class GetoptTest {
     }
 
     @Test
-    void singleDashIsAParameter() {
+    void singleDashIsAnOperand() {
         assertEquals(List.of("-"), parse("-").operands());
     }
 

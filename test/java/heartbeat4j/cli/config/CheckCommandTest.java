@@ -180,7 +180,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void missingDirectoryIsThreeErrors() {
+    void eachMissingConfigurationFileIsAnError() {
         assertEquals(5, check("--node", "alice"));
 
         assertTrue(out.toString().contains("3 errors"), out.toString());
@@ -196,7 +196,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void fileOfALoadBalancerCountsWhenAGroupNeedsIt() throws IOException {
+    void invalidLoadBalancerFileFailsTheCheckOnlyIfAGroupUsesIt() throws IOException {
         write(HA_CF);
         Path balancer = directory.resolve("ldirectord.cf");
         Files.writeString(balancer, "virtual = 192.0.2.100:80\n\treal = 198.51.100.11:80 nat\n");
@@ -225,7 +225,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void missingFileOfALoadBalancerIsAWarningAsAMissingScriptIs() throws IOException {
+    void missingLoadBalancerFileIsAWarning() throws IOException {
         write(HA_CF);
         Files.writeString(directory.resolve("haresources"), "alice ldirectord::ldirectord.cf\n");
 
@@ -264,7 +264,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void loadBalancerIsExplained() throws IOException {
+    void verboseAndJsonOutputDescribeTheLoadBalancer() throws IOException {
         write(HA_CF);
         Files.writeString(
                 directory.resolve("ldirectord.cf"),

@@ -222,7 +222,7 @@ class ImportCommandTest {
 
     @ParameterizedTest
     @CsvSource({"'', NAT", "0, NAT", "81, DR"})
-    void serverThatSharesItsAddressIsCheckedOnThePortOfTheService(String port, String method)
+    void checkScriptDistinguishesRealServersWithOneAddressByPort(String port, String method)
             throws Exception {
         Path file =
                 Files.writeString(
@@ -284,7 +284,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void reasonsForARefusalByHaCheckGoToStandardErrorWhenTheFileIsPrinted() throws IOException {
+    void validationErrorsGoToStderrWhenTheFileIsPrinted() throws IOException {
         String text =
                 "virtual = 192.0.2.9:80\n    real = 192.0.2.1:80 masq\n    scheduler = best\n";
 
@@ -296,7 +296,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void filesOfUnknownHostsAreAUsageError() {
+    void filesWithoutNodeNamesAreAUsageError() {
         Path web = CASES.resolve("web/alice.conf");
 
         int exit = run(web, web, "-o", directory);

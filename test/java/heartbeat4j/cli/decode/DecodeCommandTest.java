@@ -77,7 +77,7 @@ class DecodeCommandTest {
 
     @ParameterizedTest
     @MethodSource("signed")
-    void everyCapturedPacketIsGoodUnderItsKeyAndBadUnderAnother(Vector vector) {
+    void capturedPacketVerifiesOnlyWithItsOwnKey(Vector vector) {
         String method = vector.method();
         String key = method + (method.equals("crc") ? "" : ":" + vector.key());
 
@@ -114,7 +114,7 @@ class DecodeCommandTest {
     }
 
     @Test
-    void blankLinesAndCommentsAreSkippedAndOneBadPacketDecides() throws IOException {
+    void commentsAreSkippedAndOneMalformedPacketExitsWith1() throws IOException {
         String good = vector("starting-sha1").hex();
         assertEquals(0, run("# captured on eth0\n\n  " + good + "\n\n"));
         assertEquals(1, run(good + "\nxyz\n" + good + "\n"));
@@ -151,7 +151,7 @@ class DecodeCommandTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"sha1", "sha1:", "crc:text", "rot13:a", "99:sha1:a", "1:", ":::", "SHA1:a"})
-    void aWrongKeyIsRefusedWithoutShowingIt(String key) {
+    void malformedKeyOptionIsAUsageError(String key) {
         assertEquals(2, run("", "--key", key));
 
         assertTrue(err.toString().startsWith("--key: "), err.toString());

@@ -59,11 +59,13 @@ class HistoryViewTest {
                         "1970-01-01 00:00:01.250  bob      +250 ms  group 10.0.0.1 is running",
                         "  => takeover of 10.0.0.1 from alice to bob took 250 ms (start 250)"),
                 HistoryView.lines(REPORT, ZoneOffset.UTC));
-        assertEquals(List.of("Missing: carol: it did not respond"), HistoryView.problems(REPORT));
+        assertEquals(
+                List.of("Missing: carol: it did not respond"),
+                HistoryView.missingEventWarnings(REPORT));
     }
 
     @Test
-    void anEarlierOutageIsTheFirstStep() {
+    void failoverIsTimedFromTheStartOfTheOutage() {
         HistoryEvent began = HistoryEvent.of(EventKind.OUTAGE_BEGAN).withGroup("10.0.0.1");
         List<TimedEvent> steps = List.of(new TimedEvent("bob", 0, began), ACQUIRED, RUNNING);
         var failover = new Failover("10.0.0.1", "alice", "bob", "", Failover.Result.OK, steps);
@@ -120,21 +122,23 @@ class HistoryViewTest {
     }
 
     @Test
-    void groupsMatchExactly() throws IOException {
+    void groupFilterRequiresAnExactName() throws IOException {
         assertEquals(
-                List.of(ACQUIRED, RUNNING), HistoryCommand.select(REPORT, "10.0.0.1").events());
-        assertEquals(List.of(OTHER), HistoryCommand.select(REPORT, "10.0.0.10").events());
-        assertThrows(IOException.class, () -> HistoryCommand.select(REPORT, "10.0.0"));
+                List.of(ACQUIRED, RUNNING),
+                HistoryCommand.filterByNodeOrGroup(REPORT, "10.0.0.1").events());
+        assertEquals(
+                List.of(OTHER), HistoryCommand.filterByNodeOrGroup(REPORT, "10.0.0.10").events());
+        assertThrows(IOException.class, () -> HistoryCommand.filterByNodeOrGroup(REPORT, "10.0.0"));
     }
 
     @Test
-    void aPeriodKeepsWholeTheFailoverThatEndsInIt() {
+    void sinceFilterKeepsAllStepsOfAFailoverThatEndsInThePeriod() {
         assertEquals(List.of(ACQUIRED, RUNNING), REPORT.since(1200).events());
         assertEquals(List.of(), REPORT.since(1251).events());
     }
 
     @Test
-    void jsonKeepsItsKeys() throws IOException {
+    void jsonOutputHasTheExpectedKeysAndValues() throws IOException {
         StringWriter out = new StringWriter();
 
         HistoryJson.write(REPORT.ofGroup("10.0.0.1"), true, out);

@@ -81,7 +81,8 @@ class ExplainCommandTest {
         "web::2, stop web::2",
         "secondary, secondary's link is dead"
     })
-    void namesAreMatchedExactly(String name, String expected) throws IOException {
+    void decisionsAreFilteredByTheExactGroupOrNodeName(String name, String expected)
+            throws IOException {
         List<String> decisions =
                 List.of(
                         "start 10.0.0.1.",
@@ -120,7 +121,7 @@ class ExplainCommandTest {
     }
 
     @Test
-    void nodeIsExplained() throws IOException {
+    void nodeExplanationShowsStateLinksAndFencing() throws IOException {
         assertEquals(ExitCode.OK, explain(StatusFixture.peerDead(), Optional.of("SECONDARY")));
 
         assertEquals(
@@ -143,7 +144,7 @@ class ExplainCommandTest {
     }
 
     @Test
-    void observerExplainsWhatWouldBeDone() throws IOException {
+    void observerExplainsThePredictedPlacement() throws IOException {
         explain(StatusFixture.observed(List.of()), Optional.of("192.0.2.10"));
 
         assertEquals(
@@ -169,7 +170,7 @@ class ExplainCommandTest {
     }
 
     @Test
-    void stoppedDaemonIsAFailure() {
+    void commandFailsWhenTheDaemonIsStopped() {
         PrintWriter writer = new PrintWriter(out, true);
 
         assertEquals(

@@ -51,7 +51,7 @@ class NagiosResultTest {
     }
 
     @Test
-    void problemsAreCountedAndCannotStartThePerformanceData() {
+    void problemListIsTruncatedAndPipeCharactersAreReplaced() {
         StatusEditor status = new StatusEditor();
         List.of("a|b", "c", "d", "e", "f").forEach(name -> status.group("", name));
 
@@ -95,7 +95,7 @@ class NagiosResultTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--nagios --json", "--bogus --nagios", "--nagios a b"})
-    void invalidArgumentsAreUnknown(String arguments) {
+    void invalidArgumentsExitWithStatusUnknown(String arguments) {
         PrintWriter ignored = new PrintWriter(Writer.nullWriter());
 
         assertEquals(

@@ -28,7 +28,7 @@ class ObserverViewTest {
         try (FakeDaemon _ = FakeDaemon.showing(socket, document)) {
             PrintWriter writer = new PrintWriter(out);
             return StatusQuery.show(
-                    ControlClient.at(socket),
+                    ControlClient.endpointAt(socket),
                     writer,
                     writer,
                     new StatusOptions(StatusOptions.Format.SHORT, Optional.empty(), false));

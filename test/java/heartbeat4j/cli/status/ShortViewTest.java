@@ -121,7 +121,7 @@ class ShortViewTest {
     }
 
     @Test
-    void longNamesKeepBothEnds() {
+    void longNamesAreShortenedInTheMiddle() {
         String node = "database-2.intensive-care.north-wing.hospital.example.org";
         String group = "Filesystem::/dev/disk/by-id/scsi-3600508b1001c4d41::/srv/patients::xfs";
 
@@ -136,7 +136,7 @@ class ShortViewTest {
     }
 
     @Test
-    void ofManyGroupsThoseThatDoNotRunComeFirstAndTheirProblemsAreCounted() {
+    void longGroupListIsTruncatedWithStoppedGroupsFirst() {
         StatusEditor status = new StatusEditor();
         for (int i = 0; i < 500; i++) {
             status.group(i < 490 ? "primary" : "", "svc::" + i);
@@ -179,7 +179,7 @@ class ShortViewTest {
 
     @ParameterizedTest
     @CsvSource({"999, 0 s", "119999, 119 s", "120000, 2 min", "7200000, 2 h", "172800000, 2 d"})
-    void agesAreShort(long millis, String text) {
+    void ageIsFormattedInASingleUnit(long millis, String text) {
         assertEquals(text, GroupTable.formatAge(OptionalLong.of(millis)));
     }
 }

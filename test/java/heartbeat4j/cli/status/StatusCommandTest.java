@@ -42,7 +42,7 @@ class StatusCommandTest {
 
     private ExitCode show(boolean json) {
         return StatusQuery.show(
-                ControlClient.at(directory.resolve("control")),
+                ControlClient.endpointAt(directory.resolve("control")),
                 new PrintWriter(out),
                 new PrintWriter(err),
                 new StatusOptions(json ? Format.JSON : Format.VERBOSE, group, false));
@@ -132,7 +132,7 @@ class StatusCommandTest {
     }
 
     @Test
-    void partOfAnAddressNamesNoGroup() throws IOException {
+    void addressPrefixMatchesNoGroup() throws IOException {
         group = Optional.of("192.0.2.1");
 
         assertEquals(ExitCode.FAILURE, show(StatusFixture.healthy(), false));
@@ -206,7 +206,7 @@ class StatusCommandTest {
     }
 
     @Test
-    void stoppedDaemonIsAFailure() {
+    void commandFailsWhenTheDaemonIsStopped() {
         assertEquals(ExitCode.FAILURE, show(false));
         assertEquals("Heartbeat is not running on this machine.\n", out.toString());
     }
@@ -231,7 +231,7 @@ class StatusCommandTest {
         "7199999, 119 min ago",
         "7200000, 2 h ago"
     })
-    void agesAreReadable(long millis, String text) {
+    void ageIsFormattedInSecondsMinutesOrHours(long millis, String text) {
         assertEquals(text, StatusView.formatAgo(millis));
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 
 class TextLayoutTest {
     @Test
-    void aMessageLosesOnlyWholeWords() {
+    void textIsTruncatedAtWordBoundaries() {
         String text = "192.0.2.100 ".repeat(10).strip();
 
         for (int width = 10; width < text.length(); width++) {
@@ -21,7 +21,7 @@ class TextLayoutTest {
     }
 
     @Test
-    void aTableKeepsAddressesWhole() {
+    void tableNeverTruncatesAnAddress() {
         List<List<String>> rows =
                 List.of(
                         List.of(
@@ -29,6 +29,6 @@ class TextLayoutTest {
                                 "IPaddr2::198.51.100.100/24/bond0.100/198.51.100.255",
                                 "198.51.100.254 dead"));
 
-        assertEquals(rows, TextLayout.fit(rows));
+        assertEquals(rows, TextLayout.fitTableToWidth(rows));
     }
 }

@@ -83,7 +83,7 @@ class CommandValidatorTest {
     }
 
     @Test
-    void inAStickyDirectoryOnlyTheOwnerCanExchangeAFile() {
+    void stickyDirectoryIsAWarningAndAnotherUsersLinkInItIsAnError() {
         host.entries.put("/tmp", entry(DIRECTORY | 01777, "root", "root"));
         host.entries.put("/tmp/check", entry(FILE | 0755, "root", "root"));
         host.entries.put("/tmp/his", link("joe", "/opt/ha/check"));
@@ -103,7 +103,7 @@ class CommandValidatorTest {
     }
 
     @Test
-    void linksAreFollowedOneByOne() {
+    void symlinkChainIsValidatedAtEveryStep() {
         host.entries.put("/etc/ha.d/check", link("root", "../alternatives/check"));
         host.entries.put("/etc/alternatives/check", link("joe", "/srv/x/check"));
         host.entries.put("/srv/x", entry(DIRECTORY | 0757, "root", "root"));
@@ -125,7 +125,7 @@ class CommandValidatorTest {
     }
 
     @Test
-    void theUserMustBeAbleToRunIt() {
+    void commandMustBeExecutableByItsUser() {
         host.entries.put("/private", entry(DIRECTORY | 0700, "root", "root"));
         host.entries.put("/private/check", entry(FILE | 0755, "root", "root"));
         host.entries.put("/opt/ha/own", entry(FILE | 0700, "root", "root"));

@@ -34,7 +34,7 @@ class DampingAndTiebreakerParserTest {
     }
 
     @Test
-    void fourMovesInFiveMinutesAreTheDefault() {
+    void flapDampingIsParsedAndDefaultsToFourMovesInFiveMinutes() {
         assertEquals(new FlapLimit(4, Duration.ofMinutes(5)), policy("").flaps());
         assertEquals(FlapLimit.OFF, policy("flap_damping off\n").flaps());
         assertEquals(
@@ -53,7 +53,7 @@ class DampingAndTiebreakerParserTest {
     }
 
     @Test
-    void atLeastHalfOfTheTieBreakersAndAtLeastOneIsNeeded() {
+    void atLeastHalfOfTheTiebreakersMustReply() {
         assertEquals(1, policy("tiebreaker ping 192.0.2.1\n").tiebreaker().repliesNeeded());
         assertEquals(
                 1, policy("tiebreaker ping 192.0.2.1 2001:db8::1\n").tiebreaker().repliesNeeded());
@@ -67,7 +67,7 @@ class DampingAndTiebreakerParserTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "ping", "192.0.2.1", "ask 192.0.2.1", "ping router", "ping fe80::1%e"})
-    void aTieBreakerIsAnAddressToPing(String arguments) {
+    void tiebreakerWithoutPingAndAnIpAddressIsRejected(String arguments) {
         List<String> errors = errors(validate("tiebreaker " + arguments + "\n"));
 
         assertEquals(1, errors.size(), errors.toString());
@@ -75,11 +75,11 @@ class DampingAndTiebreakerParserTest {
     }
 
     @Test
-    void ownersStopLongBeforeOthersMayTake() {
+    void tiebreakHoldIsLessThanHalfOfTheTakeoverWait() {
         Policy policy = policy("keepalive 1\ndeadtime 10\ntiebreaker ping 192.0.2.1\n");
 
-        assertEquals(Duration.ofSeconds(10), policy.tiebreakWait());
-        assertTrue(policy.tiebreakHold().compareTo(Duration.ofSeconds(5)) < 0);
+        assertEquals(Duration.ofSeconds(10), policy.enforcedVoteTimeout());
+        assertTrue(policy.voteHoldTime().compareTo(Duration.ofSeconds(5)) < 0);
         assertTrue(
                 explain("keepalive 1\ndeadtime 10\ntiebreaker ping 192.0.2.1\n")
                         .contains(

@@ -50,7 +50,7 @@ class FenceAgentParserTest {
         assertEquals(Duration.ofSeconds(90), agents.limit());
         assertEquals(Duration.ofSeconds(5), configuration.fencing().delay());
         String shown = configuration + " " + Explanation.of(configuration);
-        assertTrue(shown.contains(Guarantee.FENCING.explanation()), shown);
+        assertTrue(shown.contains(Guarantee.FENCING.labelledDescription()), shown);
         assertFalse(shown.contains("cret"), shown);
     }
 
@@ -72,7 +72,7 @@ class FenceAgentParserTest {
                     secondary fence_ipmilan ip=192.0.2.60      | the wrong node would be fenced
                     timeout=2h secondary fence_ipmilan         | write a time of at most an hour
                     """)
-    void aLineThatCouldNotFenceItsNodeIsAnError(String rest, String expected) {
+    void invalidLineIsRejectedWithoutRevealingItsPassword(String rest, String expected) {
         String errors = TestConfig.errors(withSecondLine(rest)).toString();
 
         assertTrue(errors.contains(expected), errors);
@@ -88,7 +88,7 @@ class FenceAgentParserTest {
     }
 
     @Test
-    void anotherKindOfDeviceIsRefused() {
+    void fenceAgentAndFenceCommandAreMutuallyExclusive() {
         ConfigResult result = withSecondLine("secondary fence_ipmilan\nfence_command /bin/true");
 
         assertEquals(1, TestConfig.errors(result).size());
@@ -96,7 +96,7 @@ class FenceAgentParserTest {
     }
 
     @Test
-    void aWitnessNeedsNoLine() {
+    void witnessNeedsNoFenceAgent() {
         ConfigResult result = withSecondLine("secondary fence_ipmilan\nwitness third");
 
         assertEquals(List.of(), TestConfig.errors(result));

@@ -79,7 +79,7 @@ class FenceDirectiveParserTest {
     }
 
     @Test
-    void aCommandThatCannotBeUsedIsAnError() {
+    void malformedOrUnsafeFenceCommandIsRejected() {
         assertError("fence_command\n", "needs \"[timeout=60s] PATH\"");
         assertError("fence_command /usr/local/sbin/fence all\n", "needs \"[timeout=60s] PATH\"");
         assertError("fence_command timeout=soon /usr/local/sbin/fence\n", "write a time");
@@ -92,7 +92,7 @@ class FenceDirectiveParserTest {
     }
 
     @Test
-    void aCommandAndADeviceExcludeEachOther() {
+    void fenceCommandAndStonithHostAreMutuallyExclusive() {
         assertError(
                 COMMAND + "stonith_host * null secondary\n", "are mutually exclusive; keep one");
     }
@@ -128,7 +128,7 @@ class FenceDirectiveParserTest {
     }
 
     @Test
-    void selfFencingNeedsQuorumAndADevice() {
+    void selfFencingRequiresQuorumAndAWatchdog() {
         String lines = "watchdog /dev/watchdog\nself_fence watchdog\n";
 
         assertTrue(
@@ -142,7 +142,7 @@ class FenceDirectiveParserTest {
     }
 
     @Test
-    void fencingIsExplained() {
+    void explanationStatesFenceMethodDelayAndStopFailurePolicy() {
         String explanation = Explanation.of(assertAccepted(haCfWith(COMMAND))).toString();
 
         assertTrue(

@@ -61,7 +61,7 @@ class HaCfTest {
         assertEquals(Duration.ofSeconds(30), policy.timing().initdead());
         assertEquals(Duration.ofMillis(250), policy.timing().retransmitDelay());
         assertEquals(Failback.ON, policy.failback());
-        assertEquals(5, policy.ttl());
+        assertEquals(5, policy.packetTtl());
     }
 
     @ParameterizedTest
@@ -165,7 +165,7 @@ class HaCfTest {
     /** An alternative interface name (altname) may be longer than a primary name. */
     @ParameterizedTest
     @ValueSource(strings = {"eth9", "enP2p1s0f1npf0vf12"})
-    void anInterfaceThatIsNotThereIsOnlyAWarning(String name) {
+    void missingInterfaceIsOnlyAWarning(String name) {
         ConfigResult result = haCfWith("bcast " + name + "\n");
 
         assertTrue(assertAccepted(result).media().contains(new MediumConfig.Bcast(name, 694)));
@@ -279,7 +279,7 @@ class HaCfTest {
     }
 
     @Test
-    void anEqualsSignAloneIsNoNode() {
+    void nodeDirectiveWithOnlyAnEqualsSignDefinesNoNode() {
         String haCf = TestConfig.HA_CF.replace("node primary secondary", "node =");
 
         assertEquals(
@@ -288,14 +288,14 @@ class HaCfTest {
     }
 
     @Test
-    void bytesOfAUtf8NodeNameAreNotFolded() {
+    void nonAsciiBytesOfANodeNameAreNotLowercased() {
         ConfigResult result = haCfWith("node GR\u00c3\u009cN\n");
 
         assertEquals("gr\u00c3\u009cn", assertAccepted(result).nodes().get(2).text());
     }
 
     @Test
-    void ipfailIsBuiltInWhereverItsProgramIs() {
+    void respawnOfIpfailAtAnyPathSelectsTheBuiltInIpfail() {
         String ipfail = "respawn hacluster /usr/lib64/heartbeat/ipfail\nauto_failback off\n";
         ConfigResult result = haCfWith(ipfail + "respawn root /bin/true a\n");
 
@@ -303,8 +303,8 @@ class HaCfTest {
 
         assertEquals(
                 List.of(new Configuration.Client("root", "/bin/true a", false)),
-                configuration.programs());
-        assertEquals(Configuration.Ipfail.BUILT_IN, configuration.ipfail());
+                configuration.respawnedPrograms());
+        assertEquals(Configuration.Ipfail.BUILT_IN, configuration.ipfailMode());
     }
 
     @Test
@@ -312,12 +312,12 @@ class HaCfTest {
         String ipfail = "respawn hacluster /usr/libexec/heartbeat/ipfail\n";
         ConfigResult result = haCfWith("auto_failback legacy\n" + ipfail);
 
-        assertEquals(Configuration.Ipfail.OFF_IN_LEGACY, assertAccepted(result).ipfail());
+        assertEquals(Configuration.Ipfail.OFF_IN_LEGACY, assertAccepted(result).ipfailMode());
         assertTrue(warnings(result).getLast().contains("ipfail has no effect"), result::toString);
     }
 
     @Test
-    void pingNodesKeepTheirPlaceAmongTheNodes() {
+    void pingNodesKeepTheirDeclarationOrder() {
         Configuration configuration =
                 assertAccepted(
                         haCfWith("ping 198.51.100.254\nnode third\nping_group g 192.0.2.1\n"));
@@ -330,7 +330,7 @@ class HaCfTest {
     }
 
     @Test
-    void clusterNodeIsNoPingNode() {
+    void pingGroupNamedAfterAClusterNodeIsIgnoredWithAWarning() {
         ConfigResult result = haCfWith("ping_group primary 198.51.100.5\n");
 
         assertEquals(List.of(), assertAccepted(result).pings().nodes());

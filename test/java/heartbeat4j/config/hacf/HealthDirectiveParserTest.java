@@ -42,7 +42,7 @@ class HealthDirectiveParserTest {
     }
 
     @Test
-    void aGroupOrAResourceIsMonitored() {
+    void monitorDirectiveAcceptsAGroupOrAResource() {
         Monitor group = new Monitor(WEB, Optional.empty(), seconds(5), seconds(3), 2, 1, 1);
         Monitor resource =
                 new Monitor(
@@ -79,7 +79,7 @@ class HealthDirectiveParserTest {
     }
 
     @Test
-    void interfacesProcessesAndFilesAreTracked() {
+    void trackInterfaceProcessAndFileDirectivesAreParsed() {
         String lines =
                 """
                 track_interface eth0, eth1 weight=-10

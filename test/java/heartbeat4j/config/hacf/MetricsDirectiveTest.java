@@ -36,7 +36,8 @@ class MetricsDirectiveTest {
         "0.0.0.0:65535, 0.0.0.0, 65535, true",
         "[::]:9694, ::, 9694, true"
     })
-    void addressBeyondLoopbackIsNoted(String value, String address, int port, boolean noted) {
+    void nonLoopbackListenAddressCausesANote(
+            String value, String address, int port, boolean noted) {
         ConfigResult result = TestConfig.haCfWith("metrics " + value + "\n");
 
         assertEquals(

@@ -33,9 +33,10 @@ class ResourceTimeoutParserTest {
 
     private static String limits(String lines, String resource) {
         ScriptLimits limits = assertAccepted(check(lines)).policy().limits();
-        return ValueParser.formatDuration(limits.of(Resource.parse(resource), Verb.START))
+        return ValueParser.formatDuration(limits.timeoutFor(Resource.parse(resource), Verb.START))
                 + " "
-                + ValueParser.formatDuration(limits.of(Resource.parse(resource), Verb.STOP));
+                + ValueParser.formatDuration(
+                        limits.timeoutFor(Resource.parse(resource), Verb.STOP));
     }
 
     @Test

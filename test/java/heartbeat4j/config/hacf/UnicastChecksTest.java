@@ -29,7 +29,7 @@ class UnicastChecksTest {
                 "ucast eth0 198.51.100.5;bcast eth1",
                 "ucast eth1 192.0.2.5;ucast eth0 198.51.100.6"
             })
-    void linkToThisNodeAloneIsReportedAtItsLine(String lines) {
+    void unicastOnlyToTheLocalNodeCausesAWarning(String lines) {
         List<String> warnings = warnings(lines);
 
         assertEquals(1, warnings.size(), warnings::toString);
@@ -44,7 +44,7 @@ class UnicastChecksTest {
                 "ucast eth0 198.51.100.5;ucast eth0 198.51.100.6;"
                         + "ucast eth1 192.0.2.5;ucast eth1 192.0.2.6"
             })
-    void linksOfAPairDoNotReachAWitness(String lines) {
+    void tooFewUnicastLinksToReachTheWitnessCauseAWarning(String lines) {
         assertEquals(List.of(), warnings(lines));
         String found = warnings(lines + ";witness carol").toString();
         assertTrue(found.contains("only 1 of the 2 other members"), found);

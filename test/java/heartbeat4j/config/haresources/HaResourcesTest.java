@@ -25,7 +25,9 @@ class HaResourcesTest {
     }
 
     private static String format(Group group) {
-        return group.preferred() + ":" + group.resources().stream().map(Resource::text).toList();
+        return group.preferredNode()
+                + ":"
+                + group.resources().stream().map(Resource::text).toList();
     }
 
     @Test
@@ -62,7 +64,7 @@ class HaResourcesTest {
     }
 
     @Test
-    void backslashInsideACommentWouldLoseALine() {
+    void lineContinuationInsideATrailingCommentIsAnError() {
         List<String> errors = errors(haresources("primary httpd # x \\\nsecondary Delay\n"));
 
         assertEquals(1, errors.size());
@@ -78,7 +80,7 @@ class HaResourcesTest {
     }
 
     @Test
-    void keyThatOccursInAnotherGroupCausesAWarning() {
+    void firstResourceRepeatedInAnotherGroupCausesAWarning() {
         ConfigResult result = haresources("primary httpd\nsecondary Delay httpd\n");
 
         assertTrue(
@@ -88,7 +90,7 @@ class HaResourcesTest {
     }
 
     @Test
-    void keyThatIsAPatternIsWarnedOfAndKept() {
+    void firstResourceWithRegexCharactersIsAcceptedWithAWarning() {
         ConfigResult result = haresources("primary Delay::a+b\n");
 
         assertEquals(List.of("primary:[Delay::a+b]"), groups(result));

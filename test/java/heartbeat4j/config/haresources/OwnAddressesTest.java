@@ -44,7 +44,7 @@ class OwnAddressesTest {
     }
 
     @Test
-    void anotherNameOfTheInterfaceChangesNothing() {
+    void nodeAddressIsRefusedUnderAnAlternativeInterfaceName() {
         host.interfaces.put("enp3s0", host.interfaces.get("eth0"));
         host.fileContents.put("/etc/network/interfaces", " address 198.51.100.5/24\n");
         String unicast = UNICAST.replace("eth0", "enp3s0");
@@ -70,7 +70,7 @@ class OwnAddressesTest {
     }
 
     @Test
-    void leftOverFloatingAddressIsFine() {
+    void leftoverVirtualIpCausesNoWarning() {
         host.addAddress("eth0", "198.51.100.100", 24);
 
         assertEquals(List.of(), warnings(UNICAST, "198.51.100.100/24/eth0"));
@@ -78,7 +78,7 @@ class OwnAddressesTest {
     }
 
     @Test
-    void leftOverFloatingAddressThatHasAnInterfaceForItselfIsFine() {
+    void leftoverVirtualIpAloneOnItsInterfaceCausesNoWarning() {
         host.addresses.removeIf(a -> a.networkInterface().equals("eth1"));
         host.addAddress("eth1", "192.0.2.100", 24);
 
@@ -96,7 +96,7 @@ class OwnAddressesTest {
     }
 
     @Test
-    void fixedAddressOfTheNetworkSettingsIsRefused() {
+    void staticHostAddressIsRefusedAsAVirtualIp() {
         for (String[] file :
                 new String[][] {
                     {
@@ -121,7 +121,7 @@ class OwnAddressesTest {
     }
 
     @Test
-    void gatewayAndNameServerOfTheNetworkSettingsAreNotTheHostsOwn() {
+    void virtualIpUsedAsGatewayOrNameServerCausesNoWarning() {
         host.addAddress("eth0", "198.51.100.100", 24);
         host.fileContents.put(
                 "/etc/network/interfaces", " address 198.51.100.5\n gateway 198.51.100.100");
@@ -145,7 +145,7 @@ class OwnAddressesTest {
     }
 
     @Test
-    void realServerOfABalancerKeepsTheAddressOnLoopback() {
+    void virtualIpOnLoopbackCausesNoWarning() {
         host.addAddress("lo", "198.51.100.100", 32);
         host.fileContents.put("/etc/network/interfaces", "iface lo:0\n address 198.51.100.100\n");
 
@@ -153,7 +153,7 @@ class OwnAddressesTest {
     }
 
     @Test
-    void onlyAddressOfALinkCausesAWarning() {
+    void virtualIpThatIsTheOnlyAddressOfALinkCausesAWarning() {
         assertOne("is the only address of eth0", warnings(BROADCAST, "198.51.100.5/24/eth0"));
     }
 

@@ -95,14 +95,14 @@ class ResourceTypesTest {
     }
 
     @Test
-    void aUnitNeedsSystemd() {
+    void unitResourceWithoutSystemdCausesAWarning() {
         host.files.remove("/run/systemd/system");
 
         assertWarning("nfs-server", "this host does not run systemd");
     }
 
     @Test
-    void aUnitThatIsEnabledUnderAnotherNameIsFound() {
+    void unitEnabledUnderAnAliasCausesAStartAtBootWarning() {
         host.fileContents.put("/etc/systemd/system/multi-user.target.wants/nfs-server.service", "");
         assertWarning("nfs-kernel-server", "is also started at boot");
 
@@ -111,7 +111,7 @@ class ResourceTypesTest {
     }
 
     @Test
-    void aGeneratedDependencyCountsOnlyIfItsOwnerStartsAtBoot() {
+    void generatedDependencyCausesAWarningOnlyIfItsParentUnitIsEnabled() {
         String unit = "postgresql@15-main.service";
         host.fileContents.put("/run/systemd/generator/postgresql.service.wants/" + unit, "");
         assertEquals(List.of(), warnings(unit));
@@ -121,7 +121,7 @@ class ResourceTypesTest {
     }
 
     @Test
-    void anEnabledSocketStartsItsService() {
+    void enabledSocketUnitOfAServiceCausesAWarning() {
         host.fileContents.put("/etc/systemd/system/sockets.target.wants/nfs-server.socket", "");
 
         assertWarning("nfs-server", "systemctl disable nfs-server.socket");
@@ -129,7 +129,7 @@ class ResourceTypesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"srv-a\\x2db.mount", "Filesystem::/dev/sdb1::/srv/a-b/"})
-    void aFileSystemThatFstabMountsIsFound(String resource) {
+    void fileSystemMountedAtBootByFstabCausesAWarning(String resource) {
         host.files.put("/run/systemd/generator/srv-a\\x2db.mount", FileKind.PLAIN);
         host.fileContents.put(
                 "/run/systemd/generator/local-fs.target.requires/srv-a\\x2db.mount", "");
@@ -140,7 +140,7 @@ class ResourceTypesTest {
     }
 
     @Test
-    void aMountUnitIsStorage() {
+    void mountUnitWithoutFencingCausesAStorageWarning() {
         host.files.put("/run/systemd/generator/srv.mount", FileKind.PLAIN);
 
         assertWarning("srv.mount", "self_fence");
@@ -171,7 +171,7 @@ class ResourceTypesTest {
     }
 
     @Test
-    void parametersAreComparedWithTheMetadata() {
+    void unknownOrMissingOcfParameterCausesAWarning() {
         parameters("export OCF_RESKEY_pgdata=/srv\n# x=1\nLANG=C\nCRM_meta_timeout=1\n");
         assertEquals(List.of(), warnings("OCF::pgsql::main"));
 
@@ -196,7 +196,7 @@ class ResourceTypesTest {
 
         List<String> arguments =
                 AgentAdapter.named(resource.script())
-                        .flatMap(it -> it.translate(resource.arguments()))
+                        .flatMap(it -> it.toOcfArguments(resource.arguments()))
                         .orElseThrow();
 
         assertEquals(

@@ -30,11 +30,13 @@ class PrerequisitesTest {
 
     private Map<String, Set<GroupName>> missing(String haresources) {
         return Prerequisites.findMissing(
-                TestConfig.assertAccepted(check(haresources)).policy(), host, host::lacks);
+                TestConfig.assertAccepted(check(haresources)).policy(),
+                host,
+                host::lacksCapability);
     }
 
     @Test
-    void aCompleteHostLacksNothing() {
+    void nothingIsReportedWhenAllPrerequisitesAreMet() {
         assertEquals(Map.of(), missing("secondary 198.51.100.50 httpd director::web.cf"));
     }
 
@@ -111,7 +113,7 @@ class PrerequisitesTest {
     }
 
     @Test
-    void aScriptMayBeALinkToTheDiskOfItsGroup() {
+    void danglingScriptLinkIsAcceptedAfterAFilesystemResource() {
         host.scripts.add("Filesystem");
         host.entries.put("/etc/init.d/app", FakeHostFacts.link("root", "/srv/app/init"));
 

@@ -43,14 +43,14 @@ class AuthKeysTest {
     }
 
     @Test
-    void keyAboveTheLineThatSelectsItIsNotFound() {
+    void keyDefinedBeforeItsAuthLineIsAnError() {
         assertEquals(
                 "[authkeys:2: key 1 must be defined below the line that selects it]",
                 errors(authkeys("1 sha1 " + KEY + "\nauth 1\n")).toString());
     }
 
     @Test
-    void tutorialFormWithoutSpaceWorksWithAHint() {
+    void authLineWithoutASpaceIsAcceptedWithANote() {
         ConfigResult result = authkeys("auth1\n1 sha1 " + KEY + "\n");
 
         assertEquals(1, assertAccepted(result).keys().signingKeyNumber());
@@ -73,12 +73,12 @@ class AuthKeysTest {
     void sha2MethodsAreAcceptedAndNotedAsAnExtension(String method) {
         ConfigResult result = authkeys("auth 1\n1 " + method + " " + KEY + "\n");
 
-        assertEquals(method, assertAccepted(result).keys().signingKey().method().word());
+        assertEquals(method, assertAccepted(result).keys().signingKey().method().keyword());
         assertTrue(notes(result).getFirst().contains("Heartbeat 3 does not support " + method));
     }
 
     @Test
-    void keyIsTheBytesOfItsFirstWord() {
+    void secretIsCutAtTheFirstSpaceWithAWarning() {
         ConfigResult result =
                 authkeys("auth 1\n1 sha1 gr\u00c3\u00bc\u00c3\u009fe-und-mehr more\n");
 
@@ -100,7 +100,7 @@ class AuthKeysTest {
                 "auth 1\n1 crc SECRETWORD\n",
                 "auth 1\n1 sha1 SECRETWORD SECRETWORD\n"
             })
-    void noMessageRepeatsAWordThatMayBeAKey(String text) {
+    void problemMessagesNeverRevealAPossibleSecret(String text) {
         ConfigResult result = authkeys(text);
 
         assertFalse(result.problems().isEmpty());
@@ -129,7 +129,7 @@ class AuthKeysTest {
         "0600, nobody, 'the file is owned by user nobody, who can read and change the keys; run"
                 + " \"chown root authkeys\"'"
     })
-    void onlyRootMayHaveTheKeys(String octal, String owner, String error) {
+    void authkeysMustBeAccessibleOnlyToRoot(String octal, String owner, String error) {
         FakeHostFacts host = new FakeHostFacts();
         int mode = Integer.parseInt(octal, 8);
         host.authkeys = Optional.of(FakeHostFacts.entry(0100000 | mode, owner, "root"));

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 class DirectiveTest {
     @TestFactory
-    Stream<DynamicTest> everyDirectiveOfTheTableHasARule() {
+    Stream<DynamicTest> parserRecognizesEveryDirective() {
         return Directive.all().stream()
                 .map(
                         directive ->
@@ -53,7 +53,7 @@ class DirectiveTest {
     }
 
     @Test
-    void defaultsAreAcceptedAsWritten() {
+    void everyDefaultValueIsValidInHaCf() {
         StringBuilder lines = new StringBuilder();
         for (Directive directive : Directive.all()) {
             // crm and pacemaker are one directive, and the file of the test has its own times.

@@ -58,7 +58,7 @@ class GuaranteeTest {
     }
 
     @Test
-    void nodeWithoutADeviceIsNamed() {
+    void warningNamesTheNodeWithoutAFenceDevice() {
         ConfigResult result = check("stonith_host primary null x", "primary drbddisk");
 
         assertEquals(1, warnings(result, "(stonith_host) for secondary").size());

@@ -32,7 +32,7 @@ class PublicNamesTest {
     }
 
     @Test
-    void malformedAddressIsNotServed() {
+    void malformedAddressFallsBackToTheScriptName() {
         assertEquals(
                 List.of("IPaddr", "IPaddr-2", "IPv6addr"),
                 names("IPaddr::secret", "192.0.2.1::secret", "IPv6addr::2001:db8::1::secret"));

@@ -21,14 +21,14 @@ class ValueParserTest {
         "2,2000", ".5,500", "5.,5000", "1.2.3,1200", ".,0", "1.7,1700", "500ms,500",
         "500MSEC,500", "500msx,500", "499us,0", "501us,1", "500us,1", "1500usec,2", "0,0"
     })
-    void timesAreReadAsHeartbeatReadsThem(String text, long millis) {
+    void durationsAreParsedAsInHeartbeat3(String text, long millis) {
         assertEquals(OptionalLong.of(millis), ValueParser.parseMillis(text));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"", "x", "-1", "+1", "1s", "1m", "1e3", "ms", "1 s", "99999999999999999999"})
-    void otherTextIsNoTime(String text) {
+    void malformedDurationIsRejected(String text) {
         assertEquals(OptionalLong.empty(), ValueParser.parseMillis(text));
     }
 
@@ -49,7 +49,7 @@ class ValueParserTest {
     }
 
     @Test
-    void wordIsNoInteger() {
+    void nonNumericTextIsNotParsedAsAnInteger() {
         assertEquals(new ValueParser.Int(0, "x1", false), ValueParser.parseInt("x1"));
         assertEquals(new ValueParser.Int(0, "-", false), ValueParser.parseInt("-"));
     }
@@ -63,7 +63,7 @@ class ValueParserTest {
         "010.0.0.1,8.0.0.1",
         "1,0.0.0.1"
     })
-    void classicAddressesAreUnderstood(String text, String address) {
+    void inetAtonAddressNotationsAreParsed(String text, String address) {
         assertEquals(address, IpParser.parseInetAton(text).orElseThrow().getHostAddress());
     }
 
@@ -82,12 +82,12 @@ class ValueParserTest {
                 "0x000000001",
                 "0000000000001"
             })
-    void otherTextIsNoAddress(String text) {
+    void malformedAddressIsRejected(String text) {
         assertEquals(Optional.empty(), IpParser.parseInetAton(text));
     }
 
     @Test
-    void longLineIsCutIntoPiecesThatKeepItsNumber() {
+    void overlongLineIsSplitIntoPiecesWithTheSameLineNumber() {
         String text = "x".repeat(5119) + "yz\nnext";
 
         List<ConfigText.Piece> pieces = ConfigText.splitLines(text);
@@ -99,8 +99,8 @@ class ValueParserTest {
 
     @ParameterizedTest
     @CsvSource({"deadtme,deadtime", "udpprot,udpport", "Node,node", "autofailback,auto_failback"})
-    void nearMatchesAreFound(String word, String known) {
-        assertEquals(Optional.of(known), ConfigText.nearest(word, Directive.keywords()));
+    void misspelledDirectiveMatchesTheNearestKeyword(String word, String known) {
+        assertEquals(Optional.of(known), ConfigText.closestMatch(word, Directive.keywords()));
     }
 
     @Test

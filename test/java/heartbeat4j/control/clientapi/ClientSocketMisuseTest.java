@@ -50,7 +50,7 @@ class ClientSocketMisuseTest {
         "1000, ask_resources, true",
         "0, stonith, true"
     })
-    void onlyRootMaySendTheDaemonsOwnMessages(int uid, String type, boolean sent) throws Exception {
+    void onlyRootMaySendReservedMessageTypes(int uid, String type, boolean sent) throws Exception {
         daemon.user = OptionalInt.of(uid);
         daemon.permit("tester", new ApiPermissions.Permission(List.of("" + uid), List.of()));
         try (TestClient program = TestClient.connect(socket)) {
@@ -102,7 +102,7 @@ class ClientSocketMisuseTest {
     }
 
     @Test
-    void clientThatDoesNotReadIsDisconnectedAndHoldsUpNobody() throws Exception {
+    void slowReaderIsDisconnectedWithoutBlockingOtherClients() throws Exception {
         try (TestClient slow = TestClient.signedOn(socket, "tester");
                 TestClient other = TestClient.signedOn(socket, "")) {
             String text = "x".repeat(60_000);

@@ -42,19 +42,19 @@ class ClientSocketTest {
     }
 
     @Test
-    void everybodyMayConnect() throws IOException {
+    void socketIsWorldAccessible() throws IOException {
         assertEquals(
                 "rwxrwxrwx", PosixFilePermissions.toString(Files.getPosixFilePermissions(socket)));
     }
 
     @Test
-    void socketIsRemovedAtTheEnd() throws IOException {
+    void closeRemovesTheSocketFile() throws IOException {
         daemon.close();
         assertFalse(Files.exists(socket));
     }
 
     @Test
-    void greetingContainsTimingsAndVersion() throws IOException {
+    void signOnResponseContainsTimingsAndVersion() throws IOException {
         try (TestClient client = TestClient.signingOn(socket, "")) {
             assertEquals("t=hbapi-resp|reqtype=signon|result=OK" + GREETING, client.receive());
         }
@@ -99,8 +99,7 @@ class ClientSocketTest {
                 "bogus; x=y; result=badreq",
                 "signon; x=y; result=badreq"
             })
-    void requestsAreAnsweredAsByHeartbeat(String kind, String arguments, String answer)
-            throws IOException {
+    void responsesMatchHeartbeat3(String kind, String arguments, String answer) throws IOException {
         try (TestClient client = TestClient.signedOn(socket, "")) {
             ClientMessage request = client.request(kind);
             for (String argument : arguments.split(",")) {
@@ -113,7 +112,7 @@ class ClientSocketTest {
     }
 
     @Test
-    void weightAndSiteAreThoseThatWereSet() throws IOException {
+    void nodeweightAndNodesiteReturnTheStoredValues() throws IOException {
         daemon.weights.put("secondary", 37);
         daemon.sites.put("secondary", "berlin");
         try (TestClient client = TestClient.signedOn(socket, "")) {
@@ -178,7 +177,7 @@ class ClientSocketTest {
     }
 
     @Test
-    void nameIsTakenOnceOnly() throws IOException {
+    void duplicateClientNameIsRefused() throws IOException {
         try (TestClient _ = TestClient.signedOn(socket, "tester");
                 TestClient second = TestClient.signingOn(socket, "tester")) {
             assertTrue(second.receive().contains("|info=duplicate add request|"));
@@ -187,7 +186,7 @@ class ClientSocketTest {
     }
 
     @Test
-    void nameOfAProgramThatIsBuiltInIsTakenAndOnline() throws IOException {
+    void builtInClientNameIsReservedAndReportedOnline() throws IOException {
         daemon.builtIn = List.of("tester");
         try (TestClient other = TestClient.signedOn(socket, "");
                 TestClient program = TestClient.signingOn(socket, "tester")) {
@@ -244,7 +243,7 @@ class ClientSocketTest {
     }
 
     @Test
-    void namedClientSendsUnderItsOwnNameOnly() throws IOException {
+    void fromIdAndToIdAreOverwrittenWithTheClientName() throws IOException {
         try (TestClient client = TestClient.signedOn(socket, "tester")) {
             client.send(ClientMessage.of("t", "custom", "a", "b", "from_id", "x", "to_id", "y"));
             assertTrue(
@@ -255,7 +254,7 @@ class ClientSocketTest {
     }
 
     @Test
-    void casualClientThatSendsIsDisconnected() throws IOException {
+    void anonymousClientThatSendsAMessageIsDisconnected() throws IOException {
         try (TestClient client = TestClient.signedOn(socket, "")) {
             client.send(ClientMessage.of("t", "custom"));
             assertEquals("EOF", client.receive());
@@ -264,7 +263,7 @@ class ClientSocketTest {
     }
 
     @Test
-    void namedClientsWaitWhileOtherNodesDoNotKeepUp() throws IOException {
+    void congestionDelaysNamedClientsButNotAnonymousOnes() throws IOException {
         try (TestClient client = TestClient.signedOn(socket, "tester");
                 TestClient other = TestClient.signedOn(socket, "")) {
             daemon.congested = true;
@@ -331,7 +330,7 @@ class ClientSocketTest {
     }
 
     @Test
-    void requestInAnotherNameIsNotAnswered() throws IOException {
+    void requestWithAnotherClientsIdIsIgnored() throws IOException {
         try (TestClient client = TestClient.signedOn(socket, "")) {
             client.send(
                     ClientMessage.of(

@@ -98,12 +98,12 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
     }
 
     public synchronized void publish(boolean news, String... namesAndValues) {
-        service.publish(() -> ClientMessage.of(namesAndValues).fields(), news);
+        service.deliverToSubscribers(() -> ClientMessage.of(namesAndValues).fields(), news);
     }
 
     public synchronized void endCongestion() {
         congested = false;
-        service.resume();
+        service.processDeferredMessages();
     }
 
     /** Polls without holding the monitor, because the awaited change needs it. */
@@ -213,9 +213,9 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
 
     /** Local clients also receive the messages that this node sends. */
     @Override
-    public void send(List<Message.Text> texts) {
+    public void sendToCluster(List<Message.Text> texts) {
         sent.add(List.copyOf(texts));
-        service.publish(
+        service.deliverToSubscribers(
                 () -> texts.stream().map(t -> Field.text(t.name(), t.value())).toList(), true);
     }
 
@@ -224,7 +224,7 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
     public void queryClientStatus(NodeName node, String client, String requester) {
         queriedClients.add(client);
         if (clientsOnOtherNode) {
-            service.publish(
+            service.deliverToSubscribers(
                     () ->
                             ClientMessage.of(
                                             "t",
@@ -244,7 +244,7 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
     }
 
     @Override
-    public void signal(long pid, int number) {
+    public void signalProcess(long pid, int number) {
         signals.add(pid + " " + number);
     }
 
@@ -258,7 +258,7 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
     }
 
     @Override
-    public void announce(Notice notice) {
+    public void logNotice(Notice notice) {
         log.add(notice.line());
     }
 

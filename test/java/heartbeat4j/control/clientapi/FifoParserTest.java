@@ -138,7 +138,7 @@ class FifoParserTest {
     }
 
     @Test
-    void unfinishedMessageCanBeTakenAsItIs() {
+    void flushReturnsTheUnfinishedMessage() {
         feedLines(">>>", "t=x");
 
         assertTrue(parser.isInMessage());

@@ -81,7 +81,7 @@ class FifoTest {
     }
 
     @Test
-    void pipeIsMadeForTheOwnerOnly() throws IOException {
+    void pipeIsCreatedWithOwnerOnlyPermissions() throws IOException {
         open();
 
         assertEquals(
@@ -186,7 +186,7 @@ class FifoTest {
     }
 
     @Test
-    void directoryInThePlaceOfThePipeIsNamed() throws IOException {
+    void openFailsIfThePathIsADirectory() throws IOException {
         Files.createDirectories(path());
 
         var failed =

@@ -57,7 +57,7 @@ final class TestClient implements AutoCloseable {
     }
 
     void send(ClientMessage message) throws IOException {
-        write(ClientFrames.frame(message.body(Encoding.CLASSIC).orElseThrow()));
+        write(ClientFrames.frame(message.encode(Encoding.CLASSIC).orElseThrow()));
     }
 
     void write(ByteBuffer bytes) throws IOException {
@@ -77,7 +77,7 @@ final class TestClient implements AutoCloseable {
         if (body.isEmpty()) {
             return "EOF";
         }
-        if (!(ClientMessage.read(body.get())
+        if (!(ClientMessage.decode(body.get())
                 instanceof Decoded.Accepted<ClientMessage>(ClientMessage message))) {
             return "malformed";
         }

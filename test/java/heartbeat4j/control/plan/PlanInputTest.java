@@ -82,16 +82,16 @@ class PlanInputTest {
     }
 
     @Test
-    void itSurvivesARoundTripInOneLine() {
-        String json = input().write();
+    void inputSurvivesASingleLineJsonRoundTrip() {
+        String json = input().toJson();
 
         assertEquals(1, json.lines().count());
-        assertEquals(Optional.of(input()), PlanInput.read(json));
+        assertEquals(Optional.of(input()), PlanInput.fromJson(json));
     }
 
     @Test
     void theJsonOfAnotherVersionIsRejected() {
-        String json = input().write();
+        String json = input().toJson();
 
         for (String other :
                 List.of(
@@ -101,7 +101,7 @@ class PlanInputTest {
                         json.replace("\"pingsBalanced\":true,", ""),
                         json.replace("\"watchdogOpen\"", "\"new\":1,\"watchdogOpen\""),
                         json.replace("\"claims\"", "\"owners\""))) {
-            assertEquals(Optional.empty(), PlanInput.read(other), other);
+            assertEquals(Optional.empty(), PlanInput.fromJson(other), other);
         }
     }
 }

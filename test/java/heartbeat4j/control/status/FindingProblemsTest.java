@@ -22,7 +22,7 @@ class FindingProblemsTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"TRANSITION", "PARTIAL", "RESTARTED"})
-    void everyDifferenceIsAProblemInValidJson(Finding.Kind kind) {
+    void findingYieldsOneProblemAndSchemaValidJson(Finding.Kind kind) {
         StatusDocument document = status.finding(kind.name(), "web").document();
 
         assertEquals(1, StatusProblems.of(document).list().size());
@@ -85,7 +85,7 @@ class FindingProblemsTest {
     }
 
     @Test
-    void problemsThatTheCoreReportsToPeersHaveTheCodesOfTheLocalStatus() {
+    void peerProblemCodesMatchTheStatusProblemCodes() {
         assertEquals(Code.PING_NODE_DEAD.id(), HostProblem.PING_NODE_DEAD.code());
         assertEquals(Code.CHECK_FAILING.id(), HostProblem.CHECK_FAILING.code());
         assertEquals(Code.RESOURCE_UNKNOWN.id(), HostProblem.RESOURCE_UNKNOWN.code());

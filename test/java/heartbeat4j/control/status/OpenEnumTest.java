@@ -57,7 +57,7 @@ class OpenEnumTest {
     }
 
     @Test
-    void resettingStateKeepsItsNodes() {
+    void resettingStateIsParsedWithItsNodeList() {
         OpenEnum<HelperStatus> state = HelperStatus.parse("resetting alice, bob");
 
         assertTrue(state.is(HelperStatus.RESETTING), state.text());

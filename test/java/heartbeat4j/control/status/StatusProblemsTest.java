@@ -78,7 +78,7 @@ class StatusProblemsTest {
                     warning notify_failed 192.0.2.10 | notified.0.failed | true
                     warning observer_difference primary | observed | {differences:[d],wanted:{}}
                     """)
-    void eachConditionHasItsCode(String expected, String path, String value) {
+    void eachFaultYieldsTheExpectedProblemCode(String expected, String path, String value) {
         status.set(path, value);
 
         assertEquals(List.of(expected), codes());

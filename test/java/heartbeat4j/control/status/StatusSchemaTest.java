@@ -100,7 +100,7 @@ class StatusSchemaTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"state", "type", "holdings", "failback", "kind"})
-    void valueOfAnotherReleaseIsKept(String key) {
+    void unknownEnumValueSurvivesARoundTrip(String key) {
         String text = FULL.replace(key + "\":\"", key + "\":\"Future_");
 
         assertRewritten(text, text);
@@ -150,7 +150,7 @@ class StatusSchemaTest {
     }
 
     @Test
-    void problemsFollowTheOtherKeys() {
+    void verdictAndProblemsAreTheLastKeys() {
         assertEquals(
                 """
                 "verdict":"warning","problems":[{"code":"observer_difference","severity":"warning",

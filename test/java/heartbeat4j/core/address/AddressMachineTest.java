@@ -102,7 +102,7 @@ class AddressMachineTest implements ClusterView {
     }
 
     @Test
-    void livePeerThatStillStopsTheGroupIsWaitedFor() {
+    void addressIsNotAddedWhileThePeerIsStillStoppingTheGroup() {
         receiveHeartbeat(THEIR_GENERATION, 1, 20, BOBS_MAC);
         network.put(FIRST, reply(BOBS_MAC));
         start(FIRST);
@@ -133,7 +133,7 @@ class AddressMachineTest implements ClusterView {
     }
 
     @Test
-    void addressThatWasFreeWhileAnotherWasWaitedForIsProbedAgain() {
+    void freeAddressIsProbedAgainAfterWaitingForAnotherAddress() {
         killBob(20, BOBS_MAC);
         network.put(SECOND, reply(BOBS_MAC));
         start(FIRST, SECOND);
@@ -217,7 +217,7 @@ class AddressMachineTest implements ClusterView {
     }
 
     @Test
-    void addThatCameTooLateIsProbedAgain() {
+    void addressIsProbedAgainAfterItsAddMissedTheDeadline() {
         killBob(5, BOBS_MAC);
         start(FIRST);
         advance(millis(200));
@@ -234,7 +234,7 @@ class AddressMachineTest implements ClusterView {
     void abortedStartEndsOnceAndAddsNothing() {
         start(FIRST);
 
-        machine.abort(new JobId(jobs));
+        machine.abortJob(new JobId(jobs));
         evaluate();
         advance(seconds(1));
 
@@ -243,7 +243,7 @@ class AddressMachineTest implements ClusterView {
     }
 
     @Test
-    void deadPeerWithoutALeaseOrAKnownMacIsPassedOverAfterTwoSeconds() {
+    void conflictPossiblyFromADeadPeerWithoutALeaseIsIgnoredAfterTwoSeconds() {
         killBob(0);
         network.put(FIRST, reply(OTHER_MAC));
         start(FIRST);
@@ -257,7 +257,7 @@ class AddressMachineTest implements ClusterView {
     }
 
     @Test
-    void peerThatShutDownCleanlyIsNotSuspected() {
+    void conflictIsNotAttributedToAPeerThatShutDownCleanly() {
         receiveHeartbeat(THEIR_GENERATION, 1, 0);
         node.step(
                 now,
@@ -378,7 +378,7 @@ class AddressMachineTest implements ClusterView {
         acquireAddress(5);
 
         advance(seconds(10));
-        machine.dropAll();
+        machine.removeLeasedAddresses();
         sendHeartbeats(10, 5);
 
         assertEquals(1, actionsOfType(AddressAction.Drop.class).size());
@@ -391,12 +391,12 @@ class AddressMachineTest implements ClusterView {
     }
 
     @Override
-    public boolean isOnHold(GroupName group) {
+    public boolean isStartOnHold(GroupName group) {
         return onHold;
     }
 
     @Override
-    public boolean wants(GroupName group) {
+    public boolean wantsGroup(GroupName group) {
         return wanted;
     }
 
@@ -416,7 +416,7 @@ class AddressMachineTest implements ClusterView {
                 new Message(
                         Fixture.header(BOB, generation, sequence, Optional.empty()),
                         Fixture.status(Peer.ACTIVE).withAddresses(new AddressReport(seconds, true)),
-                        PeerEndpoints.advertise(List.of(macs)));
+                        PeerEndpoints.macAddressFields(List.of(macs)));
         node.step(now, new Event.MessageArrived(message, ETH0, Optional.of(BOBS_IP)));
     }
 
@@ -427,7 +427,7 @@ class AddressMachineTest implements ClusterView {
 
     private void start(String... resources) {
         for (String resource : resources) {
-            machine.request(
+            machine.submitJob(
                     now,
                     new Action.RunScript(
                             new JobId(++jobs),
@@ -492,7 +492,7 @@ class AddressMachineTest implements ClusterView {
     }
 
     private void drain() {
-        for (AddressAction action : machine.drain()) {
+        for (AddressAction action : machine.drainActions()) {
             actions.add(action);
             if (action instanceof AddressAction.Probe probe) {
                 List<ProbeResult> results =

@@ -17,7 +17,7 @@ public final class FakeHost implements AddressEffects {
     }
 
     @Override
-    public Optional<Vip> vip(Resource resource) {
+    public Optional<Vip> parseVip(Resource resource) {
         return AddressArgument.of(resource).map(it -> Vip.of(resource, it.address()));
     }
 

@@ -50,7 +50,7 @@ class SettingStoreTest {
     @Test
     void aSettingExpiresOnceAndItsCopyDoesNotRestartIt() {
         Duration time = Duration.ofSeconds(30);
-        AdminSetting timed = setting(BOB, true, 7, "bob").withLeft(Optional.of(time));
+        AdminSetting timed = setting(BOB, true, 7, "bob").withTimeLeft(Optional.of(time));
         store.merge(START, timed);
         store.merge(START.plus(Duration.ofSeconds(20)), timed);
         assertEquals(START.plus(time), store.wakeAt());
@@ -66,9 +66,9 @@ class SettingStoreTest {
     private static void send(SettingStore from, SettingStore to) {
         List<AdminSetting> outdated =
                 to.allSettings(START).stream().filter(from::isOutdated).toList();
-        to.expireOutdated(from.settingsToAdvertise(START, outdated))
+        to.withOutdatedSwitchedOff(from.settingsToAdvertise(START, outdated))
                 .forEach(it -> to.merge(START, it));
-        to.merge(from.history());
+        to.mergeHistory(from.history());
     }
 
     private static void exchange(SettingStore one, SettingStore other) {
@@ -103,17 +103,17 @@ class SettingStoreTest {
 
     @Test
     void anExpiredSettingStaysOffAfterItsRecordHasBeenDropped() {
-        AdminSetting timed = setting(BOB, true, 7, "bob").withLeft(Optional.of(Duration.ZERO));
+        AdminSetting timed = setting(BOB, true, 7, "bob").withTimeLeft(Optional.of(Duration.ZERO));
         store.merge(START, timed);
         endMany(store, "alice");
         store.expiredSettings(START).forEach(it -> store.merge(START, it));
 
         assertEquals(Optional.empty(), store.find(BOB));
-        assertEquals(List.of(timed.asExpired()), store.expireOutdated(List.of(timed)));
+        assertEquals(List.of(timed.asExpired()), store.withOutdatedSwitchedOff(List.of(timed)));
     }
 
     @Test
-    void oldSettingsThatWereNeverEndedStayOn() {
+    void oldActiveSettingsSurviveThePruningOfEndedOnes() {
         SettingKey shared = new SettingKey(Kind.DISABLED, "db");
         SettingStore alone = new SettingStore();
         alone.merge(START, setting(shared, true, 6, "bob"));

@@ -53,7 +53,7 @@ class FencesTest {
                     policy(DEVICE),
                     fixture.voting,
                     _ -> 1,
-                    fixture.stallDetector.health(),
+                    fixture.stallDetector.localHealth(),
                     fixture.transmitter,
                     outbox,
                     START);
@@ -71,7 +71,7 @@ class FencesTest {
         Stance stance = mayHold ? Stance.ASKING : Stance.IDLE;
         fixture.receiveReport(BOB, VotingFixture.entry(new GroupName("@bob"), stance, BOB));
         fixture.advance(seconds(5));
-        outbox.drain();
+        outbox.drainActions();
         fences.beginStep(fixture.stallDetector);
         fences.onPeerDied(fixture.peer(BOB));
         fences.evaluate(fixture.now, true);
@@ -90,7 +90,7 @@ class FencesTest {
     private void stall() {
         fixture.stallDetector.expectWakeAt(fixture.now);
         fixture.advance(seconds(4));
-        fixture.stallDetector.observe(fixture.now, policy(DEVICE));
+        fixture.stallDetector.detectStall(fixture.now, policy(DEVICE));
         fences.beginStep(fixture.stallDetector);
     }
 
@@ -112,15 +112,15 @@ class FencesTest {
     }
 
     private List<Action> evaluate() {
-        outbox.drain();
+        outbox.drainActions();
         fences.evaluate(fixture.now, false);
-        return outbox.drain();
+        return outbox.drainActions();
     }
 
     private List<Action> finish(long number, FenceResult result) {
-        outbox.drain();
+        outbox.drainActions();
         fences.onAttemptEnded(fixture.now, attempt(number), result);
-        return outbox.drain();
+        return outbox.drainActions();
     }
 
     @Test
@@ -130,7 +130,7 @@ class FencesTest {
 
         killPeer();
 
-        assertEquals(List.of(report("unneeded")), sentBodies(outbox.drain()));
+        assertEquals(List.of(report("unneeded")), sentBodies(outbox.drainActions()));
         assertFalse(isFencePending());
         assertEquals(List.of(), evaluate());
     }
@@ -141,14 +141,14 @@ class FencesTest {
 
         killPeer();
 
-        List<Action> actions = outbox.drain();
+        List<Action> actions = outbox.drainActions();
         assertEquals(List.of(report("n_stnth")), sentBodies(actions));
         assertTrue(Fixture.logLines(actions).contains("No STONITH device configured."));
         assertFalse(isFencePending());
     }
 
     @Test
-    void theGroupsWaitForTheDevice() {
+    void fenceStaysPendingUntilTheDeviceSucceeds() {
         killPeer();
 
         assertEquals(List.of(fence(1)), evaluate());
@@ -158,7 +158,7 @@ class FencesTest {
     }
 
     @Test
-    void aFailureIsAnnouncedAndTriedAgainAfterFiveSeconds() {
+    void failedFenceIsReportedAndRetriedAfterFiveSeconds() {
         killPeer();
         evaluate();
 
@@ -167,7 +167,7 @@ class FencesTest {
         fixture.now = fixture.now.plus(seconds(5));
         assertEquals(fixture.now, fences.wakeAt());
         assertEquals(List.of(fence(2)), evaluate());
-        Status.Fence view = fences.view(fixture.now).getFirst();
+        Status.Fence view = fences.pendingFenceViews(fixture.now).getFirst();
         assertEquals(2, view.attempt());
         assertEquals("no answer", view.lastFailure());
     }
@@ -179,7 +179,7 @@ class FencesTest {
 
         receiveHeartbeat();
 
-        assertTrue(outbox.drain().contains(new Action.CancelFence(attempt(1))));
+        assertTrue(outbox.drainActions().contains(new Action.CancelFence(attempt(1))));
         killPeer();
         assertEquals(List.of(), evaluate(), "the first attempt has not ended yet");
         assertEquals(List.of(), sentBodies(finish(1, SUCCESS)));
@@ -199,14 +199,14 @@ class FencesTest {
 
     @Test
     void operatorMayConfirmOnlyAPendingFence() {
-        assertFalse(fences.confirm(BOB).isAccepted());
+        assertFalse(fences.confirmOffByOperator(BOB).isAccepted());
         killPeer();
         evaluate();
-        assertFalse(fences.confirm(Fixture.ALICE).isAccepted());
+        assertFalse(fences.confirmOffByOperator(Fixture.ALICE).isAccepted());
 
-        assertEquals(CommandResult.accepted(), fences.confirm(BOB));
+        assertEquals(CommandResult.accepted(), fences.confirmOffByOperator(BOB));
 
-        List<Action> actions = outbox.drain();
+        List<Action> actions = outbox.drainActions();
         assertEquals(List.of(report("OK")), sentBodies(actions));
         assertTrue(actions.contains(new Action.CancelFence(attempt(1))));
         assertFalse(isFencePending());
@@ -220,7 +220,7 @@ class FencesTest {
         fences.setPolicy(policy(Optional.empty()));
         fences.evaluate(fixture.now, false);
 
-        assertEquals(List.of(report("n_stnth")), sentBodies(outbox.drain()));
+        assertEquals(List.of(report("n_stnth")), sentBodies(outbox.drainActions()));
         assertFalse(isFencePending());
     }
 
@@ -248,16 +248,17 @@ class FencesTest {
 
         assertEquals(List.of(), evaluate());
         assertTrue(isFencePending());
-        assertEquals(Optional.of(seconds(5)), fences.view(fixture.now).getFirst().next());
+        assertEquals(
+                Optional.of(seconds(5)), fences.pendingFenceViews(fixture.now).getFirst().next());
         assertTrue(
-                fences.view(fixture.now)
+                fences.pendingFenceViews(fixture.now)
                         .getFirst()
                         .waitsFor()
                         .contains("the peer may fence first"));
         fixture.now = fixture.now.plus(seconds(5));
         assertEquals(fixture.now, fences.wakeAt());
         assertEquals(List.of(fence(1)), evaluate());
-        assertEquals(Optional.empty(), fences.view(fixture.now).getFirst().next());
+        assertEquals(Optional.empty(), fences.pendingFenceViews(fixture.now).getFirst().next());
     }
 
     @Test
@@ -280,7 +281,11 @@ class FencesTest {
 
         assertEquals(List.of(), evaluate());
         assertEquals(fixture.now.plus(seconds(5)), fences.wakeAt());
-        assertTrue(fences.view(fixture.now).getFirst().waitsFor().contains("this node stalled"));
+        assertTrue(
+                fences.pendingFenceViews(fixture.now)
+                        .getFirst()
+                        .waitsFor()
+                        .contains("this node stalled"));
         // A second stall restarts the wait.
         stall();
         assertEquals(List.of(), evaluate());

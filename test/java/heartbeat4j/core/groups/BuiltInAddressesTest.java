@@ -51,7 +51,7 @@ class BuiltInAddressesTest {
     private void driveTo(TargetState target) {
         runner.setTarget(target);
         runner.evaluate(now);
-        List<Action> actions = outbox.drain();
+        List<Action> actions = outbox.drainActions();
         while (!actions.isEmpty()) {
             lines.addAll(Fixture.logLines(actions));
             List<Action.RunScript> runs = Fixture.scriptRuns(actions);
@@ -64,7 +64,7 @@ class BuiltInAddressesTest {
             // The jobs of a batch may finish in any order.
             runs.reversed().forEach(run -> runner.onJobFinished(now, run.job(), result(run)));
             runner.evaluate(now);
-            actions = outbox.drain();
+            actions = outbox.drainActions();
         }
     }
 
@@ -122,7 +122,7 @@ class BuiltInAddressesTest {
     }
 
     @Test
-    void onlyAStopThatFailsIsTriedAgain() {
+    void onlyTheFailedStopOfABatchIsRetried() {
         driveTo(TargetState.WANTED);
         failing.add("stop 10.0.0.3");
         driveTo(TargetState.UNWANTED);

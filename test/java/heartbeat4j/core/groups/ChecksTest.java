@@ -60,7 +60,7 @@ class ChecksTest {
     private void recordResults(Checks healthChecks, CheckName name, boolean... results) {
         for (boolean each : results) {
             String detail = each ? "exit code 0" : "exit code 1";
-            healthChecks.record(START, new Event.CheckFinished(name, each, detail));
+            healthChecks.recordResult(START, new Event.CheckFinished(name, each, detail));
         }
     }
 
@@ -69,21 +69,22 @@ class ChecksTest {
         Checks healthChecks = newChecks(unweightedCheck(NGINX, 3, 2));
 
         assertEquals(HealthPenalty.NONE, healthChecks.penalty());
-        assertTrue(healthChecks.isUndecided(START));
-        assertFalse(healthChecks.isUndecided(after(seconds(60))), "it may never answer");
+        assertTrue(healthChecks.isAnyUndecided(START));
+        assertFalse(healthChecks.isAnyUndecided(after(seconds(60))), "it may never answer");
         assertEquals(Optional.empty(), healthChecks.views(START).getFirst().good());
     }
 
     @Test
-    void firstResultDecidesImmediately() {
+    void firstResultSetsTheStateRegardlessOfTheFallCount() {
         Checks healthChecks = newChecks(unweightedCheck(NGINX, 3, 2));
 
         recordResults(healthChecks, NGINX, false);
 
-        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().of(WEB));
-        assertFalse(healthChecks.isUndecided(START));
+        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
+        assertFalse(healthChecks.isAnyUndecided(START));
         assertEquals(
-                List.of("Health check chk_nginx is failing"), Fixture.logLines(outbox.drain()));
+                List.of("Health check chk_nginx is failing"),
+                Fixture.logLines(outbox.drainActions()));
     }
 
     @Test
@@ -96,13 +97,13 @@ class ChecksTest {
 
         recordResults(healthChecks, interfaceCheck, false);
 
-        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().of(WEB));
-        assertEquals(0, healthChecks.penalty().of(MAIL));
+        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
+        assertEquals(0, healthChecks.penalty().penaltyFor(MAIL));
 
         healthChecks.setRules(START, rules(weightedCheck(interfaceCheck, 7)));
 
-        assertEquals(7, healthChecks.penalty().of(WEB), "the line goes before");
-        assertEquals(7, healthChecks.penalty().of(MAIL));
+        assertEquals(7, healthChecks.penalty().penaltyFor(WEB), "the line goes before");
+        assertEquals(7, healthChecks.penalty().penaltyFor(MAIL));
 
         healthChecks.setRules(START, rules());
         healthChecks.setInterfaceChecks(START, new Event.AddressInterfaces(List.of()));
@@ -119,9 +120,9 @@ class ChecksTest {
         healthChecks.onBuiltInCheck(START, new Event.BuiltInCheck(check, false, "refused"));
         healthChecks.setRules(START, rules());
 
-        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().of(WEB));
-        assertEquals(0, healthChecks.penalty().of(MAIL));
-        assertFalse(healthChecks.isUndecided(START));
+        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
+        assertEquals(0, healthChecks.penalty().penaltyFor(MAIL));
+        assertFalse(healthChecks.isAnyUndecided(START));
 
         healthChecks.onBuiltInCheck(START, new Event.BuiltInCheck(check, true, "works"));
 
@@ -129,7 +130,7 @@ class ChecksTest {
         assertEquals(List.of(), healthChecks.views(START));
         assertEquals(
                 List.of("Health check disk is failing", "Health check disk has recovered"),
-                Fixture.logLines(outbox.drain()));
+                Fixture.logLines(outbox.drainActions()));
     }
 
     @Test
@@ -138,19 +139,20 @@ class ChecksTest {
 
         recordResults(healthChecks, NGINX, true, false, false, true, false, false);
         assertEquals(HealthPenalty.NONE, healthChecks.penalty());
-        assertTrue(healthChecks.isUndecided(START));
+        assertTrue(healthChecks.isAnyUndecided(START));
 
         recordResults(healthChecks, NGINX, false);
-        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().of(WEB));
-        Status.Decision bad = outbox.decisions().getLast();
+        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
+        Status.Decision bad = outbox.recentDecisions().getLast();
         assertEquals("exit code 1, 3 times in a row", bad.reason());
 
         recordResults(healthChecks, NGINX, true, false, true);
-        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().of(WEB));
+        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
 
         recordResults(healthChecks, NGINX, true);
         assertEquals(HealthPenalty.NONE, healthChecks.penalty());
-        assertEquals("Health check chk_nginx has recovered", outbox.decisions().getLast().what());
+        assertEquals(
+                "Health check chk_nginx has recovered", outbox.recentDecisions().getLast().what());
     }
 
     @Test
@@ -160,23 +162,23 @@ class ChecksTest {
         recordResults(healthChecks, NGINX, false);
         recordResults(healthChecks, DISK, false);
 
-        assertEquals(70, healthChecks.penalty().of(WEB));
-        assertEquals(20, healthChecks.penalty().of(MAIL));
+        assertEquals(70, healthChecks.penalty().penaltyFor(WEB));
+        assertEquals(20, healthChecks.penalty().penaltyFor(MAIL));
         assertEquals(
                 "health check chk_nginx is failing, health check disk is failing",
                 healthChecks.describeFailures(WEB));
     }
 
     @Test
-    void oneCheckWithoutWeightCountsMoreThanAllWeights() {
+    void failedUnweightedCheckOutweighsTheMaximumWeight() {
         Checks healthChecks =
                 newChecks(unweightedCheck(NGINX, 1, 1, WEB), weightedCheck(DISK, Check.WEIGHT_MAX));
 
         recordResults(healthChecks, NGINX, false);
         recordResults(healthChecks, DISK, false);
 
-        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().of(WEB));
-        assertEquals(Check.WEIGHT_MAX, healthChecks.penalty().of(MAIL));
+        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
+        assertEquals(Check.WEIGHT_MAX, healthChecks.penalty().penaltyFor(MAIL));
     }
 
     @Test
@@ -188,7 +190,7 @@ class ChecksTest {
         healthChecks.setRules(START, rules(weightedCheck(NGINX, 30)));
         recordResults(healthChecks, DISK, false);
 
-        assertEquals(30, healthChecks.penalty().of(WEB));
+        assertEquals(30, healthChecks.penalty().penaltyFor(WEB));
         Status.CheckView view = healthChecks.views(after(seconds(4))).getFirst();
         assertEquals(Optional.of(seconds(4)), view.resultAge());
         assertEquals(1, healthChecks.views(START).size());

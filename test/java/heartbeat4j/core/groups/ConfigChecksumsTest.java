@@ -53,7 +53,7 @@ class ConfigChecksumsTest {
           | auto_failback=0AQisX, groups_move=WYVZnL, haresources=uUJDM5, \
         nodes=LIDkc3, quorum=YvJS_j, times=4YQ5O6
         """)
-    void checksumsEqualThoseOfTheRelease(String directives, String checksums) {
+    void checksumsStayCompatibleWithTheReleasedVersion(String directives, String checksums) {
         String haCf = HA_CF + directives.replaceAll(" *; ", "\n") + "\n";
         Policy policy =
                 TestConfig.assertAccepted(

@@ -27,7 +27,7 @@ class FlapDampingTest {
     }
 
     @Test
-    void theFourthMoveInThePeriodHoldsForOnePeriod() {
+    void fourthMoveInAPeriodSuppressesMovesForOnePeriod() {
         move(FOUR, 0, 0, 0);
         assertFalse(damping.isSuppressed(START, FOUR));
 
@@ -35,39 +35,41 @@ class FlapDampingTest {
 
         assertEquals(
                 "flap damping holds it for another 300 s, after 4 moves in 5 min",
-                damping.describe(START, FOUR));
+                damping.describeSuppression(START, FOUR));
         assertEquals(
                 "flap damping holds it for another 42 s, after 4 moves in 5 min",
-                damping.describe(after(seconds(258)), FOUR));
+                damping.describeSuppression(after(seconds(258)), FOUR));
         assertFalse(damping.isSuppressed(after(seconds(300)), FOUR));
         assertEquals(Moment.NEVER, damping.wakeAt(after(seconds(300)), FOUR));
     }
 
     @Test
-    void movesFarApartAreNotHeld() {
+    void infrequentMovesAreNotSuppressed() {
         move(FOUR, 0, 110, 220, 330, 440, 550, 660);
         assertFalse(damping.isSuppressed(after(seconds(660)), FOUR));
     }
 
     @Test
-    void furtherMovesExtendTheHold() {
+    void furtherMovesExtendTheSuppression() {
         move(FOUR, 0, 0, 0, 0, 0, 0, 0, 0);
         assertEquals(after(seconds(450)), damping.wakeAt(START, FOUR));
     }
 
     @Test
-    void holdNeverExceedsItsMaximum() {
+    void suppressionNeverExceedsItsMaximumDuration() {
         for (int second = 0; second < 1000; second++) {
             move(FOUR, second);
         }
         Moment last = after(seconds(999));
         Duration longest = damping.wakeAt(last, FOUR).since(last);
-        assertTrue(longest.compareTo(FOUR.holdMax()) <= 0, longest + " of " + FOUR.holdMax());
+        assertTrue(
+                longest.compareTo(FOUR.suppressionTimeMax()) <= 0,
+                longest + " of " + FOUR.suppressionTimeMax());
         assertTrue(longest.compareTo(seconds(300)) > 0, longest.toString());
     }
 
     @Test
-    void disabledDampingNeverHoldsAGroup() {
+    void disabledDampingNeverSuppressesAMove() {
         move(FlapLimit.OFF, 0, 0, 0, 0, 0, 0);
         assertFalse(damping.isSuppressed(START, FlapLimit.OFF));
     }

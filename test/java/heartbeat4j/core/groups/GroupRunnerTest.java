@@ -61,14 +61,14 @@ class GroupRunnerTest {
     private void driveTo(TargetState target) {
         runner.setTarget(target);
         runner.evaluate(now);
-        List<Action> actions = outbox.drain();
+        List<Action> actions = outbox.drainActions();
         while (!actions.isEmpty()) {
             allActions.addAll(actions);
             for (Action.RunScript run : Fixture.scriptRuns(actions)) {
                 assertTrue(runner.onJobFinished(now, run.job(), result(run)));
             }
             runner.evaluate(now);
-            actions = outbox.drain();
+            actions = outbox.drainActions();
         }
     }
 
@@ -104,8 +104,8 @@ class GroupRunnerTest {
     }
 
     @Test
-    void aRunningResourceOfAnotherLineDoesNotMakeTheRestActive() {
-        runner.setFirstShared(true);
+    void runningSharedResourceDoesNotMakeTheGroupCountAsActive() {
+        runner.setFirstResourceShared(true);
         running.add("ip");
         exitCodes.putAll(Map.of("stop web", 127, "status web", 127));
 
@@ -116,7 +116,7 @@ class GroupRunnerTest {
 
     @Test
     void storageWhoseProbeStopAndStatusFailIsNotReleased() {
-        runner.redefine(Fixture.group(ALICE, "drbddisk::r0"), Fixture.LIMITS, List.of());
+        runner.applyReloadedLine(Fixture.group(ALICE, "drbddisk::r0"), Fixture.LIMITS, List.of());
         exitCodes.putAll(Map.of("stop drbddisk::r0", 255, "status drbddisk::r0", 255));
 
         releaseWithAllRetries();
@@ -139,7 +139,7 @@ class GroupRunnerTest {
     }
 
     @Test
-    void aFailedStartIsTriedAgainAtOnceWhenItsObstacleIsGone() {
+    void retryFailedStartSkipsTheRetryDelay() {
         failing.add("start ip");
         driveTo(TargetState.WANTED);
         assertEquals(GroupState.FAILED, runner.state());
@@ -159,10 +159,10 @@ class GroupRunnerTest {
         running.remove("ip");
         calls.clear();
         runner.onAddressLost("192.0.2.10", "somebody removed it", false);
-        assertFalse(runner.isSettled());
+        assertFalse(runner.hasNoPendingWork());
         driveTo(TargetState.WANTED);
         assertEquals(List.of("start ip"), calls);
-        assertTrue(runner.isSettled());
+        assertTrue(runner.hasNoPendingWork());
     }
 
     @Test
@@ -187,7 +187,7 @@ class GroupRunnerTest {
         finish(0, "");
         runner.onAddressLost("192.0.2.10", "somebody removed it", false);
         finish(0, "");
-        Action.RunScript next = Fixture.scriptRuns(outbox.drain()).getLast();
+        Action.RunScript next = Fixture.scriptRuns(outbox.drainActions()).getLast();
         assertEquals("ip", next.resource().text());
         assertEquals(Verb.STATUS, next.verb());
     }
@@ -205,8 +205,8 @@ class GroupRunnerTest {
         finish(0, "");
         runner.setTarget(TargetState.UNDECIDED);
         finish(0, "");
-        assertTrue(runner.mayRun());
-        assertEquals(List.of(), outbox.drain());
+        assertTrue(runner.mayBeRunning());
+        assertEquals(List.of(), outbox.drainActions());
     }
 
     @Test
@@ -216,11 +216,11 @@ class GroupRunnerTest {
         runner.evaluate(now);
         finish(0, "running");
         finish(3, "stopped");
-        JobId start = Fixture.scriptRuns(outbox.drain()).getLast().job();
+        JobId start = Fixture.scriptRuns(outbox.drainActions()).getLast().job();
 
         runner.setTarget(TargetState.UNWANTED);
-        runner.abort("quorum is lost");
-        runner.abort("quorum is lost");
+        runner.abortRunningScript("quorum is lost");
+        runner.abortRunningScript("quorum is lost");
         driveTo(TargetState.UNWANTED);
         assertEquals(1, allActions.stream().filter(new Action.AbortScript(start)::equals).count());
         assertEquals(List.of(), calls);
@@ -236,15 +236,15 @@ class GroupRunnerTest {
         driveTo(TargetState.WANTED);
         runner.setTarget(TargetState.UNWANTED);
         runner.evaluate(now);
-        outbox.drain();
+        outbox.drainActions();
 
-        runner.abort("quorum is lost");
+        runner.abortRunningScript("quorum is lost");
 
-        assertEquals(List.of(), outbox.drain());
+        assertEquals(List.of(), outbox.drainActions());
     }
 
     private void finish(int exitCode, String output) {
-        Action.RunScript run = Fixture.scriptRuns(outbox.drain()).getLast();
+        Action.RunScript run = Fixture.scriptRuns(outbox.drainActions()).getLast();
         assertTrue(
                 runner.onJobFinished(
                         now, run.job(), new ScriptResult(exitCode, false, output, "")));
@@ -256,14 +256,14 @@ class GroupRunnerTest {
         driveTo(TargetState.UNDECIDED);
         assertEquals(List.of(), calls);
         assertEquals(GroupState.RUNNING, runner.state());
-        assertTrue(runner.mayRun());
+        assertTrue(runner.mayBeRunning());
     }
 
     @Test
     void markerOfThePreviousDaemonOverridesAStoppedStatus() {
         runner = runner(true);
         driveTo(TargetState.UNDECIDED);
-        assertTrue(runner.mayRun());
+        assertTrue(runner.mayBeRunning());
 
         driveTo(TargetState.UNWANTED);
         assertEquals(List.of("stop web", "stop ip"), calls);
@@ -273,9 +273,9 @@ class GroupRunnerTest {
     @Test
     void groupMayBeRunningAfterAStatusTimeout() {
         runner.evaluate(now);
-        Action.RunScript probe = Fixture.scriptRuns(outbox.drain()).getFirst();
+        Action.RunScript probe = Fixture.scriptRuns(outbox.drainActions()).getFirst();
         runner.onJobFinished(now, probe.job(), new ScriptResult(0, true, "", ""));
-        assertTrue(runner.mayRun());
+        assertTrue(runner.mayBeRunning());
     }
 
     @Test
@@ -283,12 +283,12 @@ class GroupRunnerTest {
         driveTo(TargetState.UNWANTED);
         runner.setTarget(TargetState.WANTED);
         runner.evaluate(now);
-        Action.RunScript check = Fixture.scriptRuns(outbox.drain()).getFirst();
+        Action.RunScript check = Fixture.scriptRuns(outbox.drainActions()).getFirst();
         runner.setTarget(TargetState.UNDECIDED);
         runner.onJobFinished(now, check.job(), new ScriptResult(0, false, "", ""));
 
         assertEquals(GroupState.STOPPED, runner.state());
-        assertFalse(runner.isSettled(), "it is still to be decided");
+        assertFalse(runner.hasNoPendingWork(), "it is still to be decided");
     }
 
     @Test
@@ -301,7 +301,7 @@ class GroupRunnerTest {
         assertTrue(
                 Fixture.logLines(allActions).contains("Giving up resources due to failure of web"),
                 () -> Fixture.logLines(allActions).toString());
-        assertFalse(runner.mayRun());
+        assertFalse(runner.mayBeRunning());
     }
 
     @Test
@@ -317,7 +317,7 @@ class GroupRunnerTest {
     }
 
     @Test
-    void aFailedStartIsTriedAtOnceWhenAnOperatorHasRepairedIt() {
+    void clearingFailuresRetriesAFailedStartImmediately() {
         failing.add("start web");
         driveTo(TargetState.WANTED);
         failing.clear();
@@ -338,7 +338,7 @@ class GroupRunnerTest {
             now = now.plus(seconds(1));
         }
         assertEquals(GroupState.BLOCKED, runner.state());
-        assertTrue(runner.mayRun(), "it must not start elsewhere");
+        assertTrue(runner.mayBeRunning(), "it must not start elsewhere");
         assertEquals(
                 1 + Fixture.LIMITS.stopRetries(),
                 calls.stream().filter("stop web"::equals).count());
@@ -394,14 +394,15 @@ class GroupRunnerTest {
 
     @ParameterizedTest
     @CsvSource({"1,1,true", "127,1,true", "5,5,false", "127,127,false"})
-    void aFailedStartBlocksUnlessTheScriptIsUnusable(int start, int stop, boolean held) {
+    void failedStartAndStopKeepTheGroupHeldUnlessTheScriptIsUnusable(
+            int start, int stop, boolean held) {
         exitCodes.putAll(Map.of("start web", start, "stop web", stop, "status web", 4));
         driveThroughStopRetries(TargetState.WANTED);
-        assertEquals(held, runner.mayRun());
+        assertEquals(held, runner.mayBeRunning());
     }
 
     @Test
-    void aResourceThatWasNeverStartedDoesNotBlock() {
+    void failedStopOfANeverStartedResourceDoesNotBlockTheGroup() {
         exitCodes.putAll(Map.of("start ip", 1, "stop web", 1, "status web", 4));
         driveThroughStopRetries(TargetState.WANTED);
         assertEquals(GroupState.FAILED, runner.state());
@@ -409,14 +410,14 @@ class GroupRunnerTest {
 
     @ParameterizedTest
     @CsvSource({"4,false", "127,false", "255,true"})
-    void withoutAMarkOnlyAFailedProbeCountsAsActive(int status, boolean active) {
+    void groupNotRecordedAsHeldMayBeRunningIfItsStatusCallFails(int status, boolean active) {
         exitCodes.put("status ip", status);
         driveTo(TargetState.UNDECIDED);
-        assertEquals(active, runner.mayRun());
+        assertEquals(active, runner.mayBeRunning());
     }
 
     @Test
-    void anAdoptedResourceIsLeftAloneUntilItsStatusIsKnown() {
+    void adoptedResourceIsNotStartedUntilItsStatusIsKnown() {
         runner = runner(true);
         running.add("web");
         exitCodes.put("status ip", 4);
@@ -450,7 +451,7 @@ class GroupRunnerTest {
     }
 
     @Test
-    void nothingIsStartedOnTopOfAResourceThatMayNeverHaveStarted() {
+    void resourceWithUnknownStatusIsStartedBeforeAStoppedDependent() {
         runner = runner(true);
         exitCodes.put("status ip", 4);
         driveTo(TargetState.WANTED);
@@ -460,7 +461,7 @@ class GroupRunnerTest {
     @ParameterizedTest
     @CsvSource({"nothing", "start route"})
     void dependentResourceIsRestartedAfterAnAddressChange(String failingCall) {
-        runner.redefine(
+        runner.applyReloadedLine(
                 Fixture.group(ALICE, "ip", "192.0.2.10/24", "route", "web"),
                 Fixture.LIMITS,
                 List.of());
@@ -469,7 +470,7 @@ class GroupRunnerTest {
         running.remove("route");
         failing.add(failingCall);
 
-        runner.redefine(
+        runner.applyReloadedLine(
                 Fixture.group(ALICE, "ip", "192.0.2.10/25", "route", "web"),
                 Fixture.LIMITS,
                 List.of());
@@ -493,7 +494,7 @@ class GroupRunnerTest {
     }
 
     @Test
-    void aGroupThatReturnsIsMarkedAgain() {
+    void reacquiredGroupIsRecordedAsHeldAgain() {
         driveTo(TargetState.WANTED);
         driveTo(TargetState.UNWANTED);
         allActions.clear();
@@ -502,7 +503,7 @@ class GroupRunnerTest {
     }
 
     @Test
-    void aGroupFoundRunningIsMarked() {
+    void groupFoundRunningIsRecordedAsHeld() {
         running.add("ip");
         driveTo(TargetState.UNDECIDED);
         assertTrue(allActions.contains(new Action.GroupHeld(runner.group())));
@@ -542,11 +543,12 @@ class GroupRunnerTest {
 
     @Test
     void eachCallHasTheTimeoutOfItsResourceAsOfTheLastReload() {
-        runner.redefine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90), List.of());
+        runner.applyReloadedLine(
+                Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90), List.of());
         driveTo(TargetState.WANTED);
-        runner.redefine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 7), List.of());
+        runner.applyReloadedLine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 7), List.of());
         driveTo(TargetState.UNWANTED);
-        runner.redefine(Fixture.group(ALICE, "ip", "web"), Fixture.LIMITS, List.of());
+        runner.applyReloadedLine(Fixture.group(ALICE, "ip", "web"), Fixture.LIMITS, List.of());
         driveTo(TargetState.WANTED);
 
         assertEquals(
@@ -562,10 +564,11 @@ class GroupRunnerTest {
 
     @Test
     void aResourceThatAReloadRemovesIsStoppedWithItsFormerTimeout() {
-        runner.redefine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90), List.of());
+        runner.applyReloadedLine(
+                Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90), List.of());
         driveTo(TargetState.WANTED);
 
-        runner.redefine(Fixture.group(ALICE, "ip"), Fixture.LIMITS, List.of());
+        runner.applyReloadedLine(Fixture.group(ALICE, "ip"), Fixture.LIMITS, List.of());
         driveTo(TargetState.WANTED);
 
         assertEquals("stop web 90", callsWithTimeouts().getLast());

@@ -62,7 +62,7 @@ class ResourceMonitorsTest {
                         fall,
                         rise,
                         restarts);
-        runner.redefine(RESOURCES, Fixture.LIMITS, List.of(web));
+        runner.applyReloadedLine(RESOURCES, Fixture.LIMITS, List.of(web));
     }
 
     private void advance(TargetState target, Duration time) {
@@ -79,7 +79,9 @@ class ResourceMonitorsTest {
     private void driveTo(TargetState target) {
         runner.setTarget(target);
         runner.evaluate(now);
-        for (List<Action> actions = outbox.drain(); !actions.isEmpty(); actions = outbox.drain()) {
+        for (List<Action> actions = outbox.drainActions();
+                !actions.isEmpty();
+                actions = outbox.drainActions()) {
             for (Action.RunScript run : Fixture.scriptRuns(actions)) {
                 assertTrue(runner.onJobFinished(now, run.job(), result(run)));
             }
@@ -251,17 +253,17 @@ class ResourceMonitorsTest {
     }
 
     @Test
-    void aStopWaitsForTheStatusThatRuns() {
+    void stopWaitsForTheStatusCallInProgress() {
         monitor(2, 1, 1);
         start();
         now = now.plus(seconds(5));
         runner.evaluate(now);
-        Action.RunScript status = Fixture.scriptRuns(outbox.drain()).getFirst();
+        Action.RunScript status = Fixture.scriptRuns(outbox.drainActions()).getFirst();
         assertEquals(seconds(3), status.limit());
 
         runner.setTarget(TargetState.UNWANTED);
         runner.evaluate(now);
-        assertEquals(List.of(), Fixture.scriptRuns(outbox.drain()));
+        assertEquals(List.of(), Fixture.scriptRuns(outbox.drainActions()));
         runner.onJobFinished(now, status.job(), result(status));
         advance(TargetState.UNWANTED, Duration.ZERO);
         assertEquals(GroupState.STOPPED, runner.state());
@@ -270,7 +272,7 @@ class ResourceMonitorsTest {
     @Test
     void groupMonitorChecksAllResourcesFromLeftToRight() {
         Monitor all = new Monitor(GROUP, Optional.empty(), seconds(5), seconds(3), 2, 1, 1);
-        runner.redefine(RESOURCES, Fixture.LIMITS, List.of(all));
+        runner.applyReloadedLine(RESOURCES, Fixture.LIMITS, List.of(all));
         start();
         advance(TargetState.WANTED, seconds(5));
         assertEquals(List.of("status ip", "status web", "status log"), calls);
@@ -279,7 +281,7 @@ class ResourceMonitorsTest {
     @Test
     void removingAMonitorByReloadClearsItsFailure() {
         nodeIsUnhealthyWhenItsRestartsAreExhausted();
-        runner.redefine(RESOURCES, Fixture.LIMITS, List.of());
+        runner.applyReloadedLine(RESOURCES, Fixture.LIMITS, List.of());
         calls.clear();
         advance(TargetState.WANTED, seconds(100));
         assertEquals(List.of(), calls);
@@ -287,8 +289,8 @@ class ResourceMonitorsTest {
     }
 
     @Test
-    void aMonitoredServiceThatAReloadAddsIsWatchedToo() {
-        runner.redefine(Fixture.group(ALICE, "ip"), Fixture.LIMITS, List.of());
+    void serviceAddedByAReloadIsMonitored() {
+        runner.applyReloadedLine(Fixture.group(ALICE, "ip"), Fixture.LIMITS, List.of());
         start();
         monitor(2, 1, 1);
         start();
@@ -313,7 +315,7 @@ class ResourceMonitorsTest {
                         1,
                         1,
                         seconds(graceSeconds));
-        runner.redefine(RESOURCES, Fixture.LIMITS, List.of(web));
+        runner.applyReloadedLine(RESOURCES, Fixture.LIMITS, List.of(web));
     }
 
     private long restarts() {
@@ -391,7 +393,7 @@ class ResourceMonitorsTest {
     }
 
     @Test
-    void aRestartHasItsOwnGracePeriodAndIsNotForgottenDuringIt() {
+    void restartCountDoesNotExpireDuringTheNewGracePeriod() {
         monitorWithGrace(600);
         start();
         advance(TargetState.WANTED, seconds(5));

@@ -41,14 +41,14 @@ class RoleNotifierTest {
 
     /** Drives the group "ip" to the target state, and updates the roles after each script. */
     private void driveTo(TargetState target) {
-        resources.setTargets(group -> group.equals(WEB) ? target : TargetState.UNWANTED);
+        resources.setTargetStates(group -> group.equals(WEB) ? target : TargetState.UNWANTED);
         resources.evaluate(START);
         updateRoles(false);
     }
 
     private void updateRoles(boolean exiting) {
         notifier.notifyChanges(exiting);
-        for (Action action : outbox.drain()) {
+        for (Action action : outbox.drainActions()) {
             if (action instanceof Action.RunScript run) {
                 boolean fails = startsFail && run.verb() == Verb.START;
                 resources.onJobFinished(
@@ -74,7 +74,7 @@ class RoleNotifierTest {
     }
 
     @Test
-    void aGroupThatDoesNotStartIsAFault() {
+    void failedStartIsNotifiedAsFault() {
         startsFail = true;
         driveTo(TargetState.UNWANTED);
         driveTo(TargetState.WANTED);
@@ -116,13 +116,13 @@ class RoleNotifierTest {
         outbox.add(new Action.Exit("an operator asked for it"));
         notifier.notifyChanges(true);
 
-        List<Action> actions = outbox.drain();
+        List<Action> actions = outbox.drainActions();
         assertEquals(Action.Exit.class, actions.getLast().getClass());
         assertEquals(3, actions.size());
     }
 
     @Test
-    void aGroupThatHaresourcesNoLongerNamesIsStopped() {
+    void groupRemovedFromHaresourcesIsNotifiedAsStop() {
         driveTo(TargetState.WANTED);
         resources.setPolicy(policy.withoutGroups());
         notifier.setPolicy(policy.withoutGroups());
@@ -139,7 +139,7 @@ class RoleNotifierTest {
         driveTo(TargetState.UNWANTED);
 
         carolsNotifier.notifyChanges(false);
-        assertEquals(List.of(), outbox.drain());
+        assertEquals(List.of(), outbox.drainActions());
     }
 
     private Policy threeNodePolicy(NodeName self) {

@@ -151,7 +151,7 @@ class IpfailTest {
         startBothNodes();
         routerAnswers = false;
         advance(seconds(4));
-        assertEquals(List.of("PingCount[answering=0]"), sentMessages());
+        assertEquals(List.of("PingCount[count=0]"), sentMessages());
 
         receiveFromBob(new IpfailMessage.YouAreDead());
         advance(seconds(2));
@@ -174,7 +174,7 @@ class IpfailTest {
         receiveFromBob(new IpfailMessage.PingCount(0));
         advance(seconds(8));
 
-        assertEquals(List.of("PingCount[answering=0]", "AbortGiveUp[]"), sentMessages());
+        assertEquals(List.of("PingCount[count=0]", "AbortGiveUp[]"), sentMessages());
     }
 
     @Test
@@ -213,7 +213,7 @@ class IpfailTest {
         receiveFromBob(new IpfailMessage.YouAreDead());
         advance(seconds(8));
 
-        assertEquals(List.of("PingCount[answering=1]"), sentMessages());
+        assertEquals(List.of("PingCount[count=1]"), sentMessages());
     }
 
     @Test
@@ -222,7 +222,7 @@ class IpfailTest {
 
         receiveFromBob(new IpfailMessage.Joined());
 
-        assertEquals(List.of("PingCount[answering=1]"), sentMessages());
+        assertEquals(List.of("PingCount[count=1]"), sentMessages());
     }
 
     @Test
@@ -237,7 +237,7 @@ class IpfailTest {
                         new RequestId(1), new Event.OperatorCommand.Takeover(Holdings.ALL.word())));
         advance(seconds(8));
 
-        assertEquals(List.of("PingCount[answering=0]"), sentMessages());
+        assertEquals(List.of("PingCount[count=0]"), sentMessages());
     }
 
     @Test

@@ -62,7 +62,7 @@ class LegacyPeerStateTest {
         bob.markHeartbeat3();
         bob.onStarting(7);
         assertFalse(bob.hasValidReport());
-        assertTrue(bob.hasNegotiated());
+        assertTrue(bob.hasSentReportOrQuery());
     }
 
     /** A heartbeat4j peer that is starting may not have probed its resources yet. */
@@ -81,47 +81,47 @@ class LegacyPeerStateTest {
     }
 
     @Test
-    void anOlderClaimChangesNothing() {
+    void outOfOrderClaimIsIgnored() {
         receiveClaim(5, Holdings.LOCAL, true);
         receiveClaim(4, Holdings.ALL, false);
         assertEquals(Holdings.LOCAL, bob.holdings());
-        assertTrue(bob.isReady());
+        assertTrue(bob.isReadyForHandover());
     }
 
     @Test
     void peerAcknowledgesUsWhileTheEchoedHeartbeatIsRecent() {
         transmitter.sendHeartbeat(START, Fixture.status("active"));
         receiveClaim(1, Holdings.NONE, true);
-        assertTrue(bob.acknowledgesUs(after(seconds(4)), seconds(5)));
-        assertFalse(bob.acknowledgesUs(after(seconds(5)), seconds(5)));
+        assertTrue(bob.hasAcknowledgedRecently(after(seconds(4)), seconds(5)));
+        assertFalse(bob.hasAcknowledgedRecently(after(seconds(5)), seconds(5)));
     }
 
     @Test
     void claimOfAPeerThatDoesNotAcknowledgeUsCountsAfterATimeout() {
         receiveClaimForPreviousGeneration(1, Holdings.ALL);
-        assertEquals(Holdings.NONE, bob.takenWithoutContact(after(seconds(2)), seconds(3)));
-        assertEquals(Holdings.ALL, bob.takenWithoutContact(after(seconds(3)), seconds(3)));
+        assertEquals(Holdings.NONE, bob.setsTakenOverOneWayLink(after(seconds(2)), seconds(3)));
+        assertEquals(Holdings.ALL, bob.setsTakenOverOneWayLink(after(seconds(3)), seconds(3)));
         receiveClaim(2, Holdings.ALL, true);
-        assertEquals(Holdings.NONE, bob.takenWithoutContact(after(seconds(9)), seconds(3)));
+        assertEquals(Holdings.NONE, bob.setsTakenOverOneWayLink(after(seconds(9)), seconds(3)));
     }
 
     @Test
-    void stepSentToAPreviousGenerationIsIgnored() {
+    void handoverStepSentToAPreviousGenerationIsIgnored() {
         receiveClaim(7, Holdings.LOCAL, true);
-        assertFalse(bob.acceptsStep(6));
-        assertTrue(bob.acceptsStep(8));
+        assertFalse(bob.acceptsHandoverStep(6));
+        assertTrue(bob.acceptsHandoverStep(8));
     }
 
     @Test
-    void stepOlderThanTheLastOneIsIgnored() {
+    void outOfOrderHandoverStepIsIgnored() {
         receiveClaim(7, Holdings.LOCAL, true);
-        assertTrue(bob.acceptsStep(20));
-        bob.recordStep(20);
-        assertFalse(bob.acceptsStep(9));
+        assertTrue(bob.acceptsHandoverStep(20));
+        bob.recordHandoverStep(20);
+        assertFalse(bob.acceptsHandoverStep(9));
     }
 
     @Test
-    void requestCountsAlthoughALaterUnstableClaimArrivedFirst() {
+    void requestStaysValidWhenALaterUnstableClaimArrivesFirst() {
         receiveClaim(7, Holdings.LOCAL, true);
         receiveClaim(9, Holdings.LOCAL, false);
         assertTrue(bob.wasReadyAt(8), "the request of that flux");
@@ -129,7 +129,7 @@ class LegacyPeerStateTest {
     }
 
     @Test
-    void aRequestThatWasGivenUpMeanwhileDoesNotCount() {
+    void requestOlderThanAStableClaimIsObsolete() {
         receiveClaim(9, Holdings.LOCAL, true);
         assertFalse(bob.wasReadyAt(8));
     }
@@ -137,14 +137,14 @@ class LegacyPeerStateTest {
     @Test
     void lateClaimOfAPeerThatHasLeftIsIgnored() {
         receiveClaim(1, Holdings.ALL, true);
-        bob.markGone();
+        bob.markLeftCluster();
         receiveClaim(2, Holdings.ALL, true);
         assertEquals(Holdings.NONE, bob.holdings());
-        assertTrue(bob.isAbsent());
+        assertTrue(bob.isDeadOrShutDown());
     }
 
     @Test
-    void aNodeOfHeartbeat3HoldsWhatItIsAboutToRelease() {
+    void shutdownReportOfHeartbeat3DoesNotClearItsHoldings() {
         receiveReport(1, Holdings.ALL, true, "");
         receiveReport(2, Holdings.NONE, true, "shutdown");
         assertEquals(Holdings.ALL, bob.holdings());
@@ -152,7 +152,7 @@ class LegacyPeerStateTest {
     }
 
     @Test
-    void aPartialReportOfHeartbeat3AddsAndNoneClears() {
+    void partialHeartbeat3ReportAddsHoldingsAndNoneClearsThem() {
         receiveReport(1, Holdings.LOCAL, true, "");
         receiveReport(2, Holdings.FOREIGN, false, "mach_down");
         assertEquals(Holdings.ALL, bob.holdings());
@@ -164,8 +164,8 @@ class LegacyPeerStateTest {
     @Test
     void heartbeat3PeerIsAssumedToReceiveOurHeartbeats() {
         receiveReport(1, Holdings.LOCAL, true, "");
-        assertTrue(bob.acknowledgesUs(after(seconds(900)), seconds(5)));
-        assertTrue(bob.acceptsStep(1));
+        assertTrue(bob.hasAcknowledgedRecently(after(seconds(900)), seconds(5)));
+        assertTrue(bob.acceptsHandoverStep(1));
     }
 
     @Test
@@ -175,6 +175,6 @@ class LegacyPeerStateTest {
         assertFalse(bob.hasValidReport());
         assertEquals(Holdings.NONE, bob.holdings());
         receiveClaim(1, Holdings.LOCAL, true);
-        assertTrue(bob.isReady());
+        assertTrue(bob.isReadyForHandover());
     }
 }

@@ -56,17 +56,17 @@ class StandbyTest {
         }
 
         @Override
-        public boolean isSettled(Holdings scope) {
+        public boolean hasFinishedAcquiring(Holdings scope) {
             return scriptsDone;
         }
 
         @Override
-        public boolean isBlocked(Holdings scope) {
+        public boolean isBlockedByFailedStop(Holdings scope) {
             return stuck;
         }
 
         @Override
-        public void report(String info) {}
+        public void reportHoldings(String info) {}
     }
 
     private final Outbox outbox = new Outbox();
@@ -96,20 +96,20 @@ class StandbyTest {
     private List<Body> receiveStep(Holdings scope, Step step, boolean mayAgree, boolean weYield) {
         AskResources body = new AskResources(scope, step);
         Message message = Fixture.fromBob(Fixture.THEIR_GENERATION, ++sequence, body);
-        standby.receive(START, bob, message, body, mayAgree, weYield);
-        return Fixture.sentBodies(outbox.drain());
+        standby.handlePeerStep(START, bob, message, body, mayAgree, weYield);
+        return Fixture.sentBodies(outbox.drainActions());
     }
 
     private List<Action> evaluate(Moment now) {
         standby.advance(now, bob);
-        return outbox.drain();
+        return outbox.drainActions();
     }
 
     private void requestStandby() {
-        standby.begin(START, Holdings.ALL, ALICE, "a test", Optional.empty());
+        standby.requestHandover(START, Holdings.ALL, ALICE, "a test", Optional.empty());
         assertEquals(
                 List.of(new AskResources(Holdings.ALL, Step.ME)),
-                Fixture.sentBodies(outbox.drain()));
+                Fixture.sentBodies(outbox.drainActions()));
     }
 
     @Test
@@ -155,7 +155,7 @@ class StandbyTest {
     }
 
     @Test
-    void aRefusedRequestEndsAtOnce() {
+    void refusalCancelsTheRequestAndKeepsTheGroups() {
         requestStandby();
         receiveStep(Holdings.ALL, Step.NOT, true, false);
         assertTrue(standby.isIdle());
@@ -174,7 +174,7 @@ class StandbyTest {
     void nonYieldingNodeKeepsItsOwnSimultaneousRequest() {
         requestStandby();
         receiveStep(Holdings.ALL, Step.ME, true, false);
-        assertEquals("asked to release all", standby.describe());
+        assertEquals("asked to release all", standby.describeState());
     }
 
     @Test
@@ -204,7 +204,7 @@ class StandbyTest {
     void replyWithAnotherScopeIsIgnored() {
         requestStandby();
         receiveStep(Holdings.FOREIGN, Step.OTHER, true, false);
-        assertEquals("asked to release all", standby.describe());
+        assertEquals("asked to release all", standby.describeState());
     }
 
     @Test
@@ -224,7 +224,7 @@ class StandbyTest {
     }
 
     @Test
-    void aTakerThatGaveUpEndsTheHandOver() {
+    void stableClaimFromTheTakerCancelsAnUnfinishedHandover() {
         requestStandby();
         receiveStep(Holdings.ALL, Step.OTHER, true, false);
         receiveClaim(Holdings.LOCAL, true);
@@ -233,7 +233,7 @@ class StandbyTest {
     }
 
     @Test
-    void eachLaterStepEndsAfterAnHour() {
+    void acceptedHandoverTimesOutAfterTheStepLimit() {
         receiveStep(Holdings.LOCAL, Step.ME, true, false);
         assertEquals(START.plus(Standby.STEP_LIMIT), standby.wakeAt());
         var _ = evaluate(standby.wakeAt());

@@ -40,9 +40,9 @@ class LocalHealthTest {
         Moment first = START.plus(LocalHealth.recoveryPeriod(TIMING));
 
         assertEquals(first, health.wakeAt(TIMING));
-        health.decay(first, TIMING);
+        health.decayScore(first, TIMING);
         assertEquals(1, health.score());
-        health.decay(first.plus(LocalHealth.recoveryPeriod(TIMING)), TIMING);
+        health.decayScore(first.plus(LocalHealth.recoveryPeriod(TIMING)), TIMING);
         assertEquals(0, health.score());
         assertEquals(Moment.NEVER, health.wakeAt(TIMING));
     }
@@ -76,7 +76,7 @@ class LocalHealthTest {
         health.setCarrier(new LinkName("eth7"), false, List.of(ETH0));
 
         assertEquals(0, health.score());
-        assertEquals(Optional.empty(), health.pollChange(START, TIMING));
+        assertEquals(Optional.empty(), health.pollScoreChangeMessage(START, TIMING));
     }
 
     @Test
@@ -93,14 +93,15 @@ class LocalHealthTest {
                 Optional.of(
                         "local health is degraded (level 2 of 4): event loop was 1.3 s late; "
                                 + deadtime),
-                health.pollChange(START, TIMING));
-        assertEquals(Optional.empty(), health.pollChange(START, TIMING));
+                health.pollScoreChangeMessage(START, TIMING));
+        assertEquals(Optional.empty(), health.pollScoreChangeMessage(START, TIMING));
         assertEquals(
                 "local health is degraded (level 2 of 4): event loop was 1.3 s late 20 s ago; "
                         + deadtime,
                 health.describe(after(seconds(20)), TIMING));
-        health.decay(START.plus(LocalHealth.recoveryPeriod(TIMING).multipliedBy(2)), TIMING);
+        health.decayScore(START.plus(LocalHealth.recoveryPeriod(TIMING).multipliedBy(2)), TIMING);
         assertEquals(
-                Optional.of("local health is back to normal"), health.pollChange(START, TIMING));
+                Optional.of("local health is back to normal"),
+                health.pollScoreChangeMessage(START, TIMING));
     }
 }

@@ -97,7 +97,7 @@ class MembershipTest {
 
     /** Returns the "dead" status messages passed to rc.d/status since the last call. */
     private List<Message> drainDeathNotifications() {
-        return outbox.drain().stream()
+        return outbox.drainActions().stream()
                 .filter(Action.RunHandler.class::isInstance)
                 .map(action -> ((Action.RunHandler) action).message())
                 .filter(m -> m.body() instanceof Body.Status status && isDead(status.state()))
@@ -134,7 +134,7 @@ class MembershipTest {
     }
 
     @Test
-    void theDeadtimeThatANodeAnnouncesCounts() {
+    void peerIsTimedOutByItsAdvertisedDeadtime() {
         activatePeer();
         receive(
                 START,
@@ -149,11 +149,11 @@ class MembershipTest {
     void localStallSuspendsFailureDetectionForOneKeepalive() {
         activatePeer();
         stallDetector.expectWakeAt(START);
-        stallDetector.observe(after(seconds(4)), Fixture.policy(Failback.ON));
-        stallDetector.observe(after(seconds(4)), Fixture.policy(Failback.ON));
+        stallDetector.detectStall(after(seconds(4)), Fixture.policy(Failback.ON));
+        stallDetector.detectStall(after(seconds(4)), Fixture.policy(Failback.ON));
         assertEquals(List.of(), membership.detectFailures(after(millis(4999)), stallDetector));
         stallDetector.expectWakeAt(after(millis(3800)));
-        stallDetector.observe(after(millis(5500)), Fixture.policy(Failback.ON));
+        stallDetector.detectStall(after(millis(5500)), Fixture.policy(Failback.ON));
         assertEquals(List.of(), membership.detectFailures(after(millis(6400)), stallDetector));
         assertEquals(List.of(bob), membership.detectFailures(after(millis(6500)), stallDetector));
     }
@@ -175,7 +175,10 @@ class MembershipTest {
     void aLowerGenerationIsAReplay() {
         activatePeer();
         assertIgnored(START, fromBob(new Generation(199), 50, status("active")));
-        assertTrue(Fixture.logLines(outbox.drain()).getLast().contains("attempted replay attack"));
+        assertTrue(
+                Fixture.logLines(outbox.drainActions())
+                        .getLast()
+                        .contains("attempted replay attack"));
     }
 
     @Test
@@ -184,7 +187,7 @@ class MembershipTest {
     }
 
     @Test
-    void theSamePacketOverTheOtherLinkCountsOnce() {
+    void duplicateOnASecondLinkIsIgnoredButMarksTheLinkUp() {
         activatePeer();
         assertInstanceOf(
                 Arrival.Ignored.class,
@@ -211,7 +214,7 @@ class MembershipTest {
     }
 
     @Test
-    void aSilentLinkIsDeadThoughItsNodeIsNot() {
+    void silentLinkIsDeclaredDeadWhileThePeerStaysAlive() {
         activatePeer();
         membership.receive(START, fromBob(THEIR_GENERATION, 2, status("active")), ETH1);
         receive(after(seconds(4)), THEIR_GENERATION, 3, status("active"));
@@ -221,12 +224,13 @@ class MembershipTest {
     }
 
     @Test
-    void everyTenthNumberIsAcknowledged() {
+    void everyTenthMessageIsAcknowledged() {
         for (long sequence = 1; sequence <= 20; sequence++) {
             receive(START, THEIR_GENERATION, sequence, status("active"));
         }
         assertEquals(
-                List.of(new Body.Ack(10), new Body.Ack(20)), Fixture.sentBodies(outbox.drain()));
+                List.of(new Body.Ack(10), new Body.Ack(20)),
+                Fixture.sentBodies(outbox.drainActions()));
     }
 
     /** Heartbeat 3 retains unacknowledged messages, and with packet loss there is always a gap. */
@@ -238,13 +242,14 @@ class MembershipTest {
             }
         }
         assertEquals(
-                List.of(new Body.Ack(10), new Body.Ack(15)), Fixture.sentBodies(outbox.drain()));
+                List.of(new Body.Ack(10), new Body.Ack(15)),
+                Fixture.sentBodies(outbox.drainActions()));
 
         receive(START, THEIR_GENERATION, 16, status("active"));
         for (long sequence = 31; sequence <= 40; sequence++) {
             receive(START, THEIR_GENERATION, sequence, status("active"));
         }
-        assertEquals(List.of(new Body.Ack(40)), Fixture.sentBodies(outbox.drain()));
+        assertEquals(List.of(new Body.Ack(40)), Fixture.sentBodies(outbox.drainActions()));
     }
 
     @Test
@@ -252,32 +257,32 @@ class MembershipTest {
         receive(START, THEIR_GENERATION, 1, status("active"));
         receive(START, THEIR_GENERATION, 19, status("active"));
         for (long lost = 2; lost < 19; lost++) {
-            bob.window().giveUp(lost);
+            bob.receiveWindow().stopRequesting(lost);
         }
 
         receive(START, THEIR_GENERATION, 20, status("active"));
 
-        assertEquals(List.of(new Body.Ack(20)), Fixture.sentBodies(outbox.drain()));
+        assertEquals(List.of(new Body.Ack(20)), Fixture.sentBodies(outbox.drainActions()));
     }
 
     @Test
-    void unreadableMessageCountsAsReceived() {
+    void unreadableMessageLeavesNoSequenceGap() {
         activatePeer();
         receive(START, THEIR_GENERATION, 2, new Body.Unreadable("resource", "rsc_hold is missing"));
         receive(START, THEIR_GENERATION, 3, status("active"));
 
-        assertTrue(bob.window().isComplete());
+        assertTrue(bob.receiveWindow().hasNoGaps());
     }
 
     @Test
     void retransmissionOfMissingMessagesIsRequested() {
         activatePeer();
         receive(START, THEIR_GENERATION, 4, status("active"));
-        var _ = outbox.drain();
-        membership.requestMissing(after(millis(250)));
+        var _ = outbox.drainActions();
+        membership.requestRetransmissions(after(millis(250)));
         assertEquals(
                 List.of(new Body.Retransmit(2, 2), new Body.Retransmit(3, 3)),
-                Fixture.sentBodies(outbox.drain()));
+                Fixture.sentBodies(outbox.drainActions()));
     }
 
     @Test
@@ -291,11 +296,11 @@ class MembershipTest {
                             status("up"),
                             List.of()));
         }
-        assertEquals(16, Fixture.logLines(outbox.drain()).size());
+        assertEquals(16, Fixture.logLines(outbox.drainActions()).size());
     }
 
     @Test
-    void aMessageForAnotherNodeIsCountedButNotForUs() {
+    void messageForAnotherNodeIsAcceptedButNotDeliveredLocally() {
         activatePeer();
         Message other =
                 new Message(
@@ -305,7 +310,7 @@ class MembershipTest {
         assertFalse(
                 assertInstanceOf(Arrival.Accepted.class, membership.receive(START, other, ETH0))
                         .toUs());
-        assertTrue(bob.window().isComplete());
+        assertTrue(bob.receiveWindow().hasNoGaps());
     }
 
     @Test

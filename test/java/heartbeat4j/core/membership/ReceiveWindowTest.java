@@ -25,10 +25,10 @@ class ReceiveWindowTest {
     }
 
     @Test
-    void numbersInOrderAreNew() {
+    void consecutiveSequenceNumbersAreAcceptedAsNew() {
         assertEquals(Verdict.NEW, accept(7));
         assertEquals(Verdict.NEW, accept(8));
-        assertTrue(window.isComplete());
+        assertTrue(window.hasNoGaps());
     }
 
     @Test
@@ -38,7 +38,7 @@ class ReceiveWindowTest {
     }
 
     @Test
-    void aMissingNumberCountsOnceWhenItComes() {
+    void missingSequenceNumberIsAcceptedLateOnlyOnce() {
         accept(7);
         accept(10);
         assertEquals(2, window.missingCount());
@@ -69,7 +69,7 @@ class ReceiveWindowTest {
         assertEquals(ReceiveWindow.GAP_MAX, window.missingCount());
 
         accept(2 + ReceiveWindow.GAP_MAX + 2 + ReceiveWindow.GAP_MAX);
-        assertTrue(window.isComplete());
+        assertTrue(window.hasNoGaps());
     }
 
     @Test
@@ -96,7 +96,7 @@ class ReceiveWindowTest {
     }
 
     @Test
-    void aNumberThatNeverComesIsGivenUp() {
+    void missingSequenceNumberIsAbandonedAfterTheRetryLimit() {
         accept(1);
         accept(3);
         Moment now = START.plus(DELAY);
@@ -105,7 +105,7 @@ class ReceiveWindowTest {
             now = now.plus(DELAY);
         }
         assertEquals(List.of(), window.takeDueRequests(now, DELAY, TIMEOUT));
-        assertTrue(window.isComplete());
+        assertTrue(window.hasNoGaps());
         assertEquals(Moment.NEVER, window.wakeAt());
     }
 
@@ -126,17 +126,17 @@ class ReceiveWindowTest {
     void refusedNumberIsNotRequestedAgain() {
         accept(1);
         accept(3);
-        assertFalse(window.isComplete());
-        window.giveUp(2);
-        assertTrue(window.isComplete());
+        assertFalse(window.hasNoGaps());
+        window.stopRequesting(2);
+        assertTrue(window.hasNoGaps());
     }
 
     @Test
     void gapAfterASilenceIsNotRequestedAndOldNumbersStayOld() {
         accept(5);
-        window.forgetGaps(START);
+        window.forgetOldGaps(START);
         assertEquals(Verdict.NEW, accept(50));
-        assertTrue(window.isComplete());
+        assertTrue(window.hasNoGaps());
         assertEquals(Verdict.OLD, accept(5));
     }
 
@@ -144,7 +144,7 @@ class ReceiveWindowTest {
     void recentGapSurvivesForgetGaps() {
         accept(5);
         accept(7);
-        window.forgetGaps(START.plus(millis(1)));
+        window.forgetOldGaps(START.plus(millis(1)));
         assertEquals(Verdict.LATE, accept(6));
     }
 
@@ -152,7 +152,7 @@ class ReceiveWindowTest {
     void oldGapIsDroppedByForgetGaps() {
         accept(5);
         accept(7);
-        window.forgetGaps(START.plus(millis(1000)));
+        window.forgetOldGaps(START.plus(millis(1000)));
         assertEquals(Verdict.OLD, accept(6));
     }
 }

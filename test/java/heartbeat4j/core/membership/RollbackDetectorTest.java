@@ -56,7 +56,7 @@ class RollbackDetectorTest {
 
     @ParameterizedTest
     @CsvSource({"103,1,true", "100,500,true", "100,2,false", "99,500,false"})
-    void onlyNumbersThatWereNotSentYetProveARollback(long generation, long beat, boolean proves) {
+    void onlyAnEchoOfAnUnsentHeartbeatProvesARollback(long generation, long beat, boolean proves) {
         receive(1, CLOCK, statusEchoing(ALICE, generation, beat));
 
         assertEquals(proves, hasRejoined());
@@ -64,7 +64,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void recordedHeartbeatAndOneAboutAnotherNodeProveNothing() {
+    void replayedHeartbeatOrEchoOfAnotherNodeCausesNoRejoin() {
         receive(9, CLOCK, statusEchoing(CAROL, 103, 1));
         receive(5, CLOCK, statusEchoing(ALICE, 103, 1));
 
@@ -72,7 +72,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void nodeThatHeartbeat3IgnoresRejoinsAboveThePeersClock() {
+    void nodeIgnoredByHeartbeat3RejoinsWithAGenerationAboveThePeersClock() {
         node.onDaemonStarted(START, CLOCK);
 
         receiveHeartbeats(CLOCK, HEARTBEAT3_STATUS);
@@ -92,7 +92,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void peerThatHasRespondedOnceRaisesNoSuspicion() {
+    void heartbeat3PeerThatHasAcknowledgedOnceCausesNoRejoin() {
         node.onDaemonStarted(START, CLOCK);
         receive(0, CLOCK, new Body.Ack(1));
 
@@ -102,7 +102,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void peerThatWouldReportARollbackRaisesNoSuspicion() {
+    void peerWithAnEmptyReceptionReportCausesNoRejoin() {
         node.onDaemonStarted(START, CLOCK);
 
         receiveHeartbeats(

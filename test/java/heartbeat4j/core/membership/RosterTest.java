@@ -76,7 +76,7 @@ class RosterTest {
     }
 
     @Test
-    void addedNodeIsAMemberForAllAndItsDeathMovesNothing() {
+    void addedNodeIsBroadcastAndItsDeathMovesNoGroup() {
         advance(Duration.ofSeconds(1));
 
         List<Action> actions = sendScriptMessage("addnode", "nodelist", "Carol dave");
@@ -115,7 +115,7 @@ class RosterTest {
     }
 
     @Test
-    void deadNodeIsDeletedOnceAllOthersLive() {
+    void deadNodeIsDeletedOnlyIfAllRemainingNodesAreAlive() {
         advance(Duration.ofSeconds(1));
         sendScriptMessage("addnode", "nodelist", "carol dave");
         advance(Duration.ofSeconds(12));
@@ -143,8 +143,8 @@ class RosterTest {
                                 new Message.Text("weight", "50"))));
         sendScriptMessage("setsite", "node", "nobody");
 
-        assertEquals(50, alice.weight(Fixture.BOB));
-        assertEquals(100, alice.weight(Fixture.ALICE));
+        assertEquals(50, alice.weightOf(Fixture.BOB));
+        assertEquals(100, alice.weightOf(Fixture.ALICE));
         assertTrue(
                 Fixture.logLines(allActions).contains("weight \"\" of node bob is not a number"));
         assertTrue(

@@ -25,9 +25,9 @@ class StallDetectorTest {
     @Test
     void delayOfAThirdOfDeadtimeIsNoStall() {
         stallDetector.expectWakeAt(START);
-        assertEquals(Lateness.PUNCTUAL, stallDetector.observe(after(millis(1666)), POLICY));
+        assertEquals(Lateness.PUNCTUAL, stallDetector.detectStall(after(millis(1666)), POLICY));
         assertEquals(START, stallDetector.detectionResumesAt());
-        assertEquals(0, stallDetector.health().score());
+        assertEquals(0, stallDetector.localHealth().score());
     }
 
     @Test
@@ -46,13 +46,13 @@ class StallDetectorTest {
     @Test
     void earlyWakeUpIsNoStall() {
         stallDetector.expectWakeAt(after(seconds(9)));
-        assertEquals(Lateness.PUNCTUAL, stallDetector.observe(after(seconds(1)), POLICY));
+        assertEquals(Lateness.PUNCTUAL, stallDetector.detectStall(after(seconds(1)), POLICY));
     }
 
     @Test
     void longerDelayIsAStallAndGivesPeersOneKeepaliveOfGrace() {
         stallDetector.expectWakeAt(START);
-        assertEquals(Lateness.STALLED, stallDetector.observe(after(millis(1700)), POLICY));
+        assertEquals(Lateness.STALLED, stallDetector.detectStall(after(millis(1700)), POLICY));
         assertEquals(after(millis(2700)), stallDetector.detectionResumesAt());
         assertEquals(millis(1700), stallDetector.lastStallDuration());
     }
@@ -60,26 +60,26 @@ class StallDetectorTest {
     @Test
     void delayOfDeadtimeIsReportedAsPastDeadtime() {
         stallDetector.expectWakeAt(START);
-        assertEquals(Lateness.PAST_DEADTIME, stallDetector.observe(after(seconds(5)), POLICY));
+        assertEquals(Lateness.PAST_DEADTIME, stallDetector.detectStall(after(seconds(5)), POLICY));
     }
 
     @Test
     void deadtimeIsMeasuredFromTheLastHeartbeatSent() {
         stallDetector.onHeartbeatSent(START);
         stallDetector.expectWakeAt(after(seconds(1)));
-        assertEquals(Lateness.PAST_DEADTIME, stallDetector.observe(after(seconds(5)), POLICY));
+        assertEquals(Lateness.PAST_DEADTIME, stallDetector.detectStall(after(seconds(5)), POLICY));
     }
 
     @Test
     void oneStallIsReportedOnce() {
         stallDetector.expectWakeAt(START);
-        stallDetector.observe(after(seconds(5)), POLICY);
-        assertEquals(Lateness.PUNCTUAL, stallDetector.observe(after(seconds(6)), POLICY));
+        stallDetector.detectStall(after(seconds(5)), POLICY);
+        assertEquals(Lateness.PUNCTUAL, stallDetector.detectStall(after(seconds(6)), POLICY));
     }
 
     @Test
     void nodeThatWasNotReceivingSuspendsFailureDetectionForDeadtime() {
-        stallDetector.observe(after(seconds(9)), POLICY, true);
+        stallDetector.detectStall(after(seconds(9)), POLICY, true);
 
         assertEquals(
                 after(seconds(9)).plus(POLICY.timing().deadtime()),

@@ -37,21 +37,21 @@ class TransmitterTest {
         for (int i = 0; i < times; i++) {
             transmitter.send(new Body.Starting());
         }
-        var _ = outbox.drain();
+        var _ = outbox.drainActions();
     }
 
     private List<Action> retransmit(Moment now, long first, long last) {
         transmitter.retransmit(now, bob, new Body.Retransmit(first, last));
-        return outbox.drain();
+        return outbox.drainActions();
     }
 
     @Test
-    void numbersBeginAtOneAndAcknowledgementsHaveNone() {
+    void acknowledgementsConsumeNoSequenceNumber() {
         transmitter.send(new Body.Ack(3));
         transmitter.send(new Body.Starting());
 
         List<Long> numbers =
-                outbox.drain().stream()
+                outbox.drainActions().stream()
                         .map(a -> ((Action.Send) a).message().header().sequence())
                         .toList();
         assertEquals(List.of(0L, 11L), numbers);
@@ -63,7 +63,7 @@ class TransmitterTest {
     }
 
     @Test
-    void aNumberIsNotRepeatedTwiceWithinTheDelay() {
+    void messageIsRetransmittedAtMostOnceWithinTheDelay() {
         var _ = retransmit(START, 3, 3);
         assertEquals(List.of(), retransmit(after(millis(239)), 3, 3));
         assertEquals(List.of(new Action.Resend(3)), retransmit(after(millis(240)), 3, 3));
@@ -71,14 +71,14 @@ class TransmitterTest {
 
     @Test
     void acknowledgedOrUnsentMessagesAreNotRetransmitted() {
-        bob.acknowledge(5, transmitter.lastSent());
+        bob.recordAcknowledgement(5, transmitter.lastSentSequence());
         assertEquals(List.of(), retransmit(START, 5, 5));
         assertEquals(List.of(), retransmit(START, 11, 12));
         assertEquals(List.of(), retransmit(START, 9, 4));
     }
 
     @Test
-    void oneRequestIsAnsweredUpToABound() {
+    void retransmissionsPerRequestAreLimited() {
         sendMessages(100);
         assertEquals(Transmitter.RETRANSMIT_MAX, retransmit(START, 1, 110).size());
     }
@@ -97,7 +97,7 @@ class TransmitterTest {
 
     @Test
     void messagesFromBeforeAPeersRestartAreNotRetransmitted() {
-        long before = transmitter.lastSent();
+        long before = transmitter.lastSentSequence();
         transmitter.onPeerRestarted(bob);
         sendMessages(1);
 
@@ -111,14 +111,14 @@ class TransmitterTest {
 
     @Test
     void acknowledgementOfAnUnsentNumberIsIgnored() {
-        bob.acknowledge(99, transmitter.lastSent());
+        bob.recordAcknowledgement(99, transmitter.lastSentSequence());
         assertEquals(0, bob.acknowledgedSequence());
     }
 
     @Test
-    void theTimeOfAHeartbeatIsKnownUntilItIsTooOld() {
+    void sendTimeIsKeptOnlyForRecentHeartbeats() {
         transmitter.sendHeartbeat(START, Fixture.status("up", Optional.empty()));
-        long first = transmitter.lastSent();
+        long first = transmitter.lastSentSequence();
         assertEquals(START, transmitter.heartbeatSentAt(first));
 
         for (int i = 0; i < 200; i++) {

@@ -129,7 +129,7 @@ class Heartbeat3InteropTest {
     }
 
     @Test
-    void joiningNodeLeavesGroupsThatThePeerHolds() {
+    void joiningNodeDoesNotStartGroupsThatThePeerHolds() {
         joinBobHolding(Holdings.ALL);
         advanceWithHeartbeats(30);
         assertEquals(Set.of(), running);
@@ -147,7 +147,7 @@ class Heartbeat3InteropTest {
     }
 
     @Test
-    void aFailbackStopsNothingBeforeBobAgrees() {
+    void failbackStopsNothingBeforeThePeerAgrees() {
         joinBobHolding(Holdings.LOCAL);
         advanceWithoutHeartbeats(20);
         generation = new Generation(THEIR_GENERATION.number() + 1);
@@ -197,7 +197,7 @@ class Heartbeat3InteropTest {
     }
 
     @Test
-    void inLegacyModeEachGroupIsAskedForOnceAndStartsWithTheAnswer() {
+    void legacyModeRequestsEachGroupOnceAndStartsItOnTheReply() {
         node = newNode(Failback.LEGACY);
         step(new Event.TimePassed());
         advanceWithHeartbeats(5);

@@ -121,7 +121,7 @@ class NodeTest {
     }
 
     @Test
-    void aLoneNodeTakesEverythingAfterInitdead() {
+    void loneNodeAcquiresAllGroupsAfterInitdead() {
         advance(seconds(9));
         assertTrue(running.isEmpty());
         advance(seconds(1));
@@ -181,7 +181,7 @@ class NodeTest {
     }
 
     @Test
-    void groupsThatTheOtherHoldsAreLeftAlone() {
+    void groupsOwnedByThePeerAreNotStarted() {
         advance(Duration.ZERO);
         receiveClaim(Holdings.ALL, true);
         assertEquals(Holdings.NONE, holdings());
@@ -199,7 +199,7 @@ class NodeTest {
     }
 
     @Test
-    void groupsThatTheOtherMayStillRunAreNotTakenWhenItRestarts() {
+    void groupsOfARestartingPeerAreNotTakenOver() {
         startBothNodes();
         advance(seconds(1));
         step(new Event.MessageArrived(fromBob(new Generation(201), 1, status("init")), ETH0));
@@ -227,7 +227,7 @@ class NodeTest {
     }
 
     @Test
-    void withFailbackOffTheOthersGroupsStay() {
+    void foreignGroupsDoNotFailBackWithAutoFailbackOff() {
         alice = node(Failback.OFF);
         aDeadNodesGroupsAreTakenAfterDeadtime();
         receiveClaim(Holdings.NONE, true);
@@ -236,7 +236,7 @@ class NodeTest {
     }
 
     @Test
-    void ofTwoOwnersThePreferredOneKeepsTheGroup() {
+    void preferredNodeKeepsAGroupThatBothNodesOwn() {
         aDeadNodesGroupsAreTakenAfterDeadtime();
         receiveClaim(Holdings.ALL, true);
         assertEquals(new TreeSet<>(List.of("ip", "web")), running);
@@ -280,7 +280,7 @@ class NodeTest {
     }
 
     @Test
-    void aStopReleasesEverythingBeforeItIsAnnounced() {
+    void shutdownStopsAllGroupsNotifiesThePeerAndExits() {
         startBothNodes();
         allActions.clear();
         step(new Event.ShutdownRequested("operator"));
@@ -303,7 +303,7 @@ class NodeTest {
     }
 
     @Test
-    void theNodeListIsAnswered() {
+    void nodeListRequestIsAnsweredWithAllNodes() {
         startBothNodes();
         allActions.clear();
         receiveFromBob(new Body.RequestNodes());
@@ -324,7 +324,7 @@ class NodeTest {
     }
 
     @Test
-    void heartbeatsComeEachKeepalive() {
+    void oneHeartbeatIsSentPerKeepalive() {
         startBothNodes();
         allActions.clear();
         advance(seconds(3));
@@ -336,7 +336,7 @@ class NodeTest {
     }
 
     @Test
-    void statusNamesTheOtherNode() {
+    void statusListsThePeerAndItsHoldings() {
         startBothNodes();
         assertEquals(BOB, alice.status(now).nodes().get(1).name());
         assertEquals(Optional.of(Holdings.LOCAL), alice.status(now).nodes().get(1).holdings());

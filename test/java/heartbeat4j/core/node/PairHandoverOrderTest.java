@@ -17,7 +17,7 @@ import java.util.Optional;
 class PairHandoverOrderTest {
     @ParameterizedTest
     @CsvSource({"TOGETHER", "LINKED"})
-    void pairStopsAllLinesBeforeAnyStartsOnTheOtherNode(GroupMoves moves) {
+    void allGroupsStopBeforeAnyStartsOnThePeer(GroupMoves moves) {
         ReloadCluster hosts =
                 new ReloadCluster(
                         1,

@@ -183,7 +183,10 @@ final class ReloadCluster {
 
         private void startDaemon(PreviousGeneration former) {
             generation = ++counter;
-            log(this, "starts with " + markers.values().stream().map(Group::line).toList());
+            log(
+                    this,
+                    "starts with "
+                            + markers.values().stream().map(Group::toHaresourcesLine).toList());
             sent.clear();
             node =
                     Optional.of(
@@ -284,7 +287,9 @@ final class ReloadCluster {
         private static Message withoutConfigDigest(Message message) {
             return message.body() instanceof Body.Status status
                     ? new Message(
-                            message.header(), status.withFiles(ConfigDigest.NONE), message.extra())
+                            message.header(),
+                            status.withConfigDigest(ConfigDigest.NONE),
+                            message.extra())
                     : message;
         }
 

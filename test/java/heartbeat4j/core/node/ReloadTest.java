@@ -87,14 +87,14 @@ class ReloadTest {
     }
 
     @Test
-    void resourceMovedToAnotherLineOfItsNodeKeepsRunning() {
+    void resourceMovedToAnotherGroupOnTheSameNodeKeepsRunning() {
         ReloadCluster hosts = startPair("alice 192.0.2.1 web", "alice 192.0.2.2 ftp", "bob mail");
         reloadAll(hosts, "alice 192.0.2.1 192.0.2.2 web", "alice ftp", "bob mail");
         assertEquals(List.of(), hosts.drainScriptCalls());
     }
 
     @Test
-    void aDeletedLineStops() {
+    void removedGroupIsStopped() {
         ReloadCluster hosts = startPair("alice 192.0.2.1 web", "alice 192.0.2.2 ftp");
         reloadAll(hosts, "alice 192.0.2.1 web");
         assertEquals(List.of("alice stop ftp", "alice stop 192.0.2.2"), hosts.drainScriptCalls());
@@ -117,7 +117,7 @@ class ReloadTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"alice", "bob"})
-    void aWholeLineGoesToTheOtherNode(String first) {
+    void reassignedGroupMovesOnlyAfterBothNodesHaveReloaded(String first) {
         ReloadCluster hosts = startPair("alice 192.0.2.1 web", "bob mail");
         hosts.host(first).reload("bob 192.0.2.1 web", "bob mail");
         hosts.run(60);
@@ -135,7 +135,7 @@ class ReloadTest {
     }
 
     @Test
-    void aLineThatOneHasDeletedIsNotTakenByTheOther() {
+    void groupRemovedOnlyOnItsOwnerIsNotTakenOverByThePeer() {
         ReloadCluster hosts = startPair("alice 192.0.2.1", "alice 192.0.2.2", "alice 192.0.2.3");
         hosts.host("alice").reload("alice 192.0.2.1", "alice 192.0.2.2");
         hosts.run(60);
@@ -144,7 +144,7 @@ class ReloadTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"alice", "bob"})
-    void aSecondLineStartsAndNothingElseIsTouched(String first) {
+    void addedGroupStartsWithoutRestartingOtherGroups(String first) {
         ReloadCluster hosts = startPair("alice 192.0.2.1");
         hosts.host(first).reload("alice 192.0.2.1", "alice 192.0.2.2");
         hosts.run(60);
@@ -164,7 +164,7 @@ class ReloadTest {
     }
 
     @Test
-    void aRestartWithAnotherFileIsLikeAReload() {
+    void restartWithChangedHaresourcesAppliesOnlyTheDifference() {
         ReloadCluster hosts = startPair("alice 192.0.2.1 a 192.0.2.2", "bob mail");
         String[] lines = {"alice 192.0.2.2 b", "bob mail"};
         hosts.host("alice").write(lines);

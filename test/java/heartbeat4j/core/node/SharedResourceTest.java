@@ -43,7 +43,7 @@ class SharedResourceTest {
         "192.0.2.1/24/eth0, 192.0.2.9 IPaddr::192.0.2.1/255.255.255.0/eth0:1",
         "IPv6addr::2001:db8:0:0:0:0:0:a, IPaddr2::2001:0DB8::A",
     })
-    void addressInLinesOfTwoNodesHasOneOwner(String first, String second) {
+    void groupsThatShareAnAddressRunOnTheSameNode(String first, String second) {
         start("alice " + first + " web", "bob " + second + " mail");
         assertOn("alice", "web", "mail");
 
@@ -69,7 +69,7 @@ class SharedResourceTest {
     }
 
     @Test
-    void removingTheOtherNodesLineForAnAddressRestartsNothing() {
+    void removingAGroupKeepsAnAddressSharedWithAnotherGroup() {
         String kept = "bob IPaddr2::192.0.2.1 mail";
         start("alice 192.0.2.1 web", kept);
         standby();
@@ -81,7 +81,7 @@ class SharedResourceTest {
     }
 
     @Test
-    void addingALineThatSharesTheDiskStopsNothing() {
+    void addingAGroupThatSharesADiskStopsNothing() {
         start(WEB);
         hosts.drainScriptCalls();
 
@@ -93,7 +93,7 @@ class SharedResourceTest {
     }
 
     @Test
-    void removingALineLeavesTheDiskToTheOther() {
+    void removingAGroupKeepsADiskSharedWithAnotherGroup() {
         start(WEB, MAIL);
         hosts.drainScriptCalls();
 
@@ -103,7 +103,7 @@ class SharedResourceTest {
     }
 
     @Test
-    void linesThatNoLongerShareTheDiskKeepRunningAwayFromTheirNode() {
+    void groupsThatStopSharingADiskStayOnTheirCurrentNode() {
         start(WEB, MAIL);
         standby();
         hosts.drainScriptCalls();
@@ -115,7 +115,7 @@ class SharedResourceTest {
     }
 
     @Test
-    void linesOnTwoNodesMeetWhenTheyBeginToShareTheDisk() {
+    void groupsThatStartSharingADiskMoveToTheSameNode() {
         start(WEB, "bob 192.0.2.2 mail");
 
         reload(WEB, MAIL);
@@ -125,7 +125,7 @@ class SharedResourceTest {
     }
 
     @Test
-    void changedMountOptionsWaitForTheOldMount() {
+    void mountWithChangedOptionsStartsOnlyAfterTheOldMountStops() {
         String mount = "Filesystem::/dev/sdb::/data::ext4";
         start("alice " + mount);
         hosts.drainScriptCalls();
@@ -141,7 +141,7 @@ class SharedResourceTest {
     }
 
     @Test
-    void renamedLineKeepsTheDiskWhenTheOtherIsRemoved() {
+    void renamedGroupKeepsTheSharedDiskWhenTheOtherGroupIsRemoved() {
         start(WEB, MAIL);
         String renamed = WEB.replace("192", "IPaddr2::192");
         reload(renamed, MAIL);

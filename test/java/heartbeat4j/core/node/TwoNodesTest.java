@@ -74,7 +74,7 @@ class TwoNodesTest {
     private void receiveHeartbeat(
             Generation generation, long sequence, String state, ConfigDigest digest) {
         now = now.plus(millis(10));
-        Body beat = status(state).withFiles(digest);
+        Body beat = status(state).withConfigDigest(digest);
         step(new Event.MessageArrived(fromBob(generation, sequence, beat), ETH0));
         step(new Event.TimePassed());
     }
@@ -150,7 +150,7 @@ class TwoNodesTest {
                                 true,
                                 Optional.empty(),
                                 Optional.of(joiningReport))
-                        .withFiles(ALONE_DIGEST);
+                        .withConfigDigest(ALONE_DIGEST);
 
         step(new Event.MessageArrived(fromBob(THEIR_GENERATION, 1, beat), ETH0));
         now = now.plus(millis(10));

@@ -44,7 +44,7 @@ class ObserverTest {
     }
 
     @Test
-    void tenSecondsOfWaitingAtAColdStartAreADifference() {
+    void delayedAcquisitionAtAColdStartIsReported() {
         ObservedWire wire = coldStart(Failback.ON);
 
         assertEquals(
@@ -123,7 +123,7 @@ class ObserverTest {
     @EnumSource(
             value = Failback.class,
             names = {"ON", "OFF"})
-    void handOverByAnOperatorIsNoDifferenceAndStays(Failback failback) {
+    void manualHandoverIsNotReportedAndChangesTheExpectedOwner(Failback failback) {
         ObservedWire wire = stableCluster(failback);
 
         handOverAll(wire);
@@ -168,7 +168,7 @@ class ObserverTest {
     }
 
     @Test
-    void returnWithFailbackOffMovesNothing() {
+    void noFailbackIsExpectedAfterARejoinWithAutoFailbackOff() {
         ObservedWire wire = clusterAfterRejoin(Failback.OFF);
 
         wire.run(60);
@@ -178,7 +178,7 @@ class ObserverTest {
     }
 
     @Test
-    void returnWithFailbackOnIsExpectedToBeHandedBack() {
+    void failbackIsExpectedAfterARejoinWithAutoFailbackOn() {
         ObservedWire wire = clusterAfterRejoin(Failback.ON);
         wire.run(1);
         assertEquals("alice", wire.expectedOwner(Fixture.WEB));
@@ -234,7 +234,7 @@ class ObserverTest {
     }
 
     @Test
-    void requestToADeadNodeIsADifference() {
+    void handoverRequestToADeadNodeIsReported() {
         ObservedWire wire = stableCluster(Failback.OFF);
         wire.kill(ALICE).run(5.5).sendReport(BOB, Holdings.ALL, true, "").run(10);
 
@@ -248,7 +248,7 @@ class ObserverTest {
     }
 
     @Test
-    void restartOfBothAfterAPartitionIsADifference() {
+    void stoppingAllGroupsAfterAPartitionIsReported() {
         ObservedWire wire = stableCluster(Failback.OFF);
         wire.partitioned.add(ALICE);
         wire.run(6).sendReport(BOB, Holdings.ALL, true, "").run(10);
@@ -267,7 +267,7 @@ class ObserverTest {
     }
 
     @Test
-    void silenceOfAllNodesIsNotTakenForTheirDeath() {
+    void comparisonIsSuspendedWhileAllNodesAreSilent() {
         ObservedWire wire = stableCluster(Failback.OFF);
 
         wire.partitioned.addAll(List.of(ALICE, BOB));
@@ -321,7 +321,7 @@ class ObserverTest {
     }
 
     @Test
-    void oldAndForeignMessagesChangeNothing() {
+    void staleMessagesAndUnknownSendersAreIgnored() {
         ObservedWire wire = stableCluster(Failback.OFF);
 
         wire.send(ALICE, 3, new Body.ShutdownDone());

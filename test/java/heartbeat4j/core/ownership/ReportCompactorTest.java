@@ -48,7 +48,7 @@ class ReportCompactorTest {
     private static Body.Status votesForPreferredNodes(Policy policy) {
         return heartbeat(
                 policy.groups().stream()
-                        .map(it -> entry(it.name(), Stance.IDLE, it.preferred()))
+                        .map(it -> entry(it.name(), Stance.IDLE, it.preferredNode()))
                         .toList());
     }
 

@@ -31,13 +31,14 @@ class RankingTest {
 
     private String verdict() {
         return fixture.ranking
-                .verdict(fixture.now, fixture.candidacies.get(MAIL).claim(), _ -> Optional.empty())
+                .chooseOwner(
+                        fixture.now, fixture.candidacies.get(MAIL).claim(), _ -> Optional.empty())
                 .map(it -> it.node() + ": " + it.reason())
                 .orElse("nobody");
     }
 
     @Test
-    void withoutQuorumAGroupBelongsNowhere() {
+    void noNodeIsChosenWithoutQuorum() {
         assertEquals("nobody", verdict());
     }
 
@@ -85,7 +86,7 @@ class RankingTest {
 
     private List<NodeName> successors() {
         return fixture.candidacies.values().stream()
-                .map(it -> fixture.ranking.bestPeer(fixture.now, it.claim()).orElseThrow())
+                .map(it -> fixture.ranking.bestEligiblePeer(fixture.now, it.claim()).orElseThrow())
                 .toList();
     }
 }

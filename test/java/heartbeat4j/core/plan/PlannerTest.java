@@ -101,15 +101,15 @@ class PlannerTest {
     }
 
     @Test
-    void aLargeClusterIsPlanned() throws NoPlanException {
+    void nodeFailureInALargeClusterMovesOnlyItsGroups() throws NoPlanException {
         int nodes = Integer.getInteger("plan.nodes", 4);
         Policy policy = policy(nodes, 500, 0);
 
-        Plan plan = plan(snapshot(policy, Group::preferred), new Change.Kill(N1));
+        Plan plan = plan(snapshot(policy, Group::preferredNode), new Change.Kill(N1));
 
         assertEquals(
                 policy.groups().stream()
-                        .filter(it -> it.preferred().equals(N1))
+                        .filter(it -> it.preferredNode().equals(N1))
                         .map(Group::name)
                         .toList(),
                 plan.groups().stream()
@@ -123,7 +123,7 @@ class PlannerTest {
         Tiebreaker tiebreaker = new Tiebreaker(List.of(NodeName.of("192.0.2.251")));
         Policy policy = policy(2, 2, 0, Failback.ON, tiebreaker);
 
-        Plan plan = plan(snapshot(policy, Group::preferred), new Change.Kill(N1));
+        Plan plan = plan(snapshot(policy, Group::preferredNode), new Change.Kill(N1));
 
         Group own = policy.groups().getFirst();
         assertEquals(
@@ -135,10 +135,10 @@ class PlannerTest {
     }
 
     @Test
-    void aReassignedGroupOnAPeerMayBeHeldByAManualMove() throws NoPlanException {
+    void reassignedGroupOfAPeerListsItsCurrentOwnerAsAnAlternative() throws NoPlanException {
         Plan plan =
                 plan(
-                        snapshot(policy(3, 2, 0), Group::preferred),
+                        snapshot(policy(3, 2, 0), Group::preferredNode),
                         new Change.Reload(policy(3, 2, 1)));
 
         assertEquals(
@@ -160,8 +160,8 @@ class PlannerTest {
     }
 
     @Test
-    void aStateThatTheModelCannotReachYieldsNoPlan() {
-        ClusterSnapshot real = snapshot(policy(3, 1, 0), Group::preferred);
+    void unreproducibleClusterStateYieldsNoPlan() {
+        ClusterSnapshot real = snapshot(policy(3, 1, 0), Group::preferredNode);
         Claim owned = real.claims().getFirst();
         Claim unowned =
                 new Claim(owned.bundle(), owned.groups(), Optional.empty(), List.of(), false);
@@ -183,7 +183,7 @@ class PlannerTest {
 
     @Test
     void planningEndsAtItsTimeLimit() {
-        ClusterSnapshot snapshot = snapshot(policy(3, 1, 0), Group::preferred);
+        ClusterSnapshot snapshot = snapshot(policy(3, 1, 0), Group::preferredNode);
 
         var refusal =
                 assertThrows(

@@ -41,7 +41,7 @@ class AddressLeaseTest {
     })
     void automaticLeaseExpiresBeforeDeadtimeEvenWithLostHeartbeats(
             long keepalive, long deadtime, int seconds) {
-        assertEquals(seconds, new Auto().seconds(timing(keepalive, deadtime)).orElse(0));
+        assertEquals(seconds, new Auto().effectiveSeconds(timing(keepalive, deadtime)).orElse(0));
     }
 
     @ParameterizedTest
@@ -54,17 +54,18 @@ class AddressLeaseTest {
     })
     void leaseFollowsDeadtimeWhenAddressesAreProbed(long keepalive, long deadtime, int seconds) {
         assertEquals(
-                OptionalInt.of(seconds), new Auto().seconds(timing(keepalive, deadtime), true));
+                OptionalInt.of(seconds),
+                new Auto().effectiveSeconds(timing(keepalive, deadtime), true));
     }
 
     @Test
     void configuredLeaseIsIndependentOfDeadtime() {
-        assertEquals(OptionalInt.of(60), new Fixed(60).seconds(timing(1000, 5000)));
-        assertEquals(OptionalInt.empty(), new Off().seconds(timing(1000, 60_000)));
+        assertEquals(OptionalInt.of(60), new Fixed(60).effectiveSeconds(timing(1000, 5000)));
+        assertEquals(OptionalInt.empty(), new Off().effectiveSeconds(timing(1000, 60_000)));
     }
 
     @Test
-    void aLeaseIsAWholeNumberOfSecondsUpToAnHour() {
+    void fixedLeaseOfZeroOrOverAnHourIsRejected() {
         assertThrows(IllegalStateException.class, () -> new Fixed(0));
         assertThrows(IllegalStateException.class, () -> new Fixed(3601));
     }

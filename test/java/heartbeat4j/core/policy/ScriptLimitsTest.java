@@ -21,7 +21,7 @@ class ScriptLimitsTest {
     private static Duration shutdown(int generalMinutes, ResourceTimeout... timeouts) {
         Duration general = Duration.ofMinutes(generalMinutes);
         return new ScriptLimits(general, general, general, 1, general, List.of(timeouts))
-                .raisedShutdownTime(GROUPS);
+                .shutdownTimeIfAboveDefault(GROUPS);
     }
 
     private static ResourceTimeout timeout(String resource, Verb verb, int minutes) {

@@ -31,7 +31,7 @@ class AddressArgumentTest {
         "IPaddr2::2001:db8:0:0:0:0:0:1/64, 2001:db8:0:0:0:0:0:1, 64, '', '', ''",
         "IPaddr2::2001:db8::1/64/eth0:0, 2001:db8::1, 64, eth0, 0, ''"
     })
-    void eachPartIsFound(
+    void addressMaskInterfaceLabelAndBroadcastAreParsed(
             String resource,
             String address,
             String mask,
@@ -59,7 +59,7 @@ class AddressArgumentTest {
     }
 
     @Test
-    void slashesAloneAreNoAddress() {
+    void argumentOfOnlyASlashYieldsAnEmptyAddress() {
         assertEquals("", AddressArgument.of(Resource.parse("IPaddr::/")).orElseThrow().address());
     }
 }

@@ -41,9 +41,9 @@ class GroupFinderTest {
     }
 
     @Test
-    void anAmbiguousNameIsExplained() {
+    void errorForAnAmbiguousNameListsTheMatchingGroups() {
         assertEquals(
                 "MailTo occurs in 2 groups; name one of [192.0.2.1/24/eth0, drbddisk::r0]",
-                GroupFinder.errorMessage(GROUPS, "MailTo"));
+                GroupFinder.noUniqueMatchMessage(GROUPS, "MailTo"));
     }
 }

@@ -13,11 +13,11 @@ import java.util.List;
 class ResourceIdentityTest {
     @ParameterizedTest
     @CsvSource({"nginx, true", "drbddisk::r0, true", "MailTo::root, false", "Delay::5, false"})
-    void onlyAResourceWithStateTiesTwoLinesOfANode(String shared, boolean tied) {
+    void onlyStatefulResourcesGiveTwoGroupsACommonExclusiveKey(String shared, boolean tied) {
         List<String> web =
-                ResourceIdentity.exclusiveKeys(Fixture.group(Fixture.ALICE, "web", shared));
+                ResourceIdentity.colocationKeys(Fixture.group(Fixture.ALICE, "web", shared));
         List<String> mail =
-                ResourceIdentity.exclusiveKeys(Fixture.group(Fixture.ALICE, "mail", shared));
+                ResourceIdentity.colocationKeys(Fixture.group(Fixture.ALICE, "mail", shared));
 
         assertEquals(tied, !Collections.disjoint(web, mail));
     }

@@ -31,7 +31,8 @@ class ResourceStatusTest {
         "Filesystem::/dev/sdb::/srv, 1, 'ERROR:  Generic error', FAILED",
         "Filesystem::/dev/sdb::/srv, 7, 'INFO:  Resource is stopped', STOPPED"
     })
-    void exitCodeAndOutputDecide(String resource, int code, String output, ResourceStatus status) {
+    void statusIsDerivedFromExitCodeAndOutput(
+            String resource, int code, String output, ResourceStatus status) {
         ScriptResult result = new ScriptResult(code, false, output + "\n", "");
 
         assertEquals(status, ResourceStatus.of(Resource.parse(resource), result));
@@ -39,7 +40,7 @@ class ResourceStatusTest {
 
     @ParameterizedTest
     @CsvSource({"'', FAILED", "stopped, FAILED", "running, FAILED", "unknown, UNKNOWN"})
-    void aTimeoutIsNeverStopped(String output, ResourceStatus status) {
+    void timedOutStatusCallNeverCountsAsStopped(String output, ResourceStatus status) {
         ScriptResult result = new ScriptResult(137, true, output, "");
 
         assertEquals(status, ResourceStatus.of(Resource.parse("web"), result));

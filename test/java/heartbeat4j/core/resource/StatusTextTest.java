@@ -21,7 +21,7 @@ class StatusTextTest {
                 "BROKEN",
                 "web is running (pid 12)"
             })
-    void countsAsRunning(String output) {
+    void outputContainingRunningOrOkCountsAsRunning(String output) {
         assertTrue(StatusText.reportsRunning(new ScriptResult(0, false, output, "")));
     }
 
@@ -38,7 +38,7 @@ class StatusTextTest {
                 "running, but not running",
                 "not\n running, not \nrunning"
             })
-    void countsAsStopped(String output) {
+    void missingOrNegatedKeywordCountsAsStopped(String output) {
         assertFalse(StatusText.reportsRunning(new ScriptResult(0, false, output, "")));
     }
 
@@ -52,7 +52,7 @@ class StatusTextTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 4, 5, 127})
-    void outputDecidesForOtherExitCodes(int exitCode) {
+    void outputDeterminesTheStatusUnlessTheExitCodeMeansStopped(int exitCode) {
         assertTrue(StatusText.reportsRunning(new ScriptResult(exitCode, false, "running", "")));
         assertFalse(StatusText.reportsRunning(new ScriptResult(exitCode, false, "stopped", "")));
     }
@@ -64,8 +64,8 @@ class StatusTextTest {
         "0, 'Active: active (running)\nold log line: not yet running'",
         "0, 3 workers and 2 idle"
     })
-    void aStartedServiceIsAlive(int exitCode, String output) {
-        assertTrue(StatusText.isAlive(new ScriptResult(exitCode, false, output, "")));
+    void exitCodeZeroWithoutAStoppedMessageCountsAsAlive(int exitCode, String output) {
+        assertTrue(StatusText.indicatesStillRunning(new ScriptResult(exitCode, false, output, "")));
     }
 
     @ParameterizedTest
@@ -76,12 +76,13 @@ class StatusTextTest {
         "3, 'Active: inactive (dead)\nold log line: running'",
         "1, web is dead but its pid file exists"
     })
-    void aStartedServiceIsDead(int exitCode, String output) {
-        assertFalse(StatusText.isAlive(new ScriptResult(exitCode, false, output, "")));
+    void stoppedMessageOrNonZeroExitCodeCountsAsDead(int exitCode, String output) {
+        assertFalse(
+                StatusText.indicatesStillRunning(new ScriptResult(exitCode, false, output, "")));
     }
 
     @Test
     void timedOutStatusIsNotAlive() {
-        assertFalse(StatusText.isAlive(new ScriptResult(0, true, "running", "")));
+        assertFalse(StatusText.indicatesStillRunning(new ScriptResult(0, true, "running", "")));
     }
 }

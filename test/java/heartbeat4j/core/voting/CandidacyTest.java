@@ -76,7 +76,7 @@ class CandidacyTest {
 
     @Test
     void waitForThePreferredNodeStartsWhenThisNodeIsReady() {
-        fixture.electorate.updateSelf(false, HealthPenalty.NONE);
+        fixture.electorate.updateLocalView(false, HealthPenalty.NONE);
         evaluate(MAIL);
         fixture.advance(seconds(9));
 
@@ -97,7 +97,7 @@ class CandidacyTest {
         acquireWeb();
         fixture.receiveReport(BOB, 20, entry(WEB, Stance.IDLE, ALICE));
         fixture.receiveReport(CAROL);
-        fixture.electorate.updateSelf(false, HealthPenalty.NONE);
+        fixture.electorate.updateLocalView(false, HealthPenalty.NONE);
 
         fixture.candidacies.get(WEB).evaluate(fixture.now, true, true);
 

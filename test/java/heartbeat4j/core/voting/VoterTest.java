@@ -26,9 +26,9 @@ class VoterTest {
         fixture.voter.updateVotes(
                 fixture.now,
                 List.of(MAIL),
-                fixture.voter.mayChoose(fixture.now),
+                fixture.voter.isFreeOfEarlierVotes(fixture.now),
                 fixture.candidacies);
-        return fixture.voter.vote(MAIL);
+        return fixture.voter.currentVote(MAIL);
     }
 
     @Test

@@ -66,14 +66,16 @@ public final class VotingFixture {
         resources.evaluate(now);
         resources.onScriptsFinished(
                 now,
-                Fixture.scriptRuns(outbox.drain()).stream().map(Fixture::scriptSucceeded).toList());
+                Fixture.scriptRuns(outbox.drainActions()).stream()
+                        .map(Fixture::scriptSucceeded)
+                        .toList());
         resources.evaluate(now);
-        configDigest = consistency.report(resources);
+        configDigest = consistency.buildHeartbeatDigest(resources);
         LocalCondition condition =
                 LocalCondition.of(
                         now,
                         policy,
-                        stallDetector.health(),
+                        stallDetector.localHealth(),
                         membership.peers(),
                         resources,
                         transmitter,
@@ -92,7 +94,7 @@ public final class VotingFixture {
         voting = table.voting();
         ranking = table.placementContext().ranking();
         electorate = voting.electorate();
-        electorate.updateSelf(true, HealthPenalty.NONE);
+        electorate.updateLocalView(true, HealthPenalty.NONE);
         voter = new Voter(electorate, now);
         table.candidacies().syncWithConfig(now, policy, new Phase.Init());
         candidacies.putAll(table.candidacies().byName());
@@ -114,7 +116,9 @@ public final class VotingFixture {
     public void receiveReport(NodeName node, int penalty, OwnershipReport.Entry... entries) {
         transmitter.sendHeartbeat(now, Fixture.status(Peer.ACTIVE));
         List<OwnershipReport.Echo> echoes =
-                List.of(new OwnershipReport.Echo(ALICE, OUR_GENERATION, transmitter.lastSent()));
+                List.of(
+                        new OwnershipReport.Echo(
+                                ALICE, OUR_GENERATION, transmitter.lastSentSequence()));
         HealthReport health =
                 new HealthReport(
                         0,
@@ -125,7 +129,9 @@ public final class VotingFixture {
         Message message =
                 new Message(
                         Fixture.header(node, THEIR_GENERATION, ++sequence, Optional.empty()),
-                        Fixture.status(Peer.ACTIVE).withHealth(health).withFiles(configDigest),
+                        Fixture.status(Peer.ACTIVE)
+                                .withHealth(health)
+                                .withConfigDigest(configDigest),
                         List.of());
         membership.receive(now, message, ETH0);
         consistency.onMessage(peer(node).peer(), message);
@@ -135,7 +141,7 @@ public final class VotingFixture {
                         new OwnershipReport(true, true, seconds(8), echoes, List.of(entries)),
                         ALICE,
                         transmitter);
-        electorate.updateSelf(true, HealthPenalty.NONE);
+        electorate.updateLocalView(true, HealthPenalty.NONE);
     }
 
     public PeerOwnershipState peer(NodeName node) {

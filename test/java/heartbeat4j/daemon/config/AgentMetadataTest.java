@@ -19,7 +19,7 @@ class AgentMetadataTest {
     private static final Path AGENTS = Path.of("/usr/lib/ocf/resource.d/heartbeat");
 
     private static Optional<AgentInterface> readMetadata(String xml) {
-        return AgentMetadata.read("/bin/sh", List.of("-c", "printf %s \"$0\"", xml));
+        return AgentMetadata.queryAgent("/bin/sh", List.of("-c", "printf %s \"$0\"", xml));
     }
 
     @Test
@@ -47,9 +47,9 @@ class AgentMetadataTest {
     }
 
     @Test
-    void brokenMetadataDeclaresNothing() {
+    void malformedOrMissingMetadataYieldsEmpty() {
         assertEquals(Optional.empty(), readMetadata("<parameters><parameter name=\"a\">"));
-        assertEquals(Optional.empty(), AgentMetadata.read("/nonexistent", List.of()));
+        assertEquals(Optional.empty(), AgentMetadata.queryAgent("/nonexistent", List.of()));
     }
 
     @Test
@@ -59,7 +59,7 @@ class AgentMetadataTest {
 
         for (AgentAdapter adapter : AgentAdapter.all()) {
             List<String> declared =
-                    AgentMetadata.read(AGENTS + "/" + adapter.type(), List.of("meta-data"))
+                    AgentMetadata.queryAgent(AGENTS + "/" + adapter.type(), List.of("meta-data"))
                             .orElseThrow()
                             .parameterNames();
 

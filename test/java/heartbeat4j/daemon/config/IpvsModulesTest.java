@@ -41,7 +41,7 @@ class IpvsModulesTest {
     }
 
     @Test
-    void withoutAnIndexOnlyARunningIpvsCounts() throws IOException {
+    void withoutAModuleIndexModulesAreAvailableOnlyIfIpvsIsLoaded() throws IOException {
         assertFalse(IpvsModules.isAvailable(root, "ip_vs"));
 
         write("proc/net/ip_vs", "");

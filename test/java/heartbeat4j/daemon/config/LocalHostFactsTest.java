@@ -24,7 +24,7 @@ class LocalHostFactsTest {
     }
 
     @Test
-    void nodeinfoCountsOnlyWithANewline() throws IOException {
+    void nodeinfoOverridesTheNodeNameOnlyIfItHasANewline() throws IOException {
         String own = hostFacts().nodeName();
         Files.writeString(directory.resolve("nodeinfo"), "other");
         assertEquals(own, hostFacts().nodeName());
@@ -34,7 +34,7 @@ class LocalHostFactsTest {
     }
 
     @Test
-    void loopbackIsAnInterfaceAndAnotherNameIsNot() {
+    void interfaceLookupFindsLoopbackButNotAnUnknownName() {
         assertTrue(hostFacts().networkInterface("lo").orElseThrow().loopback());
         assertEquals(Optional.empty(), hostFacts().networkInterface("nosuch0"));
     }
@@ -63,23 +63,24 @@ class LocalHostFactsTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-x-w-"));
         Path link = Files.createSymbolicLink(directory.resolve("l"), Path.of("f"));
 
-        assertEquals(0100752, hostFacts().entry(file.toString()).orElseThrow().mode());
-        assertEquals("f", hostFacts().entry(link.toString()).orElseThrow().target());
+        assertEquals(0100752, hostFacts().directoryEntry(file.toString()).orElseThrow().mode());
+        assertEquals("f", hostFacts().directoryEntry(link.toString()).orElseThrow().target());
         assertEquals(
-                Files.getOwner(file).getName(), hostFacts().entry(file.toString()).get().owner());
-        assertEquals(Optional.empty(), hostFacts().entry(directory + "/nosuch"));
-        assertEquals(Optional.empty(), hostFacts().entry("/a\0b"));
+                Files.getOwner(file).getName(),
+                hostFacts().directoryEntry(file.toString()).get().owner());
+        assertEquals(Optional.empty(), hostFacts().directoryEntry(directory + "/nosuch"));
+        assertEquals(Optional.empty(), hostFacts().directoryEntry("/a\0b"));
     }
 
     @Test
-    void resourceScriptIsReadOnlyIfExecutable() throws IOException {
+    void nonExecutableResourceScriptIsNotRead() throws IOException {
         Path script = Files.createDirectory(directory.resolve("resource.d")).resolve("own");
         Files.writeString(script, "text");
-        assertEquals(Optional.empty(), hostFacts().resourceScript("own"));
+        assertEquals(Optional.empty(), hostFacts().readResourceScript("own"));
 
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
 
-        assertEquals(Optional.of("text"), hostFacts().resourceScript("own"));
+        assertEquals(Optional.of("text"), hostFacts().readResourceScript("own"));
     }
 
     @Test
@@ -96,18 +97,20 @@ class LocalHostFactsTest {
     }
 
     @Test
-    void modeOfAuthkeysIsThatOfTheTargetOfALink() throws IOException {
-        assertTrue(hostFacts().authkeys().isEmpty());
+    void authkeysModeIsReadFromTheSymlinkTarget() throws IOException {
+        assertTrue(hostFacts().authkeysEntry().isEmpty());
         Path target = Files.writeString(directory.resolve("target"), "");
         Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rw-r-----"));
         Files.createSymbolicLink(directory.resolve("authkeys"), target);
 
-        assertEquals(0640, hostFacts().authkeys().orElseThrow().mode() & 0777);
+        assertEquals(0640, hostFacts().authkeysEntry().orElseThrow().mode() & 0777);
     }
 
     @Test
-    void addressesOfTheHostsFileAreFoundAndInventedNamesAreNot() {
-        assertEquals("127.0.0.1", hostFacts().resolve("localhost").orElseThrow().getHostAddress());
-        assertEquals(Optional.empty(), hostFacts().resolve("no-such-host.invalid"));
+    void localhostResolvesAndAnUnknownNameDoesNot() {
+        assertEquals(
+                "127.0.0.1",
+                hostFacts().resolveHostName("localhost").orElseThrow().getHostAddress());
+        assertEquals(Optional.empty(), hostFacts().resolveHostName("no-such-host.invalid"));
     }
 }

@@ -20,7 +20,7 @@ class ProcessCapabilitiesTest {
     }
 
     @Test
-    void rootHasItsEffectiveSet() {
+    void capabilitiesOfRootComeFromTheEffectiveSet() {
         ProcessCapabilities root = of(0, DOCKER, ALL);
 
         assertTrue(root.lacksAsRoot(NET_ADMIN));
@@ -29,7 +29,7 @@ class ProcessCapabilitiesTest {
     }
 
     @Test
-    void boundingSetShowsAnOrdinaryUserWhatRootWouldLack() {
+    void nonRootUserInfersRootsCapabilitiesFromTheBoundingSet() {
         ProcessCapabilities user = of(1000, "0000000000000000", DOCKER);
 
         assertTrue(user.lacks(NET_RAW));
@@ -38,7 +38,7 @@ class ProcessCapabilitiesTest {
     }
 
     @Test
-    void unknownSetsRaiseNoAlarm() {
+    void emptyProcessStatusReportsNoMissingCapability() {
         assertFalse(ProcessCapabilities.parse("").lacks(NET_ADMIN));
     }
 }

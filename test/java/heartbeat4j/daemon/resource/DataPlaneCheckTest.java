@@ -14,7 +14,7 @@ class DataPlaneCheckTest {
     /** One character a sample: x is a failure, o a success, and "." no report. */
     @ParameterizedTest
     @CsvSource({"ooo, ...", "xxoxxo, ......", "xxxxoo, ..xxo.", "xxxoxxx, ..xo..x"})
-    void onlyALastingFailureAndItsEndAreReported(String samples, String expected) {
+    void failureIsReportedFromTheThirdBadSampleAndRecoveryOnce(String samples, String expected) {
         DataPlaneCheck check = new DataPlaneCheck();
         StringBuilder reports = new StringBuilder();
 
@@ -22,7 +22,7 @@ class DataPlaneCheckTest {
             Optional<String> error =
                     samples.charAt(i) == 'x' ? Optional.of("refused") : Optional.empty();
             reports.append(
-                    check.sample(error, List.of(new GroupName("web")))
+                    check.recordSample(error, List.of(new GroupName("web")))
                             .map(result -> result.good() ? 'o' : 'x')
                             .orElse('.'));
         }

@@ -11,9 +11,9 @@ class DirectorManagerTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {0, 1000, 10_000, 40_000})
-    void launcherGivesMemoryForAllServers(int servers) {
+    void launcherHeapSizeSufficesForTheNumberOfRealServers(int servers) {
         long megabytes = 48L + servers / 250;
 
-        assertTrue(DirectorManager.serversMax(megabytes * 960_000) >= servers);
+        assertTrue(DirectorManager.realServersMaxForHeap(megabytes * 960_000) >= servers);
     }
 }

@@ -23,7 +23,7 @@ class FailedScriptsTest {
     private final FailedScripts failures = new FailedScripts(it -> log.add(it.line()));
 
     private void recordResult(String resource, Verb verb, int code, String... output) {
-        failures.record(
+        failures.recordResult(
                 NOW,
                 new Action.RunScript(
                         new JobId(1),
@@ -41,14 +41,14 @@ class FailedScriptsTest {
         recordResult("web", Verb.STATUS, 3, "no pid file");
         assertEquals(
                 List.of("g\tstart of web failed 0 s ago with this output:", "g\t  cause"),
-                failures.lines(NOW));
+                failures.describeFailures(NOW));
 
         recordResult("web", Verb.START, 0);
-        assertEquals(List.of(), failures.lines(NOW));
+        assertEquals(List.of(), failures.describeFailures(NOW));
     }
 
     @Test
-    void retriesAreLoggedOnce() {
+    void outputOfRepeatedFailuresIsLoggedOnce() {
         for (int i = 0; i < 3; i++) {
             recordResult("web", Verb.STOP, 1, "busy");
             recordResult("web", Verb.STATUS, 4, "attempt " + i);
@@ -60,11 +60,11 @@ class FailedScriptsTest {
     }
 
     @Test
-    void theOldestFailureIsDropped() {
+    void oldestFailureIsEvictedAtTheLimit() {
         for (int i = 0; i <= FailedScripts.FAILURES_MAX; i++) {
             recordResult("web::" + i, Verb.START, 1, "cause " + i);
         }
 
-        assertEquals("g\t  cause 1", failures.lines(NOW).get(1));
+        assertEquals("g\t  cause 1", failures.describeFailures(NOW).get(1));
     }
 }

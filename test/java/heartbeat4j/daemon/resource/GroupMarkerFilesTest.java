@@ -43,6 +43,6 @@ class GroupMarkerFilesTest {
         assertEquals(List.of(web), new GroupMarkerFiles(directory).readAll(List.of(web)));
         assertEquals(
                 "nobody 192.0.2.10",
-                new GroupMarkerFiles(directory).readAll(List.of()).getFirst().line());
+                new GroupMarkerFiles(directory).readAll(List.of()).getFirst().toHaresourcesLine());
     }
 }

@@ -62,7 +62,7 @@ class DirectorFileTest {
                     "supervised");
 
     @Test
-    void verdictsAreThoseOfLdirectordOrDifferForAReason() throws IOException {
+    void verdictsMatchLdirectordExceptForKnownDifferences() throws IOException {
         List<String> different = new ArrayList<>();
         for (String part : parts()) {
             String[] lines = part.split("\n", 3);
@@ -105,7 +105,7 @@ class DirectorFileTest {
     }
 
     @Test
-    void everyFileHasAVerdict() throws IOException {
+    void everySampleFileHasARecordedVerdict() throws IOException {
         List<String> names = parts().stream().map(part -> part.split("\n")[0]).toList();
         try (var files = Files.list(DIRECTORY)) {
             List<String> there =
@@ -145,7 +145,7 @@ class DirectorFileTest {
         for (String text : List.of(file, file.replaceFirst(" +real = .*", server))) {
             assertInstanceOf(
                     DirectorFile.Read.Accepted.class,
-                    DirectorFileParser.read(text, new FakeHostResolver()),
+                    DirectorFileParser.parse(text, new FakeHostResolver()),
                     text);
         }
     }
@@ -164,7 +164,7 @@ class DirectorFileTest {
             for (String example : examples) {
                 assertInstanceOf(
                         DirectorFile.Read.Accepted.class,
-                        DirectorFileParser.read(fileWith(example), new FakeHostResolver()),
+                        DirectorFileParser.parse(fileWith(example), new FakeHostResolver()),
                         example);
             }
             documented.addAll(names);
@@ -189,7 +189,7 @@ class DirectorFileTest {
         if (name.equals("virtual")) {
             return directive + "\n" + server;
         }
-        return DirectorDirective.names(DirectorDirective.Scope.GLOBAL).contains(name)
+        return DirectorDirective.namesAllowedIn(DirectorDirective.Scope.GLOBAL).contains(name)
                 ? directive + "\n" + service
                 : service + "    " + directive + "\n";
     }
@@ -197,6 +197,6 @@ class DirectorFileTest {
     private static DirectorFile.Read read(String name) throws IOException {
         String text =
                 Files.readString(DIRECTORY.resolve(name + ".cf"), StandardCharsets.ISO_8859_1);
-        return DirectorFileParser.read(text, new FakeHostResolver());
+        return DirectorFileParser.parse(text, new FakeHostResolver());
     }
 }

@@ -14,7 +14,7 @@ public record FakeHostResolver() implements HostResolver {
             Map.of("http", 80, "www", 80, "https", 443, "domain", 53);
 
     @Override
-    public String name() {
+    public String localHostName() {
         return "alice";
     }
 
@@ -26,7 +26,7 @@ public record FakeHostResolver() implements HostResolver {
     }
 
     @Override
-    public OptionalInt port(String service, String protocol) {
+    public OptionalInt resolveServicePort(String service, String protocol) {
         Integer port = PORTS.get(service);
         return port == null ? OptionalInt.empty() : OptionalInt.of(port);
     }

@@ -35,7 +35,7 @@ class ServiceCacheTest {
     private final ServiceCache cache = new ServiceCache();
 
     private DirectorFile.Read read(String text) {
-        return DirectorFileParser.read(text, new FakeHostResolver(), cache);
+        return DirectorFileParser.parse(text, new FakeHostResolver(), cache);
     }
 
     private List<VirtualService> services(String text) {
@@ -90,7 +90,7 @@ class ServiceCacheTest {
                 read(one);
 
                 assertEquals(
-                        file(DirectorFileParser.read(other, new FakeHostResolver())),
+                        file(DirectorFileParser.parse(other, new FakeHostResolver())),
                         file(read(other)),
                         one);
             }

@@ -22,7 +22,7 @@ class UnsupportedFeaturesTest {
     /** A host that has every file and module but one. */
     private record HostWithout(String missing) implements HostResolver {
         @Override
-        public String name() {
+        public String localHostName() {
             return "alice";
         }
 
@@ -32,7 +32,7 @@ class UnsupportedFeaturesTest {
         }
 
         @Override
-        public OptionalInt port(String service, String protocol) {
+        public OptionalInt resolveServicePort(String service, String protocol) {
             return OptionalInt.empty();
         }
 
@@ -62,7 +62,7 @@ class UnsupportedFeaturesTest {
 
     private static DirectorFile read(String text, String missing, ServiceCache cache) {
         return ((DirectorFile.Read.Accepted)
-                        DirectorFileParser.read(text, new HostWithout(missing), cache))
+                        DirectorFileParser.parse(text, new HostWithout(missing), cache))
                 .file();
     }
 
@@ -140,13 +140,13 @@ class UnsupportedFeaturesTest {
                     21; gate | WARNING data connection | WARNING persistent = 600
                     mark; gate | WARNING fragmentation needed |
                     """)
-    void differencesAreReportedOnEachDataPlane(String service, String nftables, String ipvs) {
+    void findingsForAServiceDependOnItsDataPlane(String service, String nftables, String ipvs) {
         assertFinding(nftables, read(text("nftables", service), "-", new ServiceCache()));
         assertFinding(ipvs, read(text("ipvs", service), "-", new ServiceCache()));
     }
 
     @Test
-    void sameDifferenceOfSeveralServicesIsReportedOnce() {
+    void findingSharedBySeveralServicesIsReportedOnce() {
         String text = text("-", "mark; gate") + text("-", "mark; gate").replace("= 7", "= 8");
 
         assertFinding("WARNING (also line 4)", read(text, "-", new ServiceCache()));

@@ -36,12 +36,12 @@ class ConnectionLimitsTest {
     private final ConnectionLimits limits = new ConnectionLimits();
 
     private List<Integer> weights(int connectionsPerServer) {
-        limits.update(service, _ -> connectionsPerServer);
+        limits.updateFullServers(service, _ -> connectionsPerServer);
         return limits.withoutFullServers(share).members().stream().map(Member::weight).toList();
     }
 
     @Test
-    void fullServerWaitsUntilEnoughOfItsConnectionsHaveEnded() {
+    void fullServerHasWeightZeroUntilBelowItsLowerThreshold() {
         assertEquals(List.of(5, 3, 1), weights(99));
         assertEquals(List.of(0, 0, 1), weights(100));
         assertEquals(List.of(0, 0, 1), weights(75));

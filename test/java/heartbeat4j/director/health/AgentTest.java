@@ -47,7 +47,7 @@ class AgentTest {
             for (int i = 0; i < lines.length; i++) {
                 CompletableFuture<CheckResult> answer = new CompletableFuture<>();
                 probes.run(real.agent().orElseThrow(), answer::complete);
-                tracker.onResult(
+                tracker.onCheckResult(
                         new Moment(0), real.agent().get(), answer.get(60, TimeUnit.SECONDS));
                 int weight =
                         tracker.distributions().getFirst().members().stream()
@@ -90,7 +90,7 @@ class AgentTest {
     }
 
     @Test
-    void silentAgentChangesNothing() throws Exception {
+    void emptyOrInvalidReplyKeepsThePreviousWeight() throws Exception {
         assertEquals(
                 List.of("in 10", "in 10", "in 10"), statesAfterReplies("25%\n", "", "nonsense\n"));
     }

@@ -32,7 +32,7 @@ class AlternatingCheckTest {
         for (int i = 0; i < results.length(); i++) {
             now = now.plus(Duration.ofHours(1));
             ServerCheck due = schedule.takeDueChecks(now).getFirst();
-            checks.append(schedule.nextVariant(due) instanceof ServerCheck.Connect ? 'c' : 'F');
+            checks.append(schedule.nextCheckToRun(due) instanceof ServerCheck.Connect ? 'c' : 'F');
             schedule.onCheckFinished(
                     due, new CheckResult(results.charAt(i) == '+', "", Duration.ZERO));
         }

@@ -47,7 +47,7 @@ public class ServerHealthTrackerTest {
     private final ServerHealthTracker tracker = new ServerHealthTracker(file);
 
     public static DirectorFile file(String text) {
-        DirectorFile.Read read = DirectorFileParser.read(text, new FakeHostResolver());
+        DirectorFile.Read read = DirectorFileParser.parse(text, new FakeHostResolver());
         return assertInstanceOf(DirectorFile.Read.Accepted.class, read, read::toString).file();
     }
 
@@ -57,7 +57,7 @@ public class ServerHealthTrackerTest {
 
     private List<String> recordResult(int server, CheckResult result) {
         return tracker
-                .onResult(START, server(tracker.file(), server).healthCheck(), result)
+                .onCheckResult(START, server(tracker.file(), server).healthCheck(), result)
                 .stream()
                 .map(ServiceEvent::text)
                 .toList();
@@ -157,23 +157,23 @@ public class ServerHealthTrackerTest {
         recordResult(1, GOOD);
         Moment end = START.plus(Duration.ofMinutes(30));
 
-        tracker.setOverrides(Map.of(server(file, 0).endpoint(), new WeightOverride(0, end)));
+        tracker.setWeightOverrides(Map.of(server(file, 0).endpoint(), new WeightOverride(0, end)));
         assertEquals("11:0 12:3", formatWeights());
 
-        tracker.setOverrides(Map.of());
+        tracker.setWeightOverrides(Map.of());
         assertEquals("11:5 12:3", formatWeights());
     }
 
     @Test
     void weightOverrideSurvivesAReload() {
         recordResult(0, GOOD);
-        tracker.setOverrides(
+        tracker.setWeightOverrides(
                 Map.of(server(file, 0).endpoint(), new WeightOverride(9, Moment.NEVER)));
 
         tracker.reconfigure(file(TWO_SERVERS.replace("masq 5", "masq 6")));
         assertEquals("11:9 12:0", formatWeights());
 
-        tracker.setOverrides(Map.of());
+        tracker.setWeightOverrides(Map.of());
         assertEquals("11:6 12:0", formatWeights());
     }
 
@@ -288,7 +288,7 @@ public class ServerHealthTrackerTest {
     }
 
     @Test
-    void oneCheckCountsInAllServicesOfItsServer() {
+    void checkResultAppliesToEveryServiceThatUsesTheServer() {
         String second = "virtual = 192.0.2.101:80\n    real = 198.51.100.11:80 masq\n";
         tracker.reconfigure(file(TWO_SERVERS + second));
 
@@ -311,7 +311,7 @@ public class ServerHealthTrackerTest {
         for (int i = 0; i < 200; i++) {
             RealServer server = servers.get(random.nextInt(servers.size()));
             boolean good = random.nextInt(3) > 0;
-            randomTracker.onResult(START, server.healthCheck(), good ? GOOD : BAD);
+            randomTracker.onCheckResult(START, server.healthCheck(), good ? GOOD : BAD);
             int failed = good ? 0 : failures.merge(server.healthCheck(), 1, Integer::sum);
             failures.put(server.healthCheck(), failed);
             boolean before = healthy.getOrDefault(server.healthCheck(), false);

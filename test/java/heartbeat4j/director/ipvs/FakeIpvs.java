@@ -37,7 +37,7 @@ final class FakeIpvs implements IpvsKernel {
     boolean ftp;
 
     @Override
-    public void ipvsadm(List<String> commands, Consumer<String> output) throws IOException {
+    public void runIpvsadm(List<String> commands, Consumer<String> output) throws IOException {
         processes++;
         boolean failed = false;
         for (String command : commands) {
@@ -132,7 +132,7 @@ final class FakeIpvs implements IpvsKernel {
     }
 
     @Override
-    public long checksum() {
+    public long serviceTableChecksum() {
         return saved().hashCode();
     }
 
@@ -142,7 +142,7 @@ final class FakeIpvs implements IpvsKernel {
     }
 
     @Override
-    public List<Address> addresses() {
+    public List<Address> interfaceAddresses() {
         return addresses;
     }
 

@@ -110,7 +110,7 @@ class IpvsDataPlaneTest {
     }
 
     private void configureAndApply(String... texts) {
-        plane.apply(configure(texts));
+        plane.applyDistributions(configure(texts));
     }
 
     private void advance(int millis) {
@@ -139,10 +139,10 @@ class IpvsDataPlaneTest {
     }
 
     @Test
-    void withoutFilesNoProgramRuns() {
+    void noProcessIsStartedWithoutConfiguredFiles() {
         configureAndApply();
         advance(10_000);
-        plane.remove();
+        plane.removeKernelState();
 
         assertEquals(0, kernel.processes);
         assertEquals(DataPlane.Status.OK, plane.status());
@@ -185,16 +185,16 @@ class IpvsDataPlaneTest {
 
         startDaemon();
         List<TrafficDistribution> shares = configure(WEB);
-        plane.adopt("0");
+        plane.adoptActiveFile("0");
         advance(10_000);
         assertEquals(List.of(), kernel.changes);
-        plane.apply(shares);
+        plane.applyDistributions(shares);
 
         assertEquals(List.of("-D -t 198.51.100.100:25"), kernel.changes);
     }
 
     @Test
-    void daemonWithoutIpvsFilesRemovesWhatTheEarlierOneLeft() {
+    void leftoverServicesAreRemovedWhenNoFileUsesIpvs() {
         configureAndApply(MAIL);
 
         startDaemon();
@@ -263,14 +263,14 @@ class IpvsDataPlaneTest {
         assertEquals(
                 List.of("another program synchronises IPVS connections on eth9 with sync ID 9"),
                 plane.status().notes());
-        plane.remove();
+        plane.removeKernelState();
 
         assertEquals(foreign, kernel.saved());
         assertEquals(Map.of("master", "mcast=eth9, syncid=9"), kernel.daemons);
     }
 
     @Test
-    void failureIsAnErrorWhenItLastsAndEndsWithTheNextSuccess() {
+    void persistentUpdateFailureIsAnErrorUntilTheNextSuccess() {
         kernel.rejects = command -> command.startsWith("-a");
         configureAndApply(MAIL);
         assertEquals(Optional.empty(), plane.status().error());
@@ -295,8 +295,8 @@ class IpvsDataPlaneTest {
         kernel.rejects = _ -> true;
         List<TrafficDistribution> shares = configure(MAIL);
 
-        plane.activate("0");
-        plane.apply(shares);
+        plane.activateFile("0");
+        plane.applyDistributions(shares);
 
         assertTrue(plane.status().error().isPresent());
     }
@@ -304,8 +304,8 @@ class IpvsDataPlaneTest {
     @Test
     void standbyThatIsARealServerSchedulesOnlyToItselfWhileAnotherFileIsActive() {
         List<TrafficDistribution> shares = configure(MAIL, SELF);
-        plane.activate("0");
-        plane.apply(shares);
+        plane.activateFile("0");
+        plane.applyDistributions(shares);
         List<String> standby = kernel.saved();
         assertEquals(MAIL_SAVED, standby.subList(0, 2));
         assertEquals(
@@ -315,8 +315,8 @@ class IpvsDataPlaneTest {
                         "-a -t 198.51.100.101:80 -r 198.51.100.6:80 -g -w 0"),
                 standby.subList(2, 5));
 
-        plane.activate("1");
-        plane.apply(shares);
+        plane.activateFile("1");
+        plane.applyDistributions(shares);
         assertEquals(
                 List.of(
                         "-A -t 198.51.100.101:80 -s sh",
@@ -324,12 +324,12 @@ class IpvsDataPlaneTest {
                         "-a -t 198.51.100.101:80 -r 198.51.100.6:80 -g -w 2"),
                 kernel.saved().subList(2, 5));
 
-        plane.deactivate("1");
+        plane.deactivateFile("1");
         assertEquals(standby, kernel.saved());
     }
 
     @Test
-    void standbyAcceptsPacketsEvenIfItsOwnCheckOfItselfFails() {
+    void standbyKeepsItselfAsARealServerEvenIfItsCheckFails() {
         configureAndApply(SELF.replace("= on", "= off"));
 
         assertEquals(
@@ -379,7 +379,7 @@ class IpvsDataPlaneTest {
 
         startDaemon();
         var _ = configure(MAIL);
-        plane.remove();
+        plane.removeKernelState();
 
         assertEquals(SYSCTLS, sysctls());
         assertEquals(List.of(), kernel.saved());
@@ -405,7 +405,7 @@ class IpvsDataPlaneTest {
             var _ = configure(text);
         }
 
-        plane.remove();
+        plane.removeKernelState();
 
         assertEquals(MAIL_SAVED, kernel.saved());
         assertEquals("1", sysctls().get(FORWARD));

@@ -64,7 +64,7 @@ class IpvsListingTest {
             """;
 
     @Test
-    void listedServicesNeedNoChange() {
+    void parsedListingOfTheConfiguredServicesNeedsNoUpdate() {
         IpvsListing listing = new IpvsListing();
         OUTPUT.lines().forEach(listing::parseLine);
         List<TrafficDistribution> shares =
@@ -73,11 +73,10 @@ class IpvsListingTest {
         assertEquals(3, shares.size());
         for (TrafficDistribution share : shares) {
             String key = IpvsService.key(share.service().virtual());
-            assertEquals(
-                    List.of(), IpvsService.of(share).updateCommands(key, listing.service(key)));
+            assertEquals(List.of(), IpvsService.of(share).diffCommands(key, listing.service(key)));
         }
         Endpoint server = shares.get(1).members().getFirst().endpoint();
-        assertEquals(6, listing.connections("-u 198.51.100.100:53", server));
-        assertEquals(Map.of("backup", new IpvsSync.Channel("eth1", 7)), listing.daemons());
+        assertEquals(6, listing.connectionCount("-u 198.51.100.100:53", server));
+        assertEquals(Map.of("backup", new IpvsSync.Channel("eth1", 7)), listing.syncDaemons());
     }
 }

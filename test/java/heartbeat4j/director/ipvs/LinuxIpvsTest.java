@@ -30,14 +30,15 @@ class LinuxIpvsTest {
     }
 
     private static String failure(LinuxIpvs kernel) {
-        return assertThrows(IOException.class, () -> kernel.ipvsadm(LARGE, _ -> {})).getMessage();
+        return assertThrows(IOException.class, () -> kernel.runIpvsadm(LARGE, _ -> {}))
+                .getMessage();
     }
 
     @Test
     void batchLargerThanAPipeDoesNotDeadlock() throws IOException {
         List<String> output = new ArrayList<>();
 
-        withIpvsadm("exec cat", Duration.ofMinutes(1)).ipvsadm(LARGE, output::add);
+        withIpvsadm("exec cat", Duration.ofMinutes(1)).runIpvsadm(LARGE, output::add);
 
         assertEquals(LARGE, output);
     }
@@ -50,14 +51,14 @@ class LinuxIpvsTest {
     }
 
     @Test
-    void hangingProgramTimesOut() throws IOException {
+    void hangingIpvsadmTimesOut() throws IOException {
         LinuxIpvs kernel = withIpvsadm("exec sleep 600", Duration.ofSeconds(1));
 
         assertEquals("ipvsadm did not finish in 1 s", failure(kernel));
     }
 
     @Test
-    void missingProgramIsNamed() {
+    void missingIpvsadmIsReportedAsNotInstalled() {
         assertEquals("ipvsadm is not installed", failure(new LinuxIpvs(root, Duration.ZERO)));
     }
 
@@ -73,6 +74,6 @@ class LinuxIpvsTest {
         Files.writeString(
                 Files.createDirectories(root.resolve("proc/net")).resolve("ip_vs"),
                 "TCP  C6336464:0050 wrr  \n  -> C0000207:1F90      Masq    " + columns + "\n");
-        return new LinuxIpvs(root, Duration.ZERO).checksum();
+        return new LinuxIpvs(root, Duration.ZERO).serviceTableChecksum();
     }
 }

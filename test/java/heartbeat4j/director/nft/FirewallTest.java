@@ -85,13 +85,13 @@ class FirewallTest {
         "note, gate, inet, input",
         "note, masq, ip, input"
     })
-    void onlyChainsOnThePathOfTheServicesCount(
+    void onlyChainsThatServiceTrafficTraversesAreReported(
             String expected, String method, String family, String hook) {
         assertEquals(expected, finding(method, nft(family, hook, "drop", "counter")));
     }
 
     @Test
-    void legacyIptablesIsEvaluatedToo() {
+    void blockingLegacyIptablesChainIsReported() {
         List<String> closed =
                 List.of(
                         "-P FORWARD DROP",

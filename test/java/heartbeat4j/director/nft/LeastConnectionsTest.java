@@ -36,7 +36,7 @@ class LeastConnectionsTest {
                 .servers()
                 .forEach(
                         server ->
-                                tracker.onResult(
+                                tracker.onCheckResult(
                                         new Moment(0),
                                         server.healthCheck(),
                                         new CheckResult(true, "", Duration.ZERO)));
@@ -52,7 +52,8 @@ class LeastConnectionsTest {
         Map<Integer, Double> last = new HashMap<>();
         for (int second = 0; second < 60; second++) {
             TrafficDistribution now =
-                    scheduler.adjust(share, server -> open.getOrDefault(server, 0.0).intValue());
+                    scheduler.adjustWeights(
+                            share, server -> open.getOrDefault(server, 0.0).intValue());
             double totalWeight = now.members().stream().mapToInt(Member::weight).sum();
             for (int i = 0; i < 3; i++) {
                 Member member = now.members().get(i);
@@ -88,6 +89,6 @@ class LeastConnectionsTest {
                 new TrafficDistribution(
                         share.service(), share.members().subList(0, 2), share.fallback());
 
-        assertEquals(one, new LeastConnections().adjust(one, _ -> 5));
+        assertEquals(one, new LeastConnections().adjustWeights(one, _ -> 5));
     }
 }

@@ -91,7 +91,7 @@ class NftTableIT {
         ServerHealthTracker tracker = new ServerHealthTracker(file);
         for (VirtualService service : file.services()) {
             for (RealServer server : service.servers()) {
-                tracker.onResult(new Moment(0), server.healthCheck(), GOOD);
+                tracker.onCheckResult(new Moment(0), server.healthCheck(), GOOD);
             }
         }
         return tracker.distributions();
@@ -105,18 +105,20 @@ class NftTableIT {
         List<TrafficDistribution> none = new ServerHealthTracker(file).distributions();
         List<TrafficDistribution> all = allGood(file);
         try (NftProcess nft = nft()) {
-            assertEquals(Optional.empty(), nft.runTransaction(table.fullRules(none)));
+            assertEquals(Optional.empty(), nft.runTransaction(table.fullRewriteCommands(none)));
             assertEquals(
                     Optional.empty(),
-                    nft.runTransaction(table.ownershipCommands(_ -> false, "30s")));
-            assertEquals(
-                    Optional.empty(), nft.runTransaction(table.updateCommands(table, none, all)));
+                    nft.runTransaction(table.vipOwnershipCommands(_ -> false, "30s")));
             assertEquals(
                     Optional.empty(),
-                    nft.runTransaction(table.ownershipCommands(_ -> true, "30s")));
+                    nft.runTransaction(table.incrementalUpdateCommands(table, none, all)));
             assertEquals(
-                    Optional.empty(), nft.runTransaction(table.updateCommands(table, all, none)));
-            assertEquals(Optional.empty(), nft.runTransaction(table.fullRules(all)));
+                    Optional.empty(),
+                    nft.runTransaction(table.vipOwnershipCommands(_ -> true, "30s")));
+            assertEquals(
+                    Optional.empty(),
+                    nft.runTransaction(table.incrementalUpdateCommands(table, all, none)));
+            assertEquals(Optional.empty(), nft.runTransaction(table.fullRewriteCommands(all)));
             assertEquals(Optional.empty(), nft.runTransaction(NftTable.removalCommands()));
         }
     }
@@ -130,12 +132,12 @@ class NftTableIT {
                 String.join(
                         "\n",
                         ruleset(
-                                table(file).fullRules(allGood(file)),
+                                table(file).fullRewriteCommands(allGood(file)),
                                 """
                                 add element inet heartbeat4j s2_stay { 203.0.113.0 : 1 }
                                 add rule inet heartbeat4j input tcp dport 4711 drop
                                 """,
-                                afterIpvs.fullRules(allGood(file))));
+                                afterIpvs.fullRewriteCommands(allGood(file))));
 
         assertTrue(rules.contains("203.0.113.0"), rules);
         assertFalse(rules.contains("dport 4711"), rules);
@@ -181,18 +183,18 @@ class NftTableIT {
         NftTable table = table(file);
         List<TrafficDistribution> shares = allGood(file);
         try (NftProcess nft = nft()) {
-            assertEquals(Optional.empty(), nft.runTransaction(table.fullRules(shares)));
+            assertEquals(Optional.empty(), nft.runTransaction(table.fullRewriteCommands(shares)));
             for (String next : files) {
                 DirectorFile changed = ServerHealthTrackerTest.file(next);
                 NftTable after = next(table, changed);
                 List<TrafficDistribution> wanted = allGood(changed);
-                assertTrue(after.canUpdateFrom(table), next);
+                assertTrue(after.canUpdateIncrementallyFrom(table), next);
 
                 assertEquals(
                         Optional.empty(),
-                        nft.runTransaction(after.updateCommands(table, shares, wanted)));
+                        nft.runTransaction(after.incrementalUpdateCommands(table, shares, wanted)));
 
-                assertEquals("", after.updateCommands(after, wanted, wanted), next);
+                assertEquals("", after.incrementalUpdateCommands(after, wanted, wanted), next);
                 table = after;
                 shares = wanted;
             }
@@ -242,10 +244,10 @@ class NftTableIT {
 
         List<String> changed =
                 ruleset(
-                        former.fullRules(allGood(first)),
-                        table.updateCommands(former, allGood(first), allGood(second)));
+                        former.fullRewriteCommands(allGood(first)),
+                        table.incrementalUpdateCommands(former, allGood(first), allGood(second)));
 
-        assertEquals(ruleset(table.fullRules(allGood(second))), changed);
+        assertEquals(ruleset(table.fullRewriteCommands(allGood(second))), changed);
     }
 
     @Test
@@ -258,7 +260,8 @@ class NftTableIT {
                         text.replaceFirst(
                                 "(?m)^(.*192.0.2.11:80.*)$", "$1\n    real = 192.0.2.13:80 masq"));
 
-        String change = next(table, more).updateCommands(table, allGood(file), allGood(more));
+        String change =
+                next(table, more).incrementalUpdateCommands(table, allGood(file), allGood(more));
 
         assertTrue(change.contains("192.0.2.13 . 80"), change);
         assertFalse(change.contains("192.0.2.11 . 80"), change);

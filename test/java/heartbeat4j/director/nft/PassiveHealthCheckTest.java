@@ -24,22 +24,22 @@ class PassiveHealthCheckTest {
     }
 
     private int openConnection(int mark) {
-        check.onEvent(now, mark, ++id, false, false);
+        check.onConntrackEvent(now, mark, ++id, false, false);
         return id;
     }
 
     private void refuseConnection(int mark) {
-        check.onEvent(now, mark, openConnection(mark), false, true);
+        check.onConntrackEvent(now, mark, openConnection(mark), false, true);
     }
 
     private void answerConnection(int mark, int delayMillis) {
         int connection = openConnection(mark);
         advance(delayMillis);
-        check.onEvent(now, mark, connection, true, false);
+        check.onConntrackEvent(now, mark, connection, true, false);
     }
 
     @Test
-    void serverThatRefusesClientsInARowIsDead() {
+    void threeConsecutiveRefusalsMarkTheServerDead() {
         refuseConnection(1);
         refuseConnection(2);
         refuseConnection(1);
@@ -62,7 +62,7 @@ class PassiveHealthCheckTest {
     }
 
     @Test
-    void serverThatLeavesClientsWithoutAnAnswerIsDead() {
+    void threeConsecutiveTimeoutsMarkTheServerDead() {
         for (int i = 0; i < 50; i++) {
             answerConnection(1, 1);
         }
@@ -97,8 +97,8 @@ class PassiveHealthCheckTest {
         openConnection(1);
         openConnection(1);
         openConnection(1);
-        check.onEvent(now, 1, 1, true, false);
-        check.onEvent(now, 1, 1000, true, true);
+        check.onConntrackEvent(now, 1, 1, true, false);
+        check.onConntrackEvent(now, 1, 1000, true, true);
 
         advance(1000);
 
@@ -108,8 +108,8 @@ class PassiveHealthCheckTest {
     @Test
     void closedOldConnectionsDoNotCountAsRefusals() {
         for (int i = 0; i < 9; i++) {
-            check.onEvent(now, 1, 1000 + i, false, true);
-            check.onEvent(now, 1, 2000 + i, true, true);
+            check.onConntrackEvent(now, 1, 1000 + i, false, true);
+            check.onConntrackEvent(now, 1, 2000 + i, true, true);
         }
         assertEquals(List.of(), dead);
     }

@@ -37,21 +37,23 @@ class ServerMarksTest {
         // These two servers compete for the same mark.
         List<VirtualService> now =
                 services(WEB + DNS.replace("\treal", "\treal = 192.0.2.2 masq\n\treal"));
-        ServerMarks reloaded = ServerMarks.NONE.assign(services(DNS)).assign(now);
+        ServerMarks reloaded = ServerMarks.NONE.withMarksFor(services(DNS)).withMarksFor(now);
         Path file = directory.resolve("marks");
         reloaded.write(file);
 
-        ServerMarks restarted = ServerMarks.read(file).assign(now);
+        ServerMarks restarted = ServerMarks.read(file).withMarksFor(now);
 
         for (VirtualService service : now) {
             assertEquals(reloaded.marksOf(service.virtual()), restarted.marksOf(service.virtual()));
-            assertEquals(reloaded.number(service.virtual()), restarted.number(service.virtual()));
+            assertEquals(
+                    reloaded.serviceNumber(service.virtual()),
+                    restarted.serviceNumber(service.virtual()));
         }
     }
 
     @Test
     void onlyRemovedUdpServersLoseTheirFlowsAlsoAfterARestart() throws IOException {
-        ServerMarks before = ServerMarks.NONE.assign(services(WEB + DNS));
+        ServerMarks before = ServerMarks.NONE.withMarksFor(services(WEB + DNS));
         Path file = directory.resolve("marks");
         before.write(file);
 

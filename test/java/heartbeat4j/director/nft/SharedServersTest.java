@@ -25,7 +25,7 @@ class SharedServersTest {
 
     private static List<String> lost(String text) {
         return new SharedServers(ServerHealthTrackerTest.file(text))
-                .unrecoverableServers().stream().map(Endpoint::toString).toList();
+                .serversLosingConnectionsOnTakeover().stream().map(Endpoint::toString).toList();
     }
 
     @Test

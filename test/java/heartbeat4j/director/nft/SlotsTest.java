@@ -28,17 +28,17 @@ class SlotsTest {
     }
 
     @Test
-    void serversTakeTurns() {
-        assertArrayEquals(new int[] {1, 2}, Slots.roundRobin(parts(2, 2), 6));
-        assertArrayEquals(new int[] {1, 2, 1}, Slots.roundRobin(parts(2, 1), 6));
+    void roundRobinInterleavesTheServers() {
+        assertArrayEquals(new int[] {1, 2}, Slots.assignRoundRobin(parts(2, 2), 6));
+        assertArrayEquals(new int[] {1, 2, 1}, Slots.assignRoundRobin(parts(2, 1), 6));
     }
 
     @Test
-    void sharesAreThoseOfTheWeights() {
+    void slotCountsAreProportionalToTheWeights() {
         for (int[] slots :
                 List.of(
-                        Slots.roundRobin(parts(5, 3, 2), COUNT),
-                        Slots.blocks(parts(5, 3, 2), COUNT))) {
+                        Slots.assignRoundRobin(parts(5, 3, 2), COUNT),
+                        Slots.assignContiguousRanges(parts(5, 3, 2), COUNT))) {
             assertEquals(10, slots.length);
             assertEquals(5, share(slots, 1));
             assertEquals(3, share(slots, 2));
@@ -50,8 +50,8 @@ class SlotsTest {
     void everyServerGetsASlotEvenWithExtremeWeights() {
         for (int[] slots :
                 List.of(
-                        Slots.roundRobin(parts(60_000, 20_001, 1), COUNT),
-                        Slots.blocks(parts(60_000, 20_001, 1), COUNT))) {
+                        Slots.assignRoundRobin(parts(60_000, 20_001, 1), COUNT),
+                        Slots.assignContiguousRanges(parts(60_000, 20_001, 1), COUNT))) {
             assertEquals(630, share(slots, 1));
             assertEquals(210, share(slots, 2));
             assertEquals(1, share(slots, 3));
@@ -60,9 +60,9 @@ class SlotsTest {
 
     @Test
     void removingAServerReassignsOnlyItsSlots() {
-        int[] before = Slots.rendezvous(parts(5, 3, 2), COUNT);
+        int[] before = Slots.assignByRendezvousHash(parts(5, 3, 2), COUNT);
 
-        int[] after = Slots.rendezvous(parts(5, 3, 2).subList(0, 2), COUNT);
+        int[] after = Slots.assignByRendezvousHash(parts(5, 3, 2).subList(0, 2), COUNT);
 
         for (int i = 0; i < COUNT; i++) {
             assertTrue(before[i] == 3 || before[i] == after[i], "number " + i);
@@ -72,8 +72,10 @@ class SlotsTest {
 
     @Test
     void noServersYieldNoSlotsAndEmptySlotsAreOmitted() {
-        assertEquals(0, Slots.roundRobin(List.of(), COUNT).length);
-        assertEquals(List.of("1 : 0x00000007"), Slots.elements(new int[] {0, 7, 0}, false));
-        assertEquals(List.of("1-2 : 0x00000007"), Slots.elements(new int[] {0, 7, 7}, true));
+        assertEquals(0, Slots.assignRoundRobin(List.of(), COUNT).length);
+        assertEquals(
+                List.of("1 : 0x00000007"), Slots.formatMapElements(new int[] {0, 7, 0}, false));
+        assertEquals(
+                List.of("1-2 : 0x00000007"), Slots.formatMapElements(new int[] {0, 7, 7}, true));
     }
 }

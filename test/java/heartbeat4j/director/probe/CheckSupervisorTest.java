@@ -68,7 +68,7 @@ class CheckSupervisorTest {
                 "service = radius\nprotocol = udp\nlogin = \"a\"\npasswd = \"b\"\nsecret = \"c\"",
                 "service = pgsql\ndatabase = \"d\"\nrequest = \"r\"\nvirtualhost = \"v\""
             })
-    void checkReachesTheProcessUnchanged(String lines) throws IOException {
+    void checkSurvivesAProtocolRoundTrip(String lines) throws IOException {
         ServerCheck check = check(81, lines);
         ByteArrayOutputStream pipe = new ByteArrayOutputStream();
 
@@ -88,13 +88,13 @@ class CheckSupervisorTest {
         CompletableFuture<CheckResult> healthy = new CompletableFuture<>();
         try (ServerSocket redis = new ServerSocket(0, 50, LOCAL);
                 ServerSocket mail = new ServerSocket(0, 50, LOCAL);
-                CheckSupervisor checks = supervisor(CheckProcess.command(), 300)) {
+                CheckSupervisor checks = supervisor(CheckProcess.launchCommand(), 300)) {
             serve(redis, "$2000000000\r\n");
             String longTimeout = "\nchecktimeout = 600";
-            checks.run(
+            checks.submitCheck(
                     check(redis.getLocalPort(), "service = redis" + longTimeout),
                     oversized::complete);
-            checks.run(
+            checks.submitCheck(
                     check(mail.getLocalPort(), "service = smtp" + longTimeout), healthy::complete);
 
             assertEquals(
@@ -130,7 +130,7 @@ class CheckSupervisorTest {
                 "echo other; exec sleep 60 # version mismatch",
                 "printf 'HBC\\001'; exec sleep 60 # no response for"
             })
-    void processThatCannotWorkIsRestartedAndFailsNoServer(String script) throws Exception {
+    void brokenCheckProcessIsRestartedWithoutFailingAServer(String script) throws Exception {
         CompletableFuture<CheckResult> answer = new CompletableFuture<>();
         String reason = script.substring(script.indexOf('#') + 2);
         CompletableFuture<CheckSupervisor> started = new CompletableFuture<>();
@@ -138,14 +138,14 @@ class CheckSupervisorTest {
         BlockingQueue<String> problems = new LinkedBlockingQueue<>();
         DirectorLog reporter =
                 (_, line) -> {
-                    problems.add(started.join().problem().orElse(""));
+                    problems.add(started.join().processFailure().orElse(""));
                     log.add(line);
                 };
         try (CheckSupervisor checks =
                 new CheckSupervisor(
                         () -> List.of("sh", "-c", script), reporter, Duration.ofMillis(50))) {
             started.complete(checks);
-            checks.run(check(1, "checktype = connect"), answer::complete);
+            checks.submitCheck(check(1, "checktype = connect"), answer::complete);
 
             for (int i = 0; i < 2; i++) {
                 String line = log.poll(60, TimeUnit.SECONDS);
@@ -173,23 +173,23 @@ class CheckSupervisorTest {
     }
 
     @Test
-    void removedJarIsReplacedByTheInstalledOnes(@TempDir Path lib) throws IOException {
+    void classPathFallsBackToAWildcardWhenAJarIsMissing(@TempDir Path lib) throws IOException {
         String kept = Files.createFile(lib.resolve("kept.jar")).toString();
 
-        assertEquals(kept, CheckProcess.classPath(kept));
-        assertEquals(lib + "/*", CheckProcess.classPath(kept + ":" + lib + "/removed.jar"));
+        assertEquals(kept, CheckProcess.resolveClassPath(kept));
+        assertEquals(lib + "/*", CheckProcess.resolveClassPath(kept + ":" + lib + "/removed.jar"));
     }
 
     @Test
     void classThatCannotBeLoadedFailsOnlyItsCheck() throws Exception {
         List<String> command =
-                CheckProcess.command().stream()
+                CheckProcess.launchCommand().stream()
                         .map(word -> word.replaceAll(":[^:]*/httpcore5[^:/]*\\.jar", ""))
                         .toList();
         CompletableFuture<CheckResult> answer = new CompletableFuture<>();
         try (ServerSocket web = new ServerSocket(0, 5, LOCAL);
                 CheckSupervisor checks = supervisor(command, 1000)) {
-            checks.run(check(web.getLocalPort(), "service = http"), answer::complete);
+            checks.submitCheck(check(web.getLocalPort(), "service = http"), answer::complete);
 
             String text = answer.get(60, TimeUnit.SECONDS).text();
 

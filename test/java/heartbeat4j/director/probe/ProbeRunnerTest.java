@@ -510,8 +510,8 @@ class ProbeRunnerTest {
         CompletableFuture<CheckResult> answer = new CompletableFuture<>();
         try (CheckBudget one = new CheckBudget();
                 CheckBudget other = new CheckBudget()) {
-            one.reserve(CheckBudget.Slot.LARGE);
-            other.reserve(CheckBudget.Slot.LARGE);
+            one.acquireSlot(CheckBudget.Slot.LARGE);
+            other.acquireSlot(CheckBudget.Slot.LARGE);
             try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
                 server.setSoTimeout(60_000);
                 String lines = "service = ftp\nnegotiatetimeout = 2";

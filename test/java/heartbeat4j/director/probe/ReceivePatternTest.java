@@ -42,14 +42,14 @@ class ReceivePatternTest {
                     [:digit:];             d;                1
                     """)
     void matchesAsInPerl(String receive, String matching, String other) {
-        assertTrue(ReceivePattern.find(receive, matching));
-        assertFalse(ReceivePattern.find(receive, other));
+        assertTrue(ReceivePattern.containsMatch(receive, matching));
+        assertFalse(ReceivePattern.containsMatch(receive, other));
     }
 
     @Test
-    void carriageReturnIsACharacterAsInPerlAndAlsoEndsALine() {
-        assertTrue(ReceivePattern.find("a(.|\\n)*b", "a\r\nb"));
-        assertTrue(ReceivePattern.find("ok$", "ok\r\n"));
+    void dotMatchesACarriageReturnAndDollarMatchesBeforeCrLf() {
+        assertTrue(ReceivePattern.containsMatch("a(.|\\n)*b", "a\r\nb"));
+        assertTrue(ReceivePattern.containsMatch("ok$", "ok\r\n"));
     }
 
     /** Every position near a block boundary, against a search of the whole page. */
@@ -81,7 +81,7 @@ class ReceivePatternTest {
                     try (ProbeSockets sockets = new ProbeSockets()) {
                         assertEquals(
                                 Pattern.compile(receive).matcher(page).find(),
-                                ReceiveSearch.find(receive, in, sockets),
+                                ReceiveSearch.containsMatch(receive, in, sockets),
                                 "at " + at + " of " + page.length());
                     }
                 }
@@ -90,16 +90,16 @@ class ReceivePatternTest {
     }
 
     @Test
-    void endOfTheDecodedTextIsNotTheEndOfThePage() {
+    void negativeLookaheadScansToTheEndOfALargePage() {
         String page = "ok\r\n".repeat(300_000);
 
-        assertFalse(ReceivePattern.find("(?s)^(?!.*ERROR)", page + "ERROR"));
-        assertTrue(ReceivePattern.find("(?s)^(?!.*ERROR)", page));
-        assertTrue(ReceivePattern.find("(?m)^ok$", page));
+        assertFalse(ReceivePattern.containsMatch("(?s)^(?!.*ERROR)", page + "ERROR"));
+        assertTrue(ReceivePattern.containsMatch("(?s)^(?!.*ERROR)", page));
+        assertTrue(ReceivePattern.containsMatch("(?m)^ok$", page));
     }
 
     @Test
-    void endlessBacktrackingInABlockPauses() {
+    void catastrophicBacktrackingInvokesThePauseCallback() {
         byte[] page = ("a".repeat(5000) + "c".repeat(30_000)).getBytes(StandardCharsets.UTF_8);
         ReceivePattern pattern = ReceivePattern.compile("a*a*a*a*a*a*b");
         Runnable pause =

@@ -97,7 +97,7 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
 
         assertEquals(0, call.exitCode(), call.output());
         List<InterfaceAddress> assigned =
-                inNetwork(address.address(), network -> network.occurrences(address));
+                inNetwork(address.address(), network -> network.findAssignedEntries(address));
         assertEquals(1, assigned.size(), assigned.toString());
         assertEquals(
                 expected,
@@ -130,7 +130,7 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
         AddressResource address =
                 AddressResource.of(Resource.parse(script + "::" + argument)).orElseThrow();
         List<InterfaceAddress> assigned =
-                inNetwork(address.address(), view -> view.occurrences(address));
+                inNetwork(address.address(), view -> view.findAssignedEntries(address));
         Lifetime lifetime = assigned.getFirst().lifetime();
         assertTrue(800 < lifetime.validSeconds(), lifetime.toString());
         assertTrue(lifetime.validSeconds() <= 1000, lifetime.toString());
@@ -169,7 +169,7 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
         AddressResource address =
                 AddressResource.of(Resource.parse("IPv6addr::2001:db8::10/64/eth0")).orElseThrow();
         InterfaceAddress assigned =
-                inNetwork(address.address(), view -> view.occurrences(address)).getFirst();
+                inNetwork(address.address(), view -> view.findAssignedEntries(address)).getFirst();
         assertEquals(expires, !assigned.isPermanent());
         assertEquals(0, assigned.withLifetime(Lifetime.ofSeconds(5)).lifetime().preferredSeconds());
         List<String> source = List.of("ip", "-n", namespace, "-6", "route", "get", "2001:db8::99");

@@ -53,7 +53,7 @@ class AddressOrderTest {
         // A link-local address does not count as the host's own.
         "10.0.0.100/24 169.254.1.5/16,                                ''"
     })
-    void floatingAddressesBeforeTheHostsOwnAreAhead(String list, String ahead) {
+    void virtualIpsListedBeforeTheHostAddressNeedReordering(String list, String ahead) {
         List<InterfaceAddress> all = new ArrayList<>();
         for (String text : list.split(" ")) {
             all.add(read(text));
@@ -62,7 +62,10 @@ class AddressOrderTest {
         List<String> found =
                 all.stream()
                         .filter(a -> isVirtualIp(a.address()))
-                        .filter(a -> AddressOrder.isAhead(a, all, AddressOrderTest::isVirtualIp))
+                        .filter(
+                                a ->
+                                        AddressOrder.precedesHostAddress(
+                                                a, all, AddressOrderTest::isVirtualIp))
                         .map(a -> a.address().getHostAddress())
                         .toList();
 

@@ -94,10 +94,12 @@ class AddressResourceTest {
                 InterfaceAddress.of(3, Ip.of("198.51.100.1"), 24, Lifetime.FOREVER);
         List<InterfaceAddress> all = List.of(other, here, there);
 
-        assertEquals(List.of(here, there), read("198.51.100.10").occurrences(BOTH, all));
-        assertEquals(List.of(there), read("198.51.100.10/eth1").occurrences(BOTH, all));
+        assertEquals(List.of(here, there), read("198.51.100.10").findAssignedEntries(BOTH, all));
+        assertEquals(List.of(there), read("198.51.100.10/eth1").findAssignedEntries(BOTH, all));
         assertEquals(
-                List.of(here, there), read("198.51.100.10/eth2").occurrences(BOTH, all), "renamed");
+                List.of(here, there),
+                read("198.51.100.10/eth2").findAssignedEntries(BOTH, all),
+                "renamed");
     }
 
     @Test
@@ -114,20 +116,21 @@ class AddressResourceTest {
                         new Route(Ip.of("198.51.100.0"), 24, 2));
 
         for (String text : List.of("198.51.100.10", "198.51.100.10/24/eth0")) {
-            assertEquals(List.of(), read(text).occurrences(all, List.of(there)));
-            assertEquals(List.of(here), read(text).occurrences(all, List.of(there, here)));
+            assertEquals(List.of(), read(text).findAssignedEntries(all, List.of(there)));
+            assertEquals(List.of(here), read(text).findAssignedEntries(all, List.of(there, here)));
             assertEquals(
                     new InterfaceSelector.Found(2, 24), read(text).selectInterface(all, routes));
         }
         assertEquals(
-                List.of(there), read("198.51.100.10/lo").occurrences(all, List.of(there, here)));
+                List.of(there),
+                read("198.51.100.10/lo").findAssignedEntries(all, List.of(there, here)));
         assertEquals(
                 new InterfaceSelector.Found(1, 32),
                 read("198.51.100.10/lo").selectInterface(all, routes));
     }
 
     @Test
-    void interfaceAndPrefixAreChosenAsByTheScript() {
+    void interfaceAndPrefixComeFromTheRoutesUnlessSpecified() {
         List<Route> routes = List.of(new Route(Ip.of("198.51.100.0"), 24, 2));
 
         assertEquals(
@@ -146,11 +149,14 @@ class AddressResourceTest {
     @Test
     void onlyBundledScriptsSupportTheDaemonsVariables(@TempDir Path directory) throws Exception {
         for (String name : List.of("IPaddr", "IPaddr2", "IPv6addr")) {
-            assertTrue(AddressResource.supportsVariables(ScriptCall.RESOURCES.resolve(name)), name);
+            assertTrue(
+                    AddressResource.scriptSupportsAddressVariables(
+                            ScriptCall.RESOURCES.resolve(name)),
+                    name);
         }
         Path other = Files.writeString(directory.resolve("IPaddr"), "#!/bin/sh\nexit 0\n");
-        assertFalse(AddressResource.supportsVariables(other));
-        assertFalse(AddressResource.supportsVariables(directory.resolve("missing")));
+        assertFalse(AddressResource.scriptSupportsAddressVariables(other));
+        assertFalse(AddressResource.scriptSupportsAddressVariables(directory.resolve("missing")));
     }
 
     @Test
@@ -169,7 +175,7 @@ class AddressResourceTest {
         assertEquals(
                 new InterfaceSelector.Found(2, 24),
                 web.selectInterface(List.of(ETH1, both), List.of()));
-        assertEquals(List.of(there), web.occurrences(List.of(ETH1, both), List.of(there)));
+        assertEquals(List.of(there), web.findAssignedEntries(List.of(ETH1, both), List.of(there)));
         assertEquals(new InterfaceSelector.Unknown(), web.selectInterface(BOTH, List.of()));
     }
 }

@@ -31,7 +31,7 @@ class AddressScriptsTest {
     void bundledScriptsReplaceThoseOfHeartbeat3(String name) {
         Path bundled = ScriptCall.RESOURCES.resolve(name);
 
-        assertEquals(bundled, scripts.substitute(HEARTBEAT3_SCRIPTS.resolve(name)));
+        assertEquals(bundled, scripts.bundledIfSuperseded(HEARTBEAT3_SCRIPTS.resolve(name)));
         ScriptLocator locator = new ScriptLocator(List.of(HEARTBEAT3_SCRIPTS), scripts);
         assertEquals(new ScriptLocator.Located.Found(bundled), locator.locate(name));
     }
@@ -41,28 +41,32 @@ class AddressScriptsTest {
         String text = Files.readString(HEARTBEAT3_SCRIPTS.resolve("IPaddr2"));
         Path commented =
                 Files.writeString(directory.resolve("IPaddr2"), text + "# ours since 2009\n");
-        assertEquals(ScriptCall.RESOURCES.resolve("IPaddr2"), scripts.substitute(commented));
+        assertEquals(
+                ScriptCall.RESOURCES.resolve("IPaddr2"), scripts.bundledIfSuperseded(commented));
 
         Path changed =
                 Files.writeString(
                         directory.resolve("IPaddr2"),
                         text.replace("OCF_RESKEY_lvs_support=1", "OCF_RESKEY_lvs_support=0"));
 
-        assertEquals(changed, scripts.substitute(changed));
+        assertEquals(changed, scripts.bundledIfSuperseded(changed));
     }
 
     @Test
-    void otherScriptsOfHeartbeatRun() {
+    void nonAddressScriptOfHeartbeat3IsNotReplaced() {
         Path filesystem = HEARTBEAT3_SCRIPTS.resolve("Filesystem");
 
-        assertEquals(filesystem, scripts.substitute(filesystem));
+        assertEquals(filesystem, scripts.bundledIfSuperseded(filesystem));
     }
 
     @Test
     void heartbeat3ScriptsRunIfNoneAreBundled() {
         Path installed = HEARTBEAT3_SCRIPTS.resolve("IPaddr");
 
-        assertEquals(installed, new AddressScripts(Optional.empty()).substitute(installed));
-        assertEquals(installed, new AddressScripts(Optional.of(directory)).substitute(installed));
+        assertEquals(
+                installed, new AddressScripts(Optional.empty()).bundledIfSuperseded(installed));
+        assertEquals(
+                installed,
+                new AddressScripts(Optional.of(directory)).bundledIfSuperseded(installed));
     }
 }

@@ -54,33 +54,33 @@ class CopiedAddressScriptsTest {
         keepScriptsOf(release);
 
         for (String name : AddressScripts.names()) {
-            Path script = scripts.substitute(local.resolve(name));
+            Path script = scripts.bundledIfSuperseded(local.resolve(name));
             assertTrue(scripts.isUnmodified(script, false), name);
             assertTrue(scripts.isUnmodified(script, true), name);
-            assertTrue(AddressResource.supportsVariables(script), name);
+            assertTrue(AddressResource.scriptSupportsAddressVariables(script), name);
         }
     }
 
     @Test
-    void aModifiedReleasedScriptStillRunsBehindAnUpgradedIpaddr() throws Exception {
+    void upgradedIpaddrStillDelegatesToAModifiedOlderIpaddr2() throws Exception {
         keepScriptsOf("8a47d4b");
         modify(local.resolve("IPaddr2"), "status() {");
         copy("IPaddr", local);
         copy(FUNCTIONS, local);
 
-        Path script = scripts.substitute(local.resolve("IPaddr"));
+        Path script = scripts.bundledIfSuperseded(local.resolve("IPaddr"));
 
         assertFalse(scripts.isUnmodified(script, false));
-        assertTrue(AddressResource.supportsVariables(script));
+        assertTrue(AddressResource.scriptSupportsAddressVariables(script));
         assertEquals(new ScriptCall(3, "modified\nstopped\n"), status(script, "192.0.2.10"));
     }
 
     @Test
-    void aReleasedScriptStillDelegatesToAModifiedOne() throws Exception {
+    void olderIpaddr2StillDelegatesToAModifiedIpv6addr() throws Exception {
         keepScriptsOf("8a47d4b");
         modify(local.resolve("IPv6addr"), "status() {");
 
-        Path script = scripts.substitute(local.resolve("IPaddr2"));
+        Path script = scripts.bundledIfSuperseded(local.resolve("IPaddr2"));
 
         assertTrue(scripts.isUnmodified(script, false));
         assertFalse(scripts.isUnmodified(script, true));
@@ -89,7 +89,8 @@ class CopiedAddressScriptsTest {
 
     @ParameterizedTest
     @CsvSource({"IPaddr2, 192.0.2.10", "IPv6addr, 2001:db8::10"})
-    void aSingleCopyUsesTheInstalledFunctions(String name, String address) throws Exception {
+    void scriptCopiedWithoutTheFunctionsFileUsesTheBundledOne(String name, String address)
+            throws Exception {
         Path script = copy(name, local);
         assertTrue(scripts.isUnmodified(script, false));
         assertEquals(STOPPED, status(script, address));
@@ -107,7 +108,7 @@ class CopiedAddressScriptsTest {
         modify(script, "status() {");
 
         assertFalse(scripts.isUnmodified(script, false));
-        assertTrue(AddressResource.supportsVariables(script));
+        assertTrue(AddressResource.scriptSupportsAddressVariables(script));
         assertEquals(new ScriptCall(3, "modified\nstopped\n"), status(script, address));
     }
 
@@ -138,7 +139,7 @@ class CopiedAddressScriptsTest {
     }
 
     @Test
-    void theSharedFileIsNoResource() throws Exception {
+    void functionsFileCannotBeUsedAsAResourceScript() throws Exception {
         Path file = bundled.resolve(FUNCTIONS);
         ScriptLocator locator = new ScriptLocator(List.of(bundled), scripts);
         assertInstanceOf(ScriptLocator.Located.Missing.class, locator.locate(FUNCTIONS));

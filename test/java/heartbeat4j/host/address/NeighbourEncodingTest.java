@@ -73,8 +73,8 @@ class NeighbourEncodingTest {
 
         assertEquals(
                 Optional.of(new AddressProbe.Answer.Taken(BOB)),
-                AddressProbe.classify(reply, ADDRESS));
-        assertEquals(Optional.empty(), AddressProbe.classify(reply, Ip.of("198.51.100.6")));
+                AddressProbe.classifyReply(reply, ADDRESS));
+        assertEquals(Optional.empty(), AddressProbe.classifyReply(reply, Ip.of("198.51.100.6")));
     }
 
     @Test
@@ -84,10 +84,10 @@ class NeighbourEncodingTest {
 
         assertEquals(
                 Optional.of(new AddressProbe.Answer.Contested(BOB)),
-                AddressProbe.classify(probe, ADDRESS));
+                AddressProbe.classifyReply(probe, ADDRESS));
         assertEquals(
                 Optional.of(new AddressProbe.Answer.Contested(BOB)),
-                AddressProbe.classify(detection, BOB, ADDRESS_V6));
+                AddressProbe.classifyReply(detection, BOB, ADDRESS_V6));
     }
 
     @Test
@@ -95,8 +95,8 @@ class NeighbourEncodingTest {
         ArpPacket request = ArpPacket.request(BOB, Ip.of("198.51.100.6"), ADDRESS);
         NeighbourPacket solicitation = NeighbourPacket.decode(bytes(ND_REQUEST)).orElseThrow();
 
-        assertEquals(Optional.empty(), AddressProbe.classify(request, ADDRESS));
-        assertEquals(Optional.empty(), AddressProbe.classify(solicitation, BOB, ADDRESS_V6));
+        assertEquals(Optional.empty(), AddressProbe.classifyReply(request, ADDRESS));
+        assertEquals(Optional.empty(), AddressProbe.classifyReply(solicitation, BOB, ADDRESS_V6));
     }
 
     @Test
@@ -105,7 +105,7 @@ class NeighbourEncodingTest {
 
         assertEquals(
                 Optional.of(new AddressProbe.Answer.Taken(ALICE)),
-                AddressProbe.classify(defence, BOB, ADDRESS_V6));
+                AddressProbe.classifyReply(defence, BOB, ADDRESS_V6));
     }
 
     @Test
@@ -119,14 +119,14 @@ class NeighbourEncodingTest {
     @Test
     void neighbourSolicitationMatchesTheKernels() {
         NeighbourPacket solicitation =
-                NeighbourPacket.request(BOB, Ip.of("2001:db8::6"), ADDRESS_V6);
+                NeighbourPacket.solicitation(BOB, Ip.of("2001:db8::6"), ADDRESS_V6);
 
         assertEquals(ND_REQUEST.replace(" ", ""), hex(solicitation.encode()));
         assertEquals("33:33:ff:00:00:05", solicitation.destinationMac().toString());
     }
 
     @Test
-    void aRouterIsAnnouncedAsOne() {
+    void announcementOfARouterSetsTheRouterFlag() {
         NeighbourPacket sent = NeighbourPacket.announcement(ALICE, ADDRESS_V6, true);
 
         NeighbourPacket decoded = NeighbourPacket.decode(sent.encode()).orElseThrow();
@@ -157,7 +157,7 @@ class NeighbourEncodingTest {
     }
 
     @Test
-    void onlyTheAnswerToThisVeryEchoRequestCounts() {
+    void echoRequestMatchesOnlyItsOwnReply() {
         EchoRequest request = EchoRequest.of(false, 0x1122_3344_5566_7788L, 1);
         byte[] reply = request.message().clone();
         reply[0] = 0;

@@ -82,7 +82,7 @@ class ResourceScriptsTest {
     }
 
     @Test
-    void delayKeepsTheLsbContract() throws Exception {
+    void delayScriptIsLsbCompliant() throws Exception {
         assertKeepsLsbContract(directory, Map.of(), List.of(), "Delay", "0");
         assertKeepsLsbContract(directory, Map.of(), List.of(), "Delay", "0", "1");
     }
@@ -141,7 +141,7 @@ class ResourceScriptsTest {
     }
 
     @Test
-    void mailServerThatHangsOrFailsDoesNotKeepAServiceDown() throws Exception {
+    void hangingSendmailDoesNotBlockTheStartOfMailTo() throws Exception {
         Path pid = directory.resolve("pid");
         Map<String, String> path =
                 ScriptCall.installStub(
@@ -221,7 +221,7 @@ class ResourceScriptsTest {
     }
 
     @Test
-    void ocfParameterFileMayUseTheNameOfItsResource() throws Exception {
+    void ocfParameterFileExpandsProviderTypeInstanceAndAction() throws Exception {
         Path root = installAgent("own", "echo $OCF_RESKEY_pid $OCF_RESKEY_CRM_meta_timeout");
         writeParameters("pid=$provider.$type.$instance.$action\n");
 
@@ -237,7 +237,7 @@ class ResourceScriptsTest {
     }
 
     @Test
-    void ocfAgentThatIsMissingIsExplained() throws Exception {
+    void missingOcfAgentExitsWith5() throws Exception {
         Path root = installAgent("own");
         writeParameters("");
 
@@ -251,7 +251,7 @@ class ResourceScriptsTest {
     }
 
     @Test
-    void ocfResourceWithoutParameterFileIsExplained() throws Exception {
+    void missingOcfParameterFileExitsWith6() throws Exception {
         ScriptCall call =
                 script(
                         directory,
@@ -267,7 +267,7 @@ class ResourceScriptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"../thing", ".hidden", ""})
-    void ocfNamesCannotLeaveTheirDirectory(String name) throws Exception {
+    void pathTraversalInOcfTypeOrInstanceIsRejected(String name) throws Exception {
         Map<String, String> environment = environment(installAgent("own"));
 
         assertEquals(2, script(directory, environment, "OCF", name, "data", "start").exitCode());

@@ -36,7 +36,7 @@ class ScriptLocatorTest {
     }
 
     @Test
-    void initIsUsedWhereTheFirstHitMayNotBeExecuted() throws Exception {
+    void nonExecutableResourceScriptFallsBackToTheInitScript() throws Exception {
         file(resources, "web", "rw-r--r--");
         Path script = file(init, "web", "rwxr-xr-x");
 
@@ -44,7 +44,7 @@ class ScriptLocatorTest {
     }
 
     @Test
-    void linkToAScriptCountsAndADirectoryDoesNot() throws Exception {
+    void symlinkToAScriptIsFoundAndADirectoryIsSkipped() throws Exception {
         Files.createDirectory(resources.resolve("web"));
         Path real = file(tempDir, "real", "rwxr-xr-x");
         Path link = Files.createSymbolicLink(init.resolve("web"), real);
@@ -53,7 +53,7 @@ class ScriptLocatorTest {
     }
 
     @Test
-    void missingScriptIsExplainedWithWhatWasTried() {
+    void errorForAMissingScriptListsTheSearchedPaths() {
         var missing = assertInstanceOf(ScriptLocator.Located.Missing.class, locator.locate("web"));
 
         assertEquals(
@@ -66,7 +66,7 @@ class ScriptLocatorTest {
     }
 
     @Test
-    void scriptThatMayNotBeExecutedIsExplainedWithTheCommandToRun() throws Exception {
+    void errorForANonExecutableScriptSuggestsChmod() throws Exception {
         Path script = file(resources, "web", "rw-r--r--");
 
         var missing = assertInstanceOf(ScriptLocator.Located.Missing.class, locator.locate("web"));

@@ -28,7 +28,8 @@ abstract class ScriptNetwork {
 
     @BeforeEach
     void makeNetwork() throws Exception {
-        ScriptCall.assumeAvailable(Libc.userId() == 0, "root, to make a network namespace,");
+        ScriptCall.assumeAvailable(
+                Libc.effectiveUserId() == 0, "root, to make a network namespace,");
         ScriptCall.assumeAvailable(ScriptCall.hasCommand("ip"), "iproute2");
         announced = directory.resolve("announced");
         environment = ScriptCall.installStub(directory, "arping", "echo \"$*\" >>" + announced);
@@ -44,7 +45,7 @@ abstract class ScriptNetwork {
 
     @AfterEach
     void removeNetwork() throws Exception {
-        if (Libc.userId() == 0) {
+        if (Libc.effectiveUserId() == 0) {
             // Kill background announcers, which would write to the directory while it is being
             // removed.
             String end =

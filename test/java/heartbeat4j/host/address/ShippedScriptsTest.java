@@ -70,7 +70,7 @@ class ShippedScriptsTest {
     }
 
     @Test
-    void anIpv6AddressNeedsItsOwnScript() throws Exception {
+    void missingIpv6addrDisablesTheBuiltInImplementationOnlyForIpv6() throws Exception {
         Files.delete(directory.resolve("IPv6addr"));
 
         assertEquals(List.of(true, true, false), asShipped(false));

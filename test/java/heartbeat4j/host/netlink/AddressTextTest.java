@@ -22,7 +22,7 @@ class AddressTextTest {
         "2001:db8:0:0:0:0:0:0,       2001:db8::",
         "fe80:0:0:0:0:ff:fe00:1,     fe80::ff:fe00:1"
     })
-    void zerosAreLeftOutOnce(String address, String text) {
+    void onlyTheLongestRunOfIpv6ZerosIsCompressed(String address, String text) {
         assertEquals(text, AddressText.of(Ip.of(address)));
     }
 }

@@ -42,7 +42,7 @@ class NetlinkEncodingTest {
                 08000100 c633640a 0b000300 65746830 3a300000
                 08000400 c63364ff 14000600 02000000 03000000 00000000 00000000
                 """,
-                AddressMessage.add(address));
+                AddressMessage.addRequest(address));
     }
 
     @Test
@@ -60,7 +60,7 @@ class NetlinkEncodingTest {
                 14000600 03000000 03000000 00000000 00000000
                 08000800 02000000
                 """,
-                AddressMessage.add(address));
+                AddressMessage.addRequest(address));
     }
 
     @Test
@@ -72,7 +72,7 @@ class NetlinkEncodingTest {
                 14000600 02000000 03000000 00000000 00000000
                 08000800 00040000
                 """,
-                AddressMessage.refresh(FLOATING));
+                AddressMessage.refreshLifetimeRequest(FLOATING));
     }
 
     @Test
@@ -82,7 +82,7 @@ class NetlinkEncodingTest {
                 28000000 15000500 00000000 00000000
                 02180000 02000000 08000200 c633640a 08000100 c633640a
                 """,
-                AddressMessage.delete(FLOATING));
+                AddressMessage.deleteRequest(FLOATING));
     }
 
     @Test
@@ -92,7 +92,7 @@ class NetlinkEncodingTest {
                 20000000 10000500 00000000 00000000
                 00000000 02000000 01000000 01000000
                 """,
-                InterfaceMessage.bringUp(ETH0));
+                InterfaceMessage.bringUpRequest(ETH0));
     }
 
     private static void assertSent(String hex, NetlinkMessage message) {
@@ -103,9 +103,9 @@ class NetlinkEncodingTest {
     }
 
     @Test
-    void addressesOfTheKernelAreRead() {
+    void kernelAddressDumpIsDecoded() {
         List<NetlinkMessage> messages =
-                NetlinkMessage.split(
+                NetlinkMessage.splitDatagram(
                         bytes(
                                 """
                                 58000000 14002200 1027046b 050b0000
@@ -143,7 +143,7 @@ class NetlinkEncodingTest {
     @Test
     void singlePathAndMultipathRoutesAreRead() {
         List<NetlinkMessage> messages =
-                NetlinkMessage.split(
+                NetlinkMessage.splitDatagram(
                         bytes(
                                 """
                                 34000000 18002200 562b046b d7740000
@@ -183,13 +183,14 @@ class NetlinkEncodingTest {
         String head = "1c000000 14000500 01000000 00000000";
         String errorText = "08000100 6e6f2100";
 
-        assertEquals("", Netlink.extendedAck(error(0, "efffffff" + request)));
-        assertEquals("", Netlink.extendedAck(error(NetlinkMessage.CAPPED, "efffffff" + head)));
+        assertEquals("", Netlink.extendedAckText(error(0, "efffffff" + request)));
+        assertEquals("", Netlink.extendedAckText(error(NetlinkMessage.CAPPED, "efffffff" + head)));
         int texts = NetlinkMessage.HAS_TEXTS;
-        assertEquals("no!", Netlink.extendedAck(error(texts, "efffffff" + request + errorText)));
+        assertEquals(
+                "no!", Netlink.extendedAckText(error(texts, "efffffff" + request + errorText)));
         assertEquals(
                 "no!",
-                Netlink.extendedAck(
+                Netlink.extendedAckText(
                         error(texts | NetlinkMessage.CAPPED, "efffffff" + head + errorText)));
     }
 
@@ -204,14 +205,14 @@ class NetlinkEncodingTest {
                 NativeSocket socket = NativeSocket.open(16, NativeSocket.RAW, 0)) {
             MemorySegment on = arena.allocateFrom(ValueLayout.JAVA_INT, 1);
 
-            assertFalse(NetlinkSocket.trySet(socket, unknownOption, on));
+            assertFalse(NetlinkSocket.trySetOption(socket, unknownOption, on));
         }
     }
 
     @Test
-    void interfacesOfTheKernelAreRead() {
+    void kernelLinkMessageIsDecoded() {
         NetlinkMessage message =
-                NetlinkMessage.split(
+                NetlinkMessage.splitDatagram(
                                 bytes(
                                         """
                                         38000000 10000000 562b046b da97d88c
@@ -236,24 +237,25 @@ class NetlinkEncodingTest {
 
     @Test
     void truncatedMessageIsIgnored() {
-        byte[] whole = AddressMessage.delete(FLOATING).encode();
+        byte[] whole = AddressMessage.deleteRequest(FLOATING).encode();
         for (int length = 0; length < whole.length; length++) {
             byte[] part = new byte[length];
             System.arraycopy(whole, 0, part, 0, length);
 
-            assertEquals(List.of(), NetlinkMessage.split(part), "after " + length + " bytes");
+            assertEquals(
+                    List.of(), NetlinkMessage.splitDatagram(part), "after " + length + " bytes");
         }
     }
 
     @Test
-    void anAttributeThatClaimsMoreThanThereIsEndsTheList() {
+    void parsingStopsAtAnAttributeLongerThanTheBuffer() {
         byte[] attributes = bytes("08000200 c633640a ff000100 c633640a");
 
         assertEquals(1, NetlinkMessage.attributes(attributes, 0).size());
     }
 
     @Test
-    void anAttributeOfNoLengthEndsTheList() {
+    void parsingStopsAtAZeroLengthAttribute() {
         assertFalse(NetlinkMessage.attributes(bytes("00000200 08000100"), 0).containsKey(1));
     }
 

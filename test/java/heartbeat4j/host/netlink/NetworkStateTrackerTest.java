@@ -27,8 +27,8 @@ class NetworkStateTrackerTest {
                 List.of(
                         new NetworkEvent.AddressRemoved(WEB),
                         new NetworkEvent.InterfaceRemoved(ETH0)),
-                tracker.update(linkMessage(InterfaceMessage.DELETE)));
-        assertEquals(List.of(), tracker.update(linkMessage(InterfaceMessage.DELETE)));
+                tracker.applyAndDeriveEvents(linkMessage(InterfaceMessage.DELETE)));
+        assertEquals(List.of(), tracker.applyAndDeriveEvents(linkMessage(InterfaceMessage.DELETE)));
     }
 
     /** Returns a link message for eth0 in the down state. */
@@ -39,7 +39,7 @@ class NetworkStateTrackerTest {
                 .int32(0)
                 .int32(0)
                 .attribute(3, "eth0")
-                .message(type, 0);
+                .toMessage(type, 0);
     }
 
     @Test
@@ -49,16 +49,18 @@ class NetworkStateTrackerTest {
 
         assertEquals(
                 List.of(new NetworkEvent.InterfaceDown(down)),
-                tracker.update(linkMessage(InterfaceMessage.NEW)));
-        assertEquals(List.of(), tracker.update(linkMessage(InterfaceMessage.NEW)));
+                tracker.applyAndDeriveEvents(linkMessage(InterfaceMessage.NEW)));
+        assertEquals(List.of(), tracker.applyAndDeriveEvents(linkMessage(InterfaceMessage.NEW)));
     }
 
     @Test
-    void anAddressThatIsNotKnownCannotBeRemoved() {
-        NetlinkMessage removal = AddressMessage.delete(WEB);
+    void repeatedAddressRemovalYieldsOneEvent() {
+        NetlinkMessage removal = AddressMessage.deleteRequest(WEB);
 
-        assertEquals(List.of(new NetworkEvent.AddressRemoved(WEB)), tracker.update(removal));
-        assertEquals(List.of(), tracker.update(removal));
+        assertEquals(
+                List.of(new NetworkEvent.AddressRemoved(WEB)),
+                tracker.applyAndDeriveEvents(removal));
+        assertEquals(List.of(), tracker.applyAndDeriveEvents(removal));
     }
 
     @Test
@@ -67,23 +69,24 @@ class NetworkStateTrackerTest {
 
         assertEquals(
                 List.of(),
-                tracker.update(AddressMessage.add(WEB.withLifetime(Lifetime.ofSeconds(9)))));
+                tracker.applyAndDeriveEvents(
+                        AddressMessage.addRequest(WEB.withLifetime(Lifetime.ofSeconds(9)))));
         assertEquals(
                 List.of(
                         new NetworkEvent.AddressChanged(
                                 WEB.withLifetime(Lifetime.ofSeconds(9)), endless)),
-                tracker.update(AddressMessage.add(endless)));
+                tracker.applyAndDeriveEvents(AddressMessage.addRequest(endless)));
     }
 
     @Test
     void addressIsRemovedOnlyWithItsLastPrefix() {
         InterfaceAddress alone = InterfaceAddress.of(2, WEB.address(), 32, Lifetime.FOREVER);
 
-        assertEquals(List.of(), tracker.update(AddressMessage.add(alone)));
-        assertEquals(List.of(), tracker.update(AddressMessage.delete(WEB)));
+        assertEquals(List.of(), tracker.applyAndDeriveEvents(AddressMessage.addRequest(alone)));
+        assertEquals(List.of(), tracker.applyAndDeriveEvents(AddressMessage.deleteRequest(WEB)));
         assertEquals(
                 List.of(new NetworkEvent.AddressRemoved(alone)),
-                tracker.update(AddressMessage.delete(alone)));
+                tracker.applyAndDeriveEvents(AddressMessage.deleteRequest(alone)));
     }
 
     @Test
@@ -93,7 +96,7 @@ class NetworkStateTrackerTest {
                         2, "eth0", List.of("enp3s0"), Optional.empty(), false, false, false, "", 0);
         InterfaceState down =
                 new InterfaceState(2, "eth0", Optional.empty(), false, false, false, "");
-        tracker.update(linkMessage(InterfaceMessage.NEW));
+        tracker.applyAndDeriveEvents(linkMessage(InterfaceMessage.NEW));
 
         NetlinkMessage.Body names =
                 new NetlinkMessage.Body()
@@ -102,10 +105,10 @@ class NetworkStateTrackerTest {
                         .int32(0)
                         .int32(0)
                         .attribute(3, "eth0")
-                        .nested(52, new NetlinkMessage.Body().attribute(53, "enp3s0"));
+                        .nestedAttribute(52, new NetlinkMessage.Body().attribute(53, "enp3s0"));
 
         assertEquals(
                 List.of(new NetworkEvent.InterfaceRenamed(down, named)),
-                tracker.update(names.message(InterfaceMessage.NEW, 0)));
+                tracker.applyAndDeriveEvents(names.toMessage(InterfaceMessage.NEW, 0)));
     }
 }

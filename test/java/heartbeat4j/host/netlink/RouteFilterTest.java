@@ -37,7 +37,7 @@ class RouteFilterTest {
         if (!gateway.isEmpty()) {
             body.attribute(5, Ip.of(gateway).getAddress());
         }
-        return body.attribute(4, index).message(24, 0);
+        return body.attribute(4, index).toMessage(24, 0);
     }
 
     private List<Route> filterRoutes(NetlinkMessage... messages) {

@@ -39,7 +39,8 @@ class TrackedConnectionsIT {
 
     @Test
     void connectionsAreCountedAndDeletedByMark() throws Exception {
-        ScriptCall.assumeAvailable(Libc.userId() == 0, "root, to make a network namespace,");
+        ScriptCall.assumeAvailable(
+                Libc.effectiveUserId() == 0, "root, to make a network namespace,");
         ScriptCall.assumeAvailable(ScriptCall.hasCommand("nft"), "nftables");
         Process network =
                 new ProcessBuilder("unshare", "-n", "sh", "-c", NETWORK.formatted(MARK, OTHER))
@@ -60,13 +61,13 @@ class TrackedConnectionsIT {
                 Socket _ = new Socket(loopback, one.getLocalPort());
                 Socket _ = new Socket(loopback, one.getLocalPort());
                 Socket _ = new Socket(loopback, other.getLocalPort())) {
-            assertEquals(Map.of(MARK, 2), TrackedConnections.count(MARK, MARK_MASK));
-            assertEquals(Map.of(OTHER, 1), TrackedConnections.count(OTHER, MARK_MASK));
+            assertEquals(Map.of(MARK, 2), TrackedConnections.countOpenByMark(MARK, MARK_MASK));
+            assertEquals(Map.of(OTHER, 1), TrackedConnections.countOpenByMark(OTHER, MARK_MASK));
 
-            assertInstanceOf(Outcome.Done.class, TrackedConnections.delete(MARK));
+            assertInstanceOf(Outcome.Done.class, TrackedConnections.deleteByMark(MARK));
 
-            assertEquals(Map.of(), TrackedConnections.count(MARK, MARK_MASK));
-            assertEquals(Map.of(OTHER, 1), TrackedConnections.count(OTHER, MARK_MASK));
+            assertEquals(Map.of(), TrackedConnections.countOpenByMark(MARK, MARK_MASK));
+            assertEquals(Map.of(OTHER, 1), TrackedConnections.countOpenByMark(OTHER, MARK_MASK));
         }
         return null;
     }

@@ -56,7 +56,7 @@ public final class NeighbourQuerier implements AutoCloseable {
         if (address instanceof Inet4Address) {
             socket.send(MacAddress.BROADCAST, ArpPacket.request(ownMac, from, address).encode());
         } else {
-            NeighbourPacket solicitation = NeighbourPacket.request(ownMac, from, address);
+            NeighbourPacket solicitation = NeighbourPacket.solicitation(ownMac, from, address);
             socket.send(solicitation.destinationMac(), solicitation.encode());
         }
     }

@@ -56,7 +56,7 @@ class HookRunnerTest {
     void handlerGetsTheTypeInLowerCaseAndTheEnvironment() throws Exception {
         Path script = handler("custom", "echo $1 $HA_foo");
 
-        HookRunner.Answer answer = handlers.notify("CusTom", Map.of("HA_foo", "bar baz"));
+        HookRunner.Answer answer = handlers.queueHook("CusTom", Map.of("HA_foo", "bar baz"));
 
         var queued = assertInstanceOf(HookRunner.Answer.Queued.class, answer);
         assertEquals(script, queued.script());
@@ -65,50 +65,51 @@ class HookRunnerTest {
     }
 
     @Test
-    void handlerIsRunByWayOfHarcWhereHeartbeatHasIt() throws Exception {
+    void handlerRunsThroughHarcIfItIsInstalled() throws Exception {
         handler("custom", "echo never");
         Path harc = tempDir.resolve("harc");
         Files.writeString(harc, "#!/bin/sh\necho \"harc $# $1\"\n");
         assertTrue(harc.toFile().setExecutable(true));
 
-        handlers.notify("custom", Map.of());
+        handlers.queueHook("custom", Map.of());
 
         assertEquals("harc 1 custom\n", next().result().output());
     }
 
     @Test
     void typeWithoutAScriptIsNotHandled() {
-        assertEquals(new HookRunner.Answer.NoHandler(), handlers.notify("custom", Map.of()));
+        assertEquals(new HookRunner.Answer.NoHandler(), handlers.queueHook("custom", Map.of()));
     }
 
     @Test
     void scriptAddedLaterIsFoundWithoutARestart() throws Exception {
-        handlers.notify("custom", Map.of());
+        handlers.queueHook("custom", Map.of());
         handler("custom", "echo now");
-        handlers.notify("custom", Map.of());
+        handlers.queueHook("custom", Map.of());
 
         assertEquals("now\n", next().result().output());
     }
 
     @Test
-    void typeFromTheNetworkCannotLeaveTheDirectory() throws Exception {
+    void pathTraversalInTheMessageTypeFindsNoHandler() throws Exception {
         Path outside = tempDir.resolve("evil");
         Files.writeString(outside, "#!/bin/sh\n");
         executable(outside);
 
         for (String type : List.of("../evil", outside.toString(), "..", ".", "", "a\0b")) {
-            assertEquals(new HookRunner.Answer.NoHandler(), handlers.notify(type, Map.of()), type);
+            assertEquals(
+                    new HookRunner.Answer.NoHandler(), handlers.queueHook(type, Map.of()), type);
         }
     }
 
     @Test
-    void handlerThatMayNotBeExecutedIsRefusedWithTheCommandToRun() throws Exception {
+    void nonExecutableHandlerIsRefusedWithAChmodHint() throws Exception {
         Path script = Files.createFile(directory.resolve("status"));
 
         assertEquals(
                 new HookRunner.Answer.Refused(
                         script + " is not executable; run: chmod +x " + script),
-                handlers.notify("status", Map.of()));
+                handlers.queueHook("status", Map.of()));
     }
 
     @Test
@@ -118,7 +119,7 @@ class HookRunnerTest {
         handler("b", "mkdir lock || exit 9; rmdir lock");
         List<String> types = List.of("a", "b", "a", "b", "b", "a", "b");
 
-        types.forEach(type -> handlers.notify(type, Map.of()));
+        types.forEach(type -> handlers.queueHook(type, Map.of()));
 
         for (String type : types) {
             HookRunner.Report report = next();
@@ -133,8 +134,8 @@ class HookRunnerTest {
         handler("hang", "sleep 1000");
         handler("quick", "exit 3");
 
-        handlers.notify("hang", Map.of());
-        handlers.notify("quick", Map.of());
+        handlers.queueHook("hang", Map.of());
+        handlers.queueHook("quick", Map.of());
 
         assertTrue(next().result().timedOut());
         assertEquals("quick", next().type());
@@ -143,13 +144,13 @@ class HookRunnerTest {
     @Test
     void fullQueueRefusesFurtherMessages() throws Exception {
         handler("hang", "touch running; sleep 1000");
-        handlers.notify("hang", Map.of());
+        handlers.queueHook("hang", Map.of());
         ScriptRunnerTest.await(() -> Files.exists(tempDir.resolve("running")));
 
         for (int i = 0; i < 2; i++) {
-            assertInstanceOf(HookRunner.Answer.Queued.class, handlers.notify("hang", Map.of()));
+            assertInstanceOf(HookRunner.Answer.Queued.class, handlers.queueHook("hang", Map.of()));
         }
-        assertInstanceOf(HookRunner.Answer.Refused.class, handlers.notify("hang", Map.of()));
+        assertInstanceOf(HookRunner.Answer.Refused.class, handlers.queueHook("hang", Map.of()));
         for (int i = 0; i < 3; i++) {
             int jobs = i;
             ScriptRunnerTest.await(

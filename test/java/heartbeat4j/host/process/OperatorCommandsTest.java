@@ -69,7 +69,7 @@ class OperatorCommandsTest {
     }
 
     private String runAndDescribe(String text) throws Exception {
-        return ScriptText.reveal(OperatorCommands.describe(run(ME, script(text), LONG)));
+        return ScriptText.reveal(OperatorCommands.describeResult(run(ME, script(text), LONG)));
     }
 
     private static void await(String what, BooleanSupplier condition) throws InterruptedException {
@@ -95,7 +95,7 @@ class OperatorCommandsTest {
     }
 
     @Test
-    void theLastLineExplainsAFailureAndASuccess() throws Exception {
+    void resultIsDescribedByExitCodeAndLastOutputLine() throws Exception {
         assertEquals(
                 "exit code 1: connection refused",
                 runAndDescribe("echo trying; echo connection refused >&2; exit 1"));
@@ -112,7 +112,7 @@ class OperatorCommandsTest {
     }
 
     @Test
-    void argumentsOfTheLineComeBeforeThoseThatAreAppended() throws Exception {
+    void configuredArgumentsPrecedeAppendedArguments() throws Exception {
         String script = script("for a; do printf '[%s]' \"$a\"; done; echo \" $HA_X\"");
 
         ScriptResult result = run(ME, script + " one 'two words'", LONG, "a $b", "", "MASTER");
@@ -138,7 +138,7 @@ class OperatorCommandsTest {
         assertEquals(
                 "killed: timed out after 2 s; last error output: "
                         + ScriptText.mark("waiting for nothing"),
-                OperatorCommands.describe(result));
+                OperatorCommands.describeResult(result));
         assertFalse(isRunning(pid("inside")));
         await("the child with a session of its own is gone", () -> !isRunning(pid("outside")));
     }
@@ -167,7 +167,7 @@ class OperatorCommandsTest {
     @Test
     void missingCommandIsReported() throws Exception {
         ScriptResult result = run(ME, directory.resolve("gone") + " -x", LONG);
-        String description = ScriptText.reveal(OperatorCommands.describe(result));
+        String description = ScriptText.reveal(OperatorCommands.describeResult(result));
 
         assertTrue(description.startsWith("exit code 127: "), description);
         assertTrue(description.endsWith("/gone: not found"), description);
@@ -175,7 +175,8 @@ class OperatorCommandsTest {
 
     @Test
     void missingUserIsReported() throws Exception {
-        String description = OperatorCommands.describe(run("nosuchuser", script("exit 0"), LONG));
+        String description =
+                OperatorCommands.describeResult(run("nosuchuser", script("exit 0"), LONG));
 
         assertTrue(description.matches("exit code 1: .*invalid user.*nosuchuser.*"), description);
     }
@@ -189,7 +190,8 @@ class OperatorCommandsTest {
 
         assertEquals("nobody\nnogroup\n", result.output());
         assertEquals(
-                "exit code 1: " + ScriptText.mark("refused"), OperatorCommands.describe(result));
+                "exit code 1: " + ScriptText.mark("refused"),
+                OperatorCommands.describeResult(result));
     }
 
     @Test
@@ -222,7 +224,8 @@ class OperatorCommandsTest {
         commands.close();
 
         assertFalse(isRunning(pid("pid")));
-        assertEquals("exit code 137: killed on request", OperatorCommands.describe(result.join()));
+        assertEquals(
+                "exit code 137: killed on request", OperatorCommands.describeResult(result.join()));
         assertThrows(InterruptedException.class, () -> run(ME, script, LONG));
     }
 

@@ -41,7 +41,7 @@ class OrphanScriptReaperTest {
     }
 
     @Test
-    void scriptOfAKilledDaemonIsEndedWithAllItHasStarted() throws Exception {
+    void orphanedScriptIsKilledWithItsChildren() throws Exception {
         Path script = script("sleep 600 & echo $! >child; echo $$ >leader; wait");
         Process daemon = startDaemon(script);
         ProcessHandle leader = awaitProcess("leader");
@@ -59,7 +59,7 @@ class OrphanScriptReaperTest {
     }
 
     @Test
-    void scriptThatIgnoresTermIsEndedToo() throws Exception {
+    void orphanThatIgnoresSigtermIsKilled() throws Exception {
         Process daemon =
                 startDaemon(script("trap '' TERM; echo $$ >leader; while :; do sleep 1; done"));
         ProcessHandle leader = awaitProcess("leader");
@@ -73,7 +73,7 @@ class OrphanScriptReaperTest {
 
     /** timeout(1) moves the command into a process group of its own. */
     @Test
-    void commandThatLeftTheProcessGroupOfAStartIsEndedToo() throws Exception {
+    void childOfAStartScriptInAnotherProcessGroupIsKilled() throws Exception {
         Process daemon =
                 startDaemon(script("timeout 600 sh -c 'echo $$ >child; exec sleep 600'; true"));
         ProcessHandle child = awaitProcess("child");
@@ -87,7 +87,7 @@ class OrphanScriptReaperTest {
 
     /** The script ends after its daemon is dead, and leaves a service in its own group. */
     @Test
-    void serviceOfAScriptThatHasEndedIsLeftAlone() throws Exception {
+    void serviceStartedByAFinishedScriptIsNotKilled() throws Exception {
         Process daemon =
                 startDaemon(
                         script(
@@ -147,7 +147,7 @@ class OrphanScriptReaperTest {
     }
 
     @Test
-    void recordLastsAsLongAsTheScript() throws Exception {
+    void runRecordExistsOnlyWhileTheScriptRuns() throws Exception {
         ScriptRunner runner = nextDaemon();
         LinkedBlockingQueue<Object> results = new LinkedBlockingQueue<>();
         Path script = script("echo $$ >leader; while [ ! -e go ]; do sleep 0.05; done");

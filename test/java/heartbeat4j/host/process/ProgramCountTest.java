@@ -41,16 +41,16 @@ class ProgramCountTest {
     private static void await(int expected, ProgramCount count)
             throws IOException, InterruptedException {
         long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (count.count(expected + 1) != expected && System.nanoTime() < end) {
+        while (count.countLiveProcesses(expected + 1) != expected && System.nanoTime() < end) {
             Thread.sleep(Duration.ofMillis(10));
         }
-        assertEquals(expected, count.count(expected + 1));
+        assertEquals(expected, count.countLiveProcesses(expected + 1));
     }
 
     @Test
-    void processesOfThatNameAreCountedWhileTheyLive() throws Exception {
+    void onlyLiveProcessesWithTheExactNameAreCounted() throws Exception {
         ProgramCount count = new ProgramCount("hb-count-me");
-        assertEquals(0, count.count(1));
+        assertEquals(0, count.countLiveProcesses(1));
 
         Process first = start("hb-count-me");
         start("hb-count-me");

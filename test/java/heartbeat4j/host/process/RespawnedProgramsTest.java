@@ -86,7 +86,7 @@ class RespawnedProgramsTest {
 
     /** The list is empty before the first program is added, and while one is replaced. */
     private State state() {
-        List<RespawnedPrograms.View> all = programs.view();
+        List<RespawnedPrograms.View> all = programs.programStates();
         return all.isEmpty() ? new State.Waiting("not listed") : all.getFirst().state();
     }
 
@@ -148,10 +148,14 @@ class RespawnedProgramsTest {
                 line(last.formatted("first") + wait, false),
                 line("trap '' TERM; echo $$ >" + directory.resolve("deaf") + ";" + wait, false),
                 line(last.formatted("second") + wait, false));
-        await("three run", () -> programs.view().size() == 3 && !readFile("deaf").isEmpty());
+        await(
+                "three run",
+                () -> programs.programStates().size() == 3 && !readFile("deaf").isEmpty());
         await(
                 "all run",
-                () -> programs.view().stream().allMatch(v -> v.state() instanceof State.Running));
+                () ->
+                        programs.programStates().stream()
+                                .allMatch(v -> v.state() instanceof State.Running));
         // The traps are set before the shells wait.
         await("they have set their traps", () -> countProgramsWithChildren() == 3);
 
@@ -163,7 +167,7 @@ class RespawnedProgramsTest {
     }
 
     private long countProgramsWithChildren() {
-        return programs.view().stream()
+        return programs.programStates().stream()
                 .filter(
                         v ->
                                 v.state() instanceof State.Running r
@@ -181,7 +185,7 @@ class RespawnedProgramsTest {
         Line goes = line("exec sleep 1002", false);
         Line comes = line("exec sleep 1003", false);
         configure(stays, goes);
-        await("two run", () -> programs.view().size() == 2);
+        await("two run", () -> programs.programStates().size() == 2);
         long pid = awaitRunning().pid();
 
         configure(stays, comes);
@@ -189,7 +193,7 @@ class RespawnedProgramsTest {
         await(
                 "the second one changed",
                 () ->
-                        programs.view().stream()
+                        programs.programStates().stream()
                                 .map(RespawnedPrograms.View::line)
                                 .toList()
                                 .equals(List.of(stays, comes)));

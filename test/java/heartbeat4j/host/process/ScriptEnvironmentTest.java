@@ -26,7 +26,7 @@ class ScriptEnvironmentTest {
     }
 
     @Test
-    void parametersAreGivenByTheirNameWithPrefix() {
+    void parametersAreExportedWithTheHaPrefix() {
         Map<String, String> all =
                 environment(Map.of("deadtime", "6", "STOPRETRYMAX", "2")).forResources();
 
@@ -35,7 +35,7 @@ class ScriptEnvironmentTest {
     }
 
     @Test
-    void pathsAndNamesAreThoseThatHeartbeatGives() {
+    void standardVariablesMatchHeartbeat3() {
         Map<String, String> all = environment(Map.of()).forResources();
 
         assertEquals("alice", all.get("HA_CURHOST"));
@@ -63,7 +63,7 @@ class ScriptEnvironmentTest {
     void messageFieldsOverruleParametersButNotThePathsOfPrograms() {
         Map<String, String> all =
                 environment(Map.of("node", "configured"))
-                        .forMessage(
+                        .forMessageHook(
                                 Map.of("node", "bob", "BIN", "/tmp/evil", "DIR", "/tmp"),
                                 Map.of("HA_OSTATUS", "active"));
 
@@ -74,10 +74,10 @@ class ScriptEnvironmentTest {
     }
 
     @Test
-    void namesThatAShellCannotHoldAreLeftOut() {
+    void fieldsThatAreInvalidAsShellVariablesAreOmitted() {
         Map<String, String> all =
                 environment(Map.of())
-                        .forMessage(Map.of("a b", "1", "x=y", "2", "cut", "a\0b"), Map.of());
+                        .forMessageHook(Map.of("a b", "1", "x=y", "2", "cut", "a\0b"), Map.of());
 
         assertFalse(all.containsKey("HA_a b"));
         assertFalse(all.containsKey("HA_x=y"));

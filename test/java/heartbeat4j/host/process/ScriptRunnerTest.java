@@ -70,7 +70,7 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void longErrorOutputKeepsBothEnds() throws Exception {
+    void longErrorOutputKeepsItsFirstAndLastLines() throws Exception {
         // Within the tail, within head and tail, and beyond both.
         for (int count : List.of(41, 1200, 5000)) {
             List<String> lines = run("seq " + count + " >&2; exit 1").errorOutput();
@@ -91,7 +91,7 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void failureWithoutErrorTextIsExplainedByItsOutput() throws Exception {
+    void errorLineFallsBackToStdoutWhenStderrIsEmpty() throws Exception {
         assertEquals(ScriptText.mark("no such disk"), run("echo no such disk; exit 1").errorLine());
     }
 
@@ -180,7 +180,7 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void groupThatIgnoresTermIsKilledAfterTheGrace() throws Exception {
+    void processGroupThatIgnoresSigtermIsKilledAfterTheGracePeriod() throws Exception {
         Path pids = directory.resolve("pids");
         Path script =
                 script(
@@ -280,7 +280,7 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void outputGoesToTheDebugLogExceptTheAnswerOfStatus() throws Exception {
+    void outputGoesToTheDebugLogExceptTheStdoutOfStatus() throws Exception {
         Path log = directory.resolve("ha-debug");
         Files.writeString(log, "before\n");
         Path script = script("echo out $1; echo err $1 >&2");
@@ -388,7 +388,7 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void jobBeyondTheBoundFailsAtOnce() throws Exception {
+    void jobIsRejectedImmediatelyWhenTheQueueIsFull() throws Exception {
         runner = new ScriptRunner(directory, directory.resolve("output"), 1, 1, GRACE);
         start(script("touch busy; sleep 1000"), List.of(), Map.of(), LONG);
         await(() -> exists("busy"));

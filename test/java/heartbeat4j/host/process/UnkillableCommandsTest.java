@@ -12,7 +12,7 @@ class UnkillableCommandsTest {
     private final UnkillableCommands commands = new UnkillableCommands();
 
     @Test
-    void aCommandIsNotRunWhileItsLastRunIsStillThere() throws Exception {
+    void commandIsRefusedWhileItsPreviousProcessIsAlive() throws Exception {
         Process held = new ProcessBuilder("setsid", "sleep", "100000").start();
         try {
             while (!ProcessGroup.isAlive(held.pid())) {
@@ -20,14 +20,14 @@ class UnkillableCommandsTest {
             }
             commands.recordSurvivors("/bin/look", List.of(held.pid()));
 
-            String reason = commands.refusal("/bin/look").orElseThrow();
+            String reason = commands.runRefusalReason("/bin/look").orElseThrow();
             assertTrue(
                     reason.startsWith("not run: the previous run (pid " + held.pid() + ")"),
                     reason);
-            assertEquals(Optional.empty(), commands.refusal("/bin/other"));
+            assertEquals(Optional.empty(), commands.runRefusalReason("/bin/other"));
         } finally {
             held.destroyForcibly().waitFor();
         }
-        assertEquals(Optional.empty(), commands.refusal("/bin/look"));
+        assertEquals(Optional.empty(), commands.runRefusalReason("/bin/look"));
     }
 }

@@ -30,35 +30,35 @@ class AdminStateFileTest {
     }
 
     private Optional<Duration> leftAt(long unixSeconds) {
-        return open().get(unixSeconds).settings().getFirst().left();
+        return open().stateAt(unixSeconds).settings().getFirst().left();
     }
 
     @Test
-    void theDirectoryOfAnEarlierReleaseHasNoSettings() {
-        assertEquals(AdminState.NONE, open().get(1000));
+    void missingFileYieldsNoSettingsAndNoError() {
+        assertEquals(AdminState.NONE, open().stateAt(1000));
         assertEquals(List.of(), errors);
     }
 
     @Test
-    void theNextDaemonReadsWhatWasStored() throws IOException {
-        open().store(STATE, 1000);
+    void stateSurvivesReopeningTheFile() throws IOException {
+        open().storeAsync(STATE, 1000);
 
-        assertEquals(STATE, open().get(1000));
+        assertEquals(STATE, open().stateAt(1000));
         assertEquals(
                 List.of("saved 1000", "unprobed Zk3x0P", ROW),
                 Files.readAllLines(directory.resolve("admin_state")));
     }
 
     @Test
-    void theResourcesAndTheHistoryAreStoredOnLinesOfTheirOwn() throws IOException {
+    void resourcesAndHistoryAreStoredInASeparateDetailsFile() throws IOException {
         AdminSetting setting =
                 STATE.settings().getFirst().withResources(List.of("aaaaaa", "bbbbbb"));
         SettingHistory history = SettingHistory.parse("5 alice 7").orElseThrow();
         AdminState state = new AdminState(List.of(setting), List.of(), history, List.of("cccccc"));
 
-        open().store(state, 1000);
+        open().storeAsync(state, 1000);
 
-        assertEquals(state, open().get(1000));
+        assertEquals(state, open().stateAt(1000));
         assertEquals(
                 List.of(
                         "saved 1000",
@@ -74,15 +74,15 @@ class AdminStateFileTest {
     }
 
     @Test
-    void aDamagedFileHasNoHistorySinceALostSettingWouldCountAsEnded() throws IOException {
+    void historyOfADamagedFileIsDiscarded() throws IOException {
         Files.write(directory.resolve("admin_state"), List.of("history 9 alice 9", "disabled web"));
 
-        assertEquals(SettingHistory.NONE, open().get(1000).history());
+        assertEquals(SettingHistory.NONE, open().stateAt(1000).history());
     }
 
     @Test
-    void downtimeCountsAndAClockThatWentBackExtendsNothing() {
-        open().store(STATE, 1000);
+    void remainingTimeShrinksWithDowntimeAndNeverGrowsWhenTheClockGoesBack() {
+        open().storeAsync(STATE, 1000);
 
         assertEquals(Optional.of(Duration.ofSeconds(15)), leftAt(1045));
         assertEquals(Optional.of(Duration.ZERO), leftAt(5000));
@@ -94,7 +94,7 @@ class AdminStateFileTest {
         Path file = directory.resolve("admin_state");
         Files.write(file, List.of("saved 1000", "disabled web", "unprobed Zk3x0P", ROW));
 
-        assertEquals(STATE, open().get(1000));
+        assertEquals(STATE, open().stateAt(1000));
         assertEquals(
                 List.of(file + ":2: damaged line ignored; check the settings in ha status"),
                 errors);

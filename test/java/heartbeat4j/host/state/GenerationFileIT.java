@@ -34,7 +34,7 @@ class GenerationFileIT {
     // The small disk exists only in the mount namespace of one process; /proc leads there.
     @BeforeEach
     void mountSmallDisk() throws Exception {
-        ScriptCall.assumeAvailable(Libc.userId() == 0, "root, to mount a small disk,");
+        ScriptCall.assumeAvailable(Libc.effectiveUserId() == 0, "root, to mount a small disk,");
         holder =
                 new ProcessBuilder(
                                 "unshare",
@@ -64,7 +64,8 @@ class GenerationFileIT {
 
     @Test
     void fullDiskGivesOutNoGenerationAndKeepsTheOldOne() throws Exception {
-        assertInstanceOf(GenerationFile.Next.Stored.class, new GenerationFile(file).next(NOW));
+        assertInstanceOf(
+                GenerationFile.Next.Stored.class, new GenerationFile(file).allocateNext(NOW));
         Files.write(disk.resolve("filler"), new byte[4096]);
 
         assertFailed("No space left on device");
@@ -72,7 +73,8 @@ class GenerationFileIT {
 
     @Test
     void readOnlyDiskGivesOutNoGenerationAndKeepsTheOldOne() throws Exception {
-        assertInstanceOf(GenerationFile.Next.Stored.class, new GenerationFile(file).next(NOW));
+        assertInstanceOf(
+                GenerationFile.Next.Stored.class, new GenerationFile(file).allocateNext(NOW));
         ScriptCall mount =
                 ScriptCall.run(
                         scratch,
@@ -94,7 +96,8 @@ class GenerationFileIT {
     private void assertFailed(String cause) throws IOException {
         var failed =
                 assertInstanceOf(
-                        GenerationFile.Next.Failed.class, new GenerationFile(file).next(NOW));
+                        GenerationFile.Next.Failed.class,
+                        new GenerationFile(file).allocateNext(NOW));
 
         assertTrue(failed.reason().contains(cause), failed.reason());
         assertEquals("     1795312131\n", Files.readString(file));

@@ -36,7 +36,7 @@ class IdentityFilesTest {
     void firstGenerationComesFromTheClockInHeartbeatsForm() throws Exception {
         Path file = tempDir.resolve("new/hb_generation");
 
-        var next = new GenerationFile(file).next(NOW);
+        var next = new GenerationFile(file).allocateNext(NOW);
 
         assertEquals(
                 new GenerationFile.Next.Stored(new Generation(NOW + 1), Optional.empty()), next);
@@ -45,7 +45,7 @@ class IdentityFilesTest {
     }
 
     @Test
-    void everyStartTakesTheNextGenerationWhateverTheClockSays() throws Exception {
+    void storedGenerationIsIncrementedRegardlessOfTheClock() throws Exception {
         Path file = writeGenerationFile("     1795312131\n");
 
         assertEquals(NOW + 2, nextGeneration(file, 5).generation().number());
@@ -63,7 +63,7 @@ class IdentityFilesTest {
     }
 
     @Test
-    void numberOfALostWriteIsSkipped() throws Exception {
+    void generationLeftInTheTemporaryFileIsNotReused() throws Exception {
         Path file = writeGenerationFile("garbage");
         Files.writeString(DurableFile.temporaryPath(file), "     1895312131\n");
 
@@ -71,8 +71,8 @@ class IdentityFilesTest {
     }
 
     @Test
-    void generationBeyondItsFifteenColumnsIsRefused() throws Exception {
-        var next = new GenerationFile(writeGenerationFile("999999999999999\n")).next(NOW);
+    void generationLongerThanFifteenDigitsIsRefused() throws Exception {
+        var next = new GenerationFile(writeGenerationFile("999999999999999\n")).allocateNext(NOW);
 
         var failed = assertInstanceOf(GenerationFile.Next.Failed.class, next);
         assertTrue(failed.reason().contains("out of range"));
@@ -82,7 +82,7 @@ class IdentityFilesTest {
     void generationThatCannotBeStoredIsNotGivenOut() throws Exception {
         Path notAFolder = Files.createFile(tempDir.resolve("file"));
 
-        var next = new GenerationFile(notAFolder.resolve("hb_generation")).next(NOW);
+        var next = new GenerationFile(notAFolder.resolve("hb_generation")).allocateNext(NOW);
 
         var failed = assertInstanceOf(GenerationFile.Next.Failed.class, next);
         assertTrue(failed.reason().startsWith("cannot write "), failed.reason());
@@ -120,7 +120,7 @@ class IdentityFilesTest {
     void uuidThatCannotBeReadIsNotReplaced() throws Exception {
         Path directory = Files.createDirectory(tempDir.resolve("hb_uuid"));
 
-        var identity = new UuidFile(directory).read();
+        var identity = new UuidFile(directory).readOrCreate();
 
         assertInstanceOf(UuidFile.Identity.Failed.class, identity);
     }
@@ -159,7 +159,7 @@ class IdentityFilesTest {
     }
 
     @Test
-    void claimHeldByThisProcessIsNotGivenTwice() throws Exception {
+    void pidFileCannotBeClaimedTwiceByOneProcess() throws Exception {
         Path file = tempDir.resolve("heartbeat.pid");
 
         try (PidFile claimed = claimPidFile(file)) {
@@ -170,7 +170,7 @@ class IdentityFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {MAIN_CLASS, "heartbeat"})
-    void liveDaemonKeepsTheClaimFromSucceeding(String word) throws Exception {
+    void pidFileOfARunningDaemonCannotBeClaimed(String word) throws Exception {
         Path program = tempDir.resolve(word.equals(MAIN_CLASS) ? "java" : "heartbeat");
         Files.copy(Path.of("/bin/sleep").toRealPath(), program);
         // Imitates a daemon: a copy of sleep with its name, or a shell with its main class as an
@@ -224,7 +224,7 @@ class IdentityFilesTest {
     }
 
     @Test
-    void unwritablePidFileIsExplained() throws Exception {
+    void claimOfAnUnwritablePidFileFails() throws Exception {
         Path notAFolder = Files.createFile(tempDir.resolve("file"));
 
         var claim = PidFile.claim(notAFolder.resolve("heartbeat.pid"), MAIN_CLASS);
@@ -243,10 +243,10 @@ class IdentityFilesTest {
 
     private static GenerationFile.Next.Stored nextGeneration(Path file, long now) {
         return assertInstanceOf(
-                GenerationFile.Next.Stored.class, new GenerationFile(file).next(now));
+                GenerationFile.Next.Stored.class, new GenerationFile(file).allocateNext(now));
     }
 
     private static UuidFile.Identity.Known readUuid(Path file) {
-        return assertInstanceOf(UuidFile.Identity.Known.class, new UuidFile(file).read());
+        return assertInstanceOf(UuidFile.Identity.Known.class, new UuidFile(file).readOrCreate());
     }
 }

@@ -48,8 +48,8 @@ class MembersFileTest {
     }
 
     @Test
-    void stateDirectoryOfAnEarlierReleaseHasNoMemberList() {
-        assertEquals(MemberState.NONE, open().get());
+    void missingFileYieldsNoMembersAndNoError() {
+        assertEquals(MemberState.NONE, open().lastStoredState());
         assertEquals(List.of(), errors);
     }
 
@@ -58,7 +58,7 @@ class MembersFileTest {
         open().store(STATE);
 
         assertEquals(TEXT, Files.readString(directory.resolve("members")));
-        assertEquals(STATE, open().get());
+        assertEquals(STATE, open().lastStoredState());
     }
 
     @Test
@@ -83,7 +83,7 @@ class MembersFileTest {
     void damagedLinesAreReportedAndTheOthersRead() throws IOException {
         Files.writeString(directory.resolve("members"), TEXT + "list 1 9 dave\npeer dave\n\n");
 
-        assertEquals(STATE, open().get());
+        assertEquals(STATE, open().lastStoredState());
         assertEquals(3, errors.size());
     }
 }

@@ -24,10 +24,10 @@ class PeerGenerationsFileTest {
     private final List<String> errors = new ArrayList<>();
 
     @Test
-    void theNextDaemonReadsWhatWasStored() {
-        open(directory).store(new TreeMap<>(BOB));
+    void generationsSurviveReopeningTheFile() {
+        open(directory).storeAsync(new TreeMap<>(BOB));
 
-        assertEquals(BOB, open(directory).get());
+        assertEquals(BOB, open(directory).lastStored());
         assertEquals(List.of(), errors);
     }
 
@@ -35,16 +35,16 @@ class PeerGenerationsFileTest {
     void damagedLinesAreSkipped() throws IOException {
         Files.writeString(directory.resolve("peer_generations"), "alice -1\n\nbob 7\ncarol");
 
-        assertEquals(BOB, open(directory).get());
+        assertEquals(BOB, open(directory).lastStored());
     }
 
     @Test
     void aFailedWriteIsReportedAndTheValueStaysInMemory() throws IOException {
         PeerGenerationsFile file = open(Files.createFile(directory.resolve("no-directory")));
 
-        file.store(new TreeMap<>(BOB));
+        file.storeAsync(new TreeMap<>(BOB));
 
-        assertEquals(BOB, file.get());
+        assertEquals(BOB, file.lastStored());
         assertEquals(1, errors.size());
     }
 

@@ -52,11 +52,11 @@ class RestartStateFileTest {
     }
 
     private Optional<RestartState> take(long boot, Generation predecessor) {
-        return new RestartStateFile(directory, boot).take(predecessor::equals);
+        return new RestartStateFile(directory, boot).readAndDelete(predecessor::equals);
     }
 
     @Test
-    void stateIsReadOnlyOnce() {
+    void stateIsConsumedByTheFirstRead() {
         assertEquals(Optional.of(STATE), take(BOOT, WRITER));
         assertEquals(Optional.empty(), take(BOOT, WRITER));
     }

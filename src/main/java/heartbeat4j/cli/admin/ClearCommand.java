@@ -38,6 +38,6 @@ public final class ClearCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return RequestSender.send(spec, OperatorRequest.clear(group));
+        return RequestSender.send(spec, OperatorRequest.clearFailures(group));
     }
 }

@@ -54,9 +54,10 @@ public final class DirectorCommand implements Callable<Integer> {
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
-        DaemonEndpoint daemon = ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket());
+        DaemonEndpoint daemon =
+                ControlClient.endpointAt(RuntimePaths.of(System.getenv()).controlSocket());
         ExitCode code =
-                RequestSender.handle(
+                RequestSender.handleResult(
                         daemon.send(new ControlRequest.Balancer()),
                         answer -> {
                             String text = String.join("", answer.lines());
@@ -64,7 +65,7 @@ public final class DirectorCommand implements Callable<Integer> {
                             if (json) {
                                 out.println(text);
                             } else {
-                                print(view, out);
+                                printStatus(view, out);
                             }
                             return isHealthy(view) ? ExitCode.OK : ExitCode.DEGRADED;
                         },
@@ -75,34 +76,39 @@ public final class DirectorCommand implements Callable<Integer> {
     }
 
     private static boolean isHealthy(JsonObject view) {
-        boolean up = text(view, "trouble").isEmpty() && texts(view, "problems").isEmpty();
+        boolean up =
+                readString(view, "trouble").isEmpty() && readStrings(view, "problems").isEmpty();
         for (JsonElement service : view.getAsJsonArray("services")) {
             up &= service.getAsJsonObject().get("up").getAsBoolean();
         }
         return up;
     }
 
-    static void print(JsonObject view, PrintWriter out) {
+    static void printStatus(JsonObject view, PrintWriter out) {
         for (JsonElement element : view.getAsJsonArray("files")) {
             JsonObject file = element.getAsJsonObject();
             boolean owner = file.get("owner").getAsBoolean();
-            out.println(text(file, "name") + (owner ? ": active here" : ": standby here"));
+            out.println(readString(file, "name") + (owner ? ": active here" : ": standby here"));
         }
-        if (!text(view, "trouble").isEmpty()) {
-            out.println("kernel update failed: " + text(view, "trouble"));
+        if (!readString(view, "trouble").isEmpty()) {
+            out.println("kernel update failed: " + readString(view, "trouble"));
         }
-        texts(view, "problems").forEach(problem -> out.println("problem: " + problem));
-        texts(view, "notes").forEach(note -> out.println("note: " + note));
+        readStrings(view, "problems").forEach(problem -> out.println("problem: " + problem));
+        readStrings(view, "notes").forEach(note -> out.println("note: " + note));
         for (JsonElement element : view.getAsJsonArray("services")) {
             JsonObject service = element.getAsJsonObject();
-            String fallback = text(service, "fallback");
+            String fallback = readString(service, "fallback");
             String state =
                     service.get("up").getAsBoolean()
                             ? ""
                             : fallback.isEmpty()
                                     ? "  no server: connections are refused"
                                     : "  no server: connections go to " + fallback;
-            out.println(text(service, "address") + " " + text(service, "scheduler") + state);
+            out.println(
+                    readString(service, "address")
+                            + " "
+                            + readString(service, "scheduler")
+                            + state);
             for (JsonElement server : service.getAsJsonArray("servers")) {
                 out.println(formatServer(server.getAsJsonObject()));
             }
@@ -114,21 +120,21 @@ public final class DirectorCommand implements Callable<Integer> {
         String ago = millis < 0 ? "" : ", %.1f s ago".formatted(millis / 1000.0);
         return "  -> %-24s %-4s weight %-3d %-11s %s%s"
                 .formatted(
-                        text(server, "address"),
-                        text(server, "forward"),
+                        readString(server, "address"),
+                        readString(server, "forward"),
                         server.get("weight").getAsInt(),
-                        text(server, "state"),
-                        text(server, "check"),
+                        readString(server, "state"),
+                        readString(server, "check"),
                         ago)
                 .stripTrailing();
     }
 
-    private static String text(JsonObject object, String name) {
+    private static String readString(JsonObject object, String name) {
         return object.get(name).getAsString();
     }
 
     /** Empty where an older daemon omits the key. */
-    private static List<String> texts(JsonObject object, String name) {
+    private static List<String> readStrings(JsonObject object, String name) {
         return object.has(name)
                 ? object.getAsJsonArray(name).asList().stream()
                         .map(JsonElement::getAsString)

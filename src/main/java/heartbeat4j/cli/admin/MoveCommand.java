@@ -62,7 +62,7 @@ public final class MoveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return waiting.send(
+        return waiting.sendAndWaitIfRequested(
                 spec,
                 OperatorRequest.move(group, node, until, reason),
                 status ->

@@ -56,7 +56,7 @@ public final class ProgressReporter {
     private ExitCode failureCode = ExitCode.FAILURE;
 
     public ProgressReporter(DaemonEndpoint daemon, Consumer<String> out, Consumer<String> onError) {
-        this(daemon, out, onError, ProgressReporter::sleep);
+        this(daemon, out, onError, ProgressReporter::sleepUntilNextPoll);
     }
 
     ProgressReporter(
@@ -70,7 +70,7 @@ public final class ProgressReporter {
         this.nextPoll = nextPoll;
     }
 
-    private static long sleep() {
+    private static long sleepUntilNextPoll() {
         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         return System.nanoTime();
     }
@@ -80,7 +80,7 @@ public final class ProgressReporter {
      *
      * @param goal derives the goal from the status before the command
      */
-    public ExitCode run(
+    public ExitCode runAndAwaitGoal(
             Supplier<ExitCode> command, Function<StatusDocument, Goal> goal, Duration timeout) {
         Optional<StatusDocument> before = queryStatus();
         if (before.isEmpty()) {
@@ -91,10 +91,12 @@ public final class ProgressReporter {
                 .forEach(it -> printedStates.put(it.name(), describeState(before.get(), it)));
         long startNanos = nextPoll.getAsLong();
         ExitCode code = command.get();
-        return code == ExitCode.OK ? await(goal.apply(before.get()), startNanos, timeout) : code;
+        return code == ExitCode.OK
+                ? awaitGoal(goal.apply(before.get()), startNanos, timeout)
+                : code;
     }
 
-    private ExitCode await(Goal goal, long startNanos, Duration timeout) {
+    private ExitCode awaitGoal(Goal goal, long startNanos, Duration timeout) {
         long firstPollNanos = nextPoll.getAsLong();
         long lastBusyAt = firstPollNanos;
         long remindAt = firstPollNanos + FIRST_REMINDER.toNanos();
@@ -113,7 +115,7 @@ public final class ProgressReporter {
                 remindAt = now + FIRST_REMINDER.toNanos();
             }
             Optional<GroupView> pendingGroup = goal.firstPendingGroup(status.get());
-            if (isBusy(status.get())) {
+            if (isClusterChanging(status.get())) {
                 lastBusyAt = now;
             } else if (pendingGroup.isEmpty()) {
                 return ExitCode.OK;
@@ -127,7 +129,7 @@ public final class ProgressReporter {
             }
             reason = waitReason(status.get(), pendingGroup);
             if (now - remindAt >= 0) {
-                print(now - startNanos, "waiting: " + reason);
+                printWithElapsedTime(now - startNanos, "waiting: " + reason);
                 remindAt = now + REMINDER_INTERVAL.toNanos();
             }
         }
@@ -160,7 +162,7 @@ public final class ProgressReporter {
      * Polls until all live peers have confirmed the settings or the timeout expires, and returns
      * the last status.
      */
-    Optional<StatusDocument> awaitPeers(Duration timeout) {
+    Optional<StatusDocument> awaitPeerConfirmations(Duration timeout) {
         long startNanos = nextPoll.getAsLong();
         Optional<StatusDocument> status = queryStatus();
         while (status.filter(it -> !it.admin().unconfirmed().isEmpty()).isPresent()
@@ -185,11 +187,11 @@ public final class ProgressReporter {
                 lines.add(wait);
             }
         }
-        lines.forEach(line -> print(nanos, line));
+        lines.forEach(line -> printWithElapsedTime(nanos, line));
         return !lines.isEmpty();
     }
 
-    private void print(long nanos, String line) {
+    private void printWithElapsedTime(long nanos, String line) {
         out.accept(String.format(Locale.ROOT, "%5.1f s  %s", nanos / 1e9, line));
     }
 
@@ -204,18 +206,19 @@ public final class ProgressReporter {
     }
 
     /** Whether the cluster will still change without operator action. */
-    private static boolean isBusy(StatusDocument status) {
+    private static boolean isClusterChanging(StatusDocument status) {
         AdminView admin = status.admin();
         return admin.probing()
                 || !admin.unconfirmed().isEmpty()
                 || !admin.transitionsComplete()
                 // An older peer reports only whether it is settled.
                 || (!admin.ignoring().isEmpty() && !status.settled())
-                || admin.transitions().stream().anyMatch(it -> isInProgress(admin, it))
+                || admin.transitions().stream().anyMatch(it -> isTransitionInProgress(admin, it))
                 || status.groups().stream().anyMatch(it -> isAwaitingOwner(status, it));
     }
 
-    private static boolean isInProgress(AdminView admin, AdminView.Transition transition) {
+    private static boolean isTransitionInProgress(
+            AdminView admin, AdminView.Transition transition) {
         OpenEnum<GroupStatus> state = transition.state();
         if (state.is(GroupStatus.STOPPED)) {
             return !admin.unmanaged().contains(transition.group());
@@ -234,7 +237,7 @@ public final class ProgressReporter {
     private Optional<StatusDocument> queryStatus() {
         AtomicReference<StatusDocument> document = new AtomicReference<>();
         failureCode =
-                RequestSender.handle(
+                RequestSender.handleResult(
                         daemon.send(new ControlRequest.Status()),
                         answer -> {
                             switch (StatusJson.read(String.join("", answer.lines()))) {

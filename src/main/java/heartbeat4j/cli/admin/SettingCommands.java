@@ -59,15 +59,15 @@ public final class SettingCommands {
                     Optional.ofNullable(System.getenv("SUDO_USER"))
                             .filter(it -> !it.isEmpty())
                             .orElseGet(() -> System.getProperty("user.name"));
-            return waiting.send(
+            return waiting.sendAndWaitIfRequested(
                     spec,
-                    OperatorRequest.administer(kind, target, on, time, user),
+                    OperatorRequest.changeSetting(kind, target, on, time, user),
                     goal,
                     this::awaitConfirmation);
         }
 
         private ExitCode awaitConfirmation(ProgressReporter progress, PrintWriter err) {
-            Optional<StatusDocument> answer = progress.awaitPeers(CONFIRMATION_TIMEOUT);
+            Optional<StatusDocument> answer = progress.awaitPeerConfirmations(CONFIRMATION_TIMEOUT);
             if (answer.isEmpty()) {
                 return ExitCode.FAILURE;
             }
@@ -174,18 +174,19 @@ public final class SettingCommands {
 
         @Override
         public Integer call() {
-            return applySetting("standby", node, true, expiry.time(), this::goal);
+            return applySetting("standby", node, true, expiry.time(), this::evacuationGoal);
         }
 
-        private Goal goal(StatusDocument before) {
-            String name = before.node(node).map(StatusDocument.Node::name).orElse(before.self());
+        private Goal evacuationGoal(StatusDocument before) {
+            String name =
+                    before.findNode(node).map(StatusDocument.Node::name).orElse(before.self());
             List<String> groups =
                     WaitGoals.groupsMatching(
                             before,
                             it ->
                                     before.owners(it).contains(name)
                                             || before.admin()
-                                                    .transition(it.name(), name)
+                                                    .transitionState(it.name(), name)
                                                     .isPresent());
             Goal moved = WaitGoals.allRunningOn(groups, owner -> !owner.equals(name));
             // A disabled group does not start on another node, but it must still have stopped on
@@ -198,7 +199,7 @@ public final class SettingCommands {
                                                     .filter(
                                                             it ->
                                                                     status.admin()
-                                                                            .transition(
+                                                                            .transitionState(
                                                                                     it.name(), name)
                                                                             .isPresent())
                                                     .findFirst());

@@ -24,7 +24,7 @@ public final class WaitGoals {
     /** The nodes on which the group has completely started. */
     static List<String> nodesRunning(StatusDocument status, GroupView group) {
         return status.owners(group).stream()
-                .filter(node -> status.admin().transition(group.name(), node).isEmpty())
+                .filter(node -> status.admin().transitionState(group.name(), node).isEmpty())
                 .filter(node -> !isDead(status, node))
                 .toList();
     }
@@ -38,7 +38,7 @@ public final class WaitGoals {
     }
 
     private static boolean isDead(StatusDocument status, String node) {
-        return status.node(node).filter(it -> it.state().is(NodeStatus.DEAD)).isPresent();
+        return status.findNode(node).filter(it -> it.state().is(NodeStatus.DEAD)).isPresent();
     }
 
     /**
@@ -76,7 +76,7 @@ public final class WaitGoals {
 
     /** The one group that an operator has named; none if the daemon will refuse the name. */
     static List<String> groupsNamed(StatusDocument status, String name) {
-        return status.group(name).map(GroupView::name).stream().toList();
+        return status.findGroup(name).map(GroupView::name).stream().toList();
     }
 
     public static List<String> groupsMatching(

@@ -36,14 +36,15 @@ final class WaitOptions {
      * @param onAccepted runs after the request is accepted and before the wait; returns an exit
      *     code
      */
-    int send(
+    int sendAndWaitIfRequested(
             CommandSpec spec,
             OperatorRequest request,
             Function<StatusDocument, Goal> goal,
             BiFunction<ProgressReporter, PrintWriter, ExitCode> onAccepted) {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
-        DaemonEndpoint daemon = ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket());
+        DaemonEndpoint daemon =
+                ControlClient.endpointAt(RuntimePaths.of(System.getenv()).controlSocket());
         OptionalLong seconds =
                 timeout.isEmpty()
                         ? OptionalLong.of(ProgressReporter.TIMEOUT.toSeconds())
@@ -60,7 +61,8 @@ final class WaitOptions {
         boolean shouldWait =
                 (wait || !timeout.isEmpty()) && checked instanceof OperatorRequest.Valid;
         return (shouldWait
-                        ? progress.run(command, goal, Duration.ofSeconds(seconds.getAsLong()))
+                        ? progress.runAndAwaitGoal(
+                                command, goal, Duration.ofSeconds(seconds.getAsLong()))
                         : command.get())
                 .number();
     }

@@ -42,7 +42,7 @@ public final class WaitReasons {
 
     /** The start or stop of this group that is in progress on any node. */
     static Optional<String> describeActivity(StatusDocument status, GroupView group) {
-        return status.activity(group).or(() -> describeTransition(status, group));
+        return status.describeRunningScript(group).or(() -> describeTransition(status, group));
     }
 
     /** Describes the group's start or stop on a node that does not report its running scripts. */
@@ -62,7 +62,7 @@ public final class WaitReasons {
 
     /** A move lets a running start finish first, unless that start is on the target. */
     static Optional<String> ofMove(StatusDocument status, String name, String target) {
-        return status.group(name)
+        return status.findGroup(name)
                 .filter(group -> isStartingElsewhere(status, group, target))
                 .flatMap(group -> describeActivity(status, group));
     }

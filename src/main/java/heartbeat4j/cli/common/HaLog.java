@@ -19,7 +19,7 @@ public record HaLog(String program, long pid, Supplier<String> dateSupplier, Pri
 
     /** Logs with this process's pid and the current time. */
     public HaLog(String program, PrintStream err) {
-        this(program, ProcessHandle.current().pid(), HaLog::date, err);
+        this(program, ProcessHandle.current().pid(), HaLog::currentTimestamp, err);
     }
 
     public void error(String text) {
@@ -46,7 +46,7 @@ public record HaLog(String program, long pid, Supplier<String> dateSupplier, Pri
     }
 
     /** The current time in syslog format, in English regardless of the locale. */
-    public static String date() {
+    public static String currentTimestamp() {
         LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
         return String.format(
                 Locale.ROOT,

@@ -31,11 +31,12 @@ public sealed interface OperatorRequest {
         if (validateNodeName(node).isPresent()) {
             return validateNodeName(node).get();
         }
-        if (!ControlRequest.isToken(group)) {
+        if (!ControlRequest.isSingleArgument(group)) {
             return new Invalid("\"" + group + "\" is not a group name");
         }
         String sanitizedReason = reason.replaceAll("\\p{Cntrl}", " ").strip();
-        return valid(new ControlRequest.Move(group, node, seconds.getAsLong(), sanitizedReason));
+        return validWithoutOutput(
+                new ControlRequest.Move(group, node, seconds.getAsLong(), sanitizedReason));
     }
 
     /** Parses a duration; empty unless it is above zero and at most ten years. */
@@ -56,13 +57,13 @@ public sealed interface OperatorRequest {
      * @param target a group or node; empty for the cluster, or for this node
      * @param time after which the setting expires; may be empty
      */
-    static OperatorRequest administer(
+    static OperatorRequest changeSetting(
             String kind, String target, boolean on, String time, String user) {
         OptionalLong seconds = time.isEmpty() ? OptionalLong.of(0) : parseSeconds(time);
         if (seconds.isEmpty()) {
             return invalidDuration(time);
         }
-        if (!target.isEmpty() && !ControlRequest.isToken(target)) {
+        if (!target.isEmpty() && !ControlRequest.isSingleArgument(target)) {
             return new Invalid("\"%s\" is not the name of a group or node".formatted(target));
         }
         String name = user.replaceAll("[^A-Za-z0-9._@$-]", "_");
@@ -83,15 +84,15 @@ public sealed interface OperatorRequest {
         if (seconds.isEmpty()) {
             return invalidDuration(time);
         }
-        return ControlRequest.isToken(server) && weight <= ControlRequest.Weigh.WEIGHT_MAX
-                ? valid(new ControlRequest.Weigh(server, weight, seconds.getAsLong()))
+        return ControlRequest.isSingleArgument(server) && weight <= ControlRequest.Weigh.WEIGHT_MAX
+                ? validWithoutOutput(new ControlRequest.Weigh(server, weight, seconds.getAsLong()))
                 : new Invalid("expected a server and a weight from 0 to 65535");
     }
 
     /** Clears a group's recorded failures on this node. */
-    static OperatorRequest clear(String group) {
-        return ControlRequest.isToken(group)
-                ? valid(new ControlRequest.Clear(group))
+    static OperatorRequest clearFailures(String group) {
+        return ControlRequest.isSingleArgument(group)
+                ? validWithoutOutput(new ControlRequest.Clear(group))
                 : new Invalid("\"%s\" is not a group name".formatted(group));
     }
 
@@ -109,15 +110,16 @@ public sealed interface OperatorRequest {
 
     /** Confirms that a node is powered off. */
     static OperatorRequest confirmFence(String node) {
-        return validateNodeName(node).orElseGet(() -> valid(new ControlRequest.ConfirmFence(node)));
+        return validateNodeName(node)
+                .orElseGet(() -> validWithoutOutput(new ControlRequest.ConfirmFence(node)));
     }
 
-    private static OperatorRequest valid(ControlRequest request) {
+    private static OperatorRequest validWithoutOutput(ControlRequest request) {
         return new Valid(request, false);
     }
 
     private static Optional<OperatorRequest> validateNodeName(String text) {
-        return ControlRequest.isNodeName(text) && ControlRequest.isToken(text)
+        return ControlRequest.isNodeName(text) && ControlRequest.isSingleArgument(text)
                 ? Optional.empty()
                 : Optional.of(new Invalid("\"" + text + "\" is not a node name"));
     }

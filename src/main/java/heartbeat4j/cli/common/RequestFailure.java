@@ -13,11 +13,12 @@ public record RequestFailure(ExitCode code, String reason) {
     public static RequestFailure of(ControlResult.Unanswered result) {
         return switch (result) {
             case ControlResult.NotRunning _ ->
-                    failure("heartbeat is not running on this machine; start it first");
-            case ControlResult.Denied(String reason) -> failure(reason + "; run it as root (sudo)");
-            case ControlResult.Refused(String reason) -> failure("refused: " + reason);
-            case ControlResult.UnknownCommand(String reason) -> failure(reason);
-            case ControlResult.Failed(String reason) -> failure(reason);
+                    withReason("heartbeat is not running on this machine; start it first");
+            case ControlResult.Denied(String reason) ->
+                    withReason(reason + "; run it as root (sudo)");
+            case ControlResult.Refused(String reason) -> withReason("refused: " + reason);
+            case ControlResult.UnknownCommand(String reason) -> withReason(reason);
+            case ControlResult.Failed(String reason) -> withReason(reason);
             case ControlResult.Hung(Duration waited) ->
                     new RequestFailure(
                             ExitCode.HUNG,
@@ -25,7 +26,7 @@ public record RequestFailure(ExitCode code, String reason) {
         };
     }
 
-    public static RequestFailure failure(String reason) {
+    public static RequestFailure withReason(String reason) {
         return new RequestFailure(ExitCode.FAILURE, reason);
     }
 }

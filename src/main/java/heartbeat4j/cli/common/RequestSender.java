@@ -20,7 +20,8 @@ public final class RequestSender {
     public static int send(CommandSpec spec, OperatorRequest operatorRequest) {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
-        DaemonEndpoint daemon = ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket());
+        DaemonEndpoint daemon =
+                ControlClient.endpointAt(RuntimePaths.of(System.getenv()).controlSocket());
         return send(operatorRequest, daemon, out, err).number();
     }
 
@@ -38,7 +39,7 @@ public final class RequestSender {
                         yield ExitCode.USAGE;
                     }
                     case OperatorRequest.Valid(ControlRequest request, boolean printResponse) ->
-                            handle(
+                            handleResult(
                                     daemon.send(request),
                                     answer -> {
                                         answer.lines().stream()
@@ -60,7 +61,7 @@ public final class RequestSender {
      */
     public static ExitCode send(
             DaemonEndpoint daemon, ControlRequest operatorRequest, Consumer<String> onError) {
-        return handle(daemon.send(operatorRequest), _ -> ExitCode.OK, onError);
+        return handleResult(daemon.send(operatorRequest), _ -> ExitCode.OK, onError);
     }
 
     /**
@@ -69,7 +70,7 @@ public final class RequestSender {
      * @param onResponse handles a successful response
      * @param onError receives the error message otherwise
      */
-    public static ExitCode handle(
+    public static ExitCode handleResult(
             ControlResult outcome,
             Function<ControlResult.Answered, ExitCode> onResponse,
             Consumer<String> onError) {

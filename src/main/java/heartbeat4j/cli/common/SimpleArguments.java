@@ -30,13 +30,13 @@ public record SimpleArguments(List<String> operands, Map<String, String> options
                 accepted = parsed.options.put(argument, "") == null;
             } else if (options.contains(argument + "=") && i + 1 < arguments.size()) {
                 i++;
-                accepted = parsed.putOption(argument, arguments.get(i));
+                accepted = parsed.tryPutOption(argument, arguments.get(i));
             } else if (options.contains(argument.substring(0, valueAt))) {
                 accepted =
-                        parsed.putOption(
+                        parsed.tryPutOption(
                                 argument.substring(0, valueAt - 1), argument.substring(valueAt));
             } else {
-                accepted = isPlain(argument) && parsed.operands.add(argument);
+                accepted = isLiteralArgument(argument) && parsed.operands.add(argument);
             }
             if (!accepted) {
                 return Optional.empty();
@@ -45,12 +45,12 @@ public record SimpleArguments(List<String> operands, Map<String, String> options
         return parsed.operands.size() == operands ? Optional.of(parsed) : Optional.empty();
     }
 
-    private boolean putOption(String option, String value) {
-        return isPlain(value) && options.put(option, value) == null;
+    private boolean tryPutOption(String option, String value) {
+        return isLiteralArgument(value) && options.put(option, value) == null;
     }
 
     /** Excludes what picocli treats specially: options, "@" argument files and quotes. */
-    private static boolean isPlain(String argument) {
+    private static boolean isLiteralArgument(String argument) {
         return !argument.isEmpty() && "-@\"'".indexOf(argument.charAt(0)) < 0;
     }
 
@@ -63,7 +63,7 @@ public record SimpleArguments(List<String> operands, Map<String, String> options
     }
 
     /** Empty if the option is absent. */
-    public String value(String option) {
+    public String optionValue(String option) {
         return options.getOrDefault(option, "");
     }
 }

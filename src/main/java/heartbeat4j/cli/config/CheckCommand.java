@@ -86,33 +86,35 @@ public final class CheckCommand implements Callable<Integer> {
         Path directory = folder.orElseGet(CheckCommand::defaultDirectory);
         ReadableConfig files = ReadableConfig.read(directory, node);
         return files.result()
-                .map(result -> report(directory, files, result))
+                .map(result -> printReport(directory, files, result))
                 .orElseGet(() -> reportUnreadable(directory, files));
     }
 
     private int reportUnreadable(Path directory, ReadableConfig files) {
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            printJson(out, files, files.warnings(), List.of());
+            printJson(out, files, files.unreadableFileWarnings(), List.of());
         } else {
             out.println(directory + ": not checked: permission denied");
-            files.warnings().forEach(out::println);
+            files.unreadableFileWarnings().forEach(out::println);
         }
         out.flush();
         return NOT_PERMITTED;
     }
 
-    private int report(Path directory, ReadableConfig files, ConfigResult result) {
+    private int printReport(Path directory, ReadableConfig files, ConfigResult result) {
         boolean live = folder.isEmpty() && node.isEmpty();
         Optional<StatusDocument> daemon = live ? queryStatus() : Optional.empty();
         boolean migrating = daemon.filter(CheckCommand::hasHeartbeat3Peer).isPresent();
         List<Problem> problems =
-                new ArrayList<>(Heartbeat3Notes.fold(result.findings(), verbose || migrating));
-        problems.addAll(files.warnings());
+                new ArrayList<>(
+                        Heartbeat3Notes.mergeOrRemove(
+                                result.problemsWithAddressErrors(), verbose || migrating));
+        problems.addAll(files.unreadableFileWarnings());
         if (live && result instanceof ConfigResult.Accepted accepted) {
-            unwritableDirectory(accepted).ifPresent(problems::add);
+            unwritableDirectoryWarning(accepted).ifPresent(problems::add);
         }
-        List<Verdict> balancers = DirectorFiles.read(directory, result, live);
+        List<Verdict> balancers = DirectorFiles.validateAll(directory, result, live);
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             printJson(out, files, problems, balancers);
@@ -121,11 +123,11 @@ public final class CheckCommand implements Callable<Integer> {
             out.println(
                     directory
                             + ": "
-                            + verdict(result, problems)
+                            + formatVerdict(result, problems)
                             + scope
                             + ": "
                             + formatCounts(problems));
-            balancers.forEach(balancer -> out.println(verdict(balancer, result)));
+            balancers.forEach(balancer -> out.println(formatVerdict(balancer, result)));
             problems.forEach(out::println);
             balancers.forEach(balancer -> balancer.problems().forEach(out::println));
             daemon.stream()
@@ -138,7 +140,7 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     /** A warning if the daemon could not write its state; the files stay valid. */
-    private static Optional<Problem> unwritableDirectory(ConfigResult.Accepted files) {
+    private static Optional<Problem> unwritableDirectoryWarning(ConfigResult.Accepted files) {
         return WriteProbe.unwritableReason(RuntimePaths.of(System.getenv()), files.configuration())
                 .map(reason -> "heartbeat would not start: " + reason)
                 .map(text -> new Problem("this host", 0, Severity.WARNING, text));
@@ -208,10 +210,10 @@ public final class CheckCommand implements Callable<Integer> {
         lines.forEach(out::println);
     }
 
-    private static String verdict(Verdict balancer, ConfigResult result) {
+    private static String formatVerdict(Verdict balancer, ConfigResult result) {
         // Only a missing or unreadable file is unusable without an error; see exitCode.
         String unusable =
-                count(balancer.problems(), Severity.ERROR) > 0
+                countBySeverity(balancer.problems(), Severity.ERROR) > 0
                         ? "INVALID, the load balancer would not start"
                         : balancer.isUnreadable() ? "not checked" : "missing";
         String verdict = balancer.valid() ? "valid" : unusable;
@@ -221,10 +223,10 @@ public final class CheckCommand implements Callable<Integer> {
         return balancer.file() + ": " + verdict + ": " + formatCounts(balancer.problems()) + use;
     }
 
-    private static String verdict(ConfigResult result, List<Problem> problems) {
+    private static String formatVerdict(ConfigResult result, List<Problem> problems) {
         return switch (result) {
             case ConfigResult.Accepted _ ->
-                    count(problems, Severity.ERROR) > 0
+                    countBySeverity(problems, Severity.ERROR) > 0
                             ? "INVALID, a virtual IP would not start"
                             : "valid";
             case ConfigResult.Rejected _ -> "INVALID, heartbeat would not start";
@@ -240,11 +242,11 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     private static String formatCount(List<Problem> problems, Severity severity) {
-        long count = count(problems, severity);
+        long count = countBySeverity(problems, severity);
         return count + " " + severity.word() + (count == 1 ? "" : "s");
     }
 
-    private static long count(List<Problem> problems, Severity severity) {
+    private static long countBySeverity(List<Problem> problems, Severity severity) {
         return problems.stream().filter(p -> p.severity() == severity).count();
     }
 
@@ -254,7 +256,9 @@ public final class CheckCommand implements Callable<Integer> {
             List<Problem> problems,
             List<Verdict> balancers) {
         Map<String, Object> object = new LinkedHashMap<>();
-        object.put("valid", files.result().isPresent() && count(problems, Severity.ERROR) == 0);
+        object.put(
+                "valid",
+                files.result().isPresent() && countBySeverity(problems, Severity.ERROR) == 0);
         object.put("problems", problems.stream().map(CheckCommand::toJson).toList());
         if (!files.unreadable().isEmpty()) {
             object.put("unreadable", files.unreadable());
@@ -296,13 +300,15 @@ public final class CheckCommand implements Callable<Integer> {
     private int exitCode(List<Problem> problems, List<Verdict> balancers) {
         List<Verdict> used = balancers.stream().filter(Verdict::used).toList();
         boolean hasBalancerErrors =
-                used.stream().anyMatch(b -> count(b.problems(), Severity.ERROR) > 0);
-        if (count(problems, Severity.ERROR) > 0 || hasBalancerErrors) {
+                used.stream().anyMatch(b -> countBySeverity(b.problems(), Severity.ERROR) > 0);
+        if (countBySeverity(problems, Severity.ERROR) > 0 || hasBalancerErrors) {
             return INVALID;
         }
         long warnings =
-                count(problems, Severity.WARNING)
-                        + used.stream().mapToLong(b -> count(b.problems(), Severity.WARNING)).sum();
+                countBySeverity(problems, Severity.WARNING)
+                        + used.stream()
+                                .mapToLong(b -> countBySeverity(b.problems(), Severity.WARNING))
+                                .sum();
         return strict && warnings > 0 ? WARNED : 0;
     }
 }

@@ -113,23 +113,24 @@ public final class ImportCommand implements Callable<Integer> {
         ImportResult imported =
                 KeepalivedImport.run(
                         inputs, additional, ids, new IncludedFiles(), writer.existingOrNewKey());
-        return handleResult(imported, ready -> write(ready, writer, out), out);
+        return writeOrReportErrors(imported, ready -> writeFilesAndReport(ready, writer, out), out);
     }
 
     private int importLdirectord(ImportResult imported, PrintWriter out) {
         if (files.size() > 1) {
             throw usageError("only one ldirectord.cf can be imported at a time");
         }
-        return handleResult(
+        return writeOrReportErrors(
                 imported,
                 ready -> {
                     if (folder.isPresent()) {
-                        return write(ready, new ConfigFileWriter(folder.get(), force), out);
+                        return writeFilesAndReport(
+                                ready, new ConfigFileWriter(folder.get(), force), out);
                     }
                     // Only the file goes to standard output, so that it can be redirected.
                     PrintWriter err = spec.commandLine().getErr();
                     ready.remarks().forEach(err::println);
-                    printToDo(err, ready);
+                    printRemainingTasks(err, ready);
                     String text = decodeUtf8(String.join("", ready.files().values()));
                     if (!System.out.charset().newEncoder().canEncode(text)) {
                         err.println(
@@ -150,7 +151,7 @@ public final class ImportCommand implements Callable<Integer> {
         return decoded.indexOf('\ufffd') < 0 ? decoded : text;
     }
 
-    private static int handleResult(
+    private static int writeOrReportErrors(
             ImportResult imported, ToIntFunction<ImportResult.Ready> write, PrintWriter out) {
         return switch (imported) {
             case ImportResult.Refused(var errors) -> {
@@ -174,7 +175,8 @@ public final class ImportCommand implements Callable<Integer> {
     private List<Input> readInputs() throws IOException {
         List<Input> inputs = new ArrayList<>();
         for (int i = 0; i < files.size(); i++) {
-            inputs.add(new Input(nodeName(i), files.get(i).toString(), readFile(files.get(i))));
+            inputs.add(
+                    new Input(nodeNameForFile(i), files.get(i).toString(), readFile(files.get(i))));
         }
         if (inputs.stream().map(Input::node).distinct().count() < inputs.size()) {
             throw usageError(
@@ -188,7 +190,7 @@ public final class ImportCommand implements Callable<Integer> {
         return new ParameterException(spec.commandLine(), message);
     }
 
-    private String nodeName(int index) {
+    private String nodeNameForFile(int index) {
         if (index < nodes.size()) {
             return parseNodeArgument(nodes.get(index));
         }
@@ -200,7 +202,7 @@ public final class ImportCommand implements Callable<Integer> {
     private String parseNodeArgument(String argument) {
         String[] parts = argument.split("=", 2);
         String name =
-                KeepalivedImport.nodeName(parts[0])
+                KeepalivedImport.normalizeNodeName(parts[0])
                         .orElseThrow(
                                 () -> usageError("\"" + parts[0] + "\" is not a valid node name"));
         if (parts.length > 1) {
@@ -233,7 +235,8 @@ public final class ImportCommand implements Callable<Integer> {
         return ConfigFiles.decode(bytes);
     }
 
-    private int write(ImportResult.Ready ready, ConfigFileWriter writer, PrintWriter out) {
+    private int writeFilesAndReport(
+            ImportResult.Ready ready, ConfigFileWriter writer, PrintWriter out) {
         printRemarks(out, "Different here:", ready, Remark.Kind.DIFFERENT);
         printRemarks(out, "Left out:", ready, Remark.Kind.LEFT_OUT);
         List<String> problems = writer.write(ready.files());
@@ -242,12 +245,12 @@ public final class ImportCommand implements Callable<Integer> {
             out.println("nothing is written");
             return NOT_WRITTEN;
         }
-        printToDo(out, ready);
+        printRemainingTasks(out, ready);
         out.println("Written to " + writer + ": " + String.join(", ", ready.files().keySet()));
         return 0;
     }
 
-    private static void printToDo(PrintWriter out, ImportResult.Ready ready) {
+    private static void printRemainingTasks(PrintWriter out, ImportResult.Ready ready) {
         if (!ready.toDo().isEmpty()) {
             out.println("Still to do:");
         }

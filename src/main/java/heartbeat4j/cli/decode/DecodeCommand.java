@@ -60,7 +60,7 @@ public final class DecodeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         for (String key : keys) {
-            PacketInspector.validateKey(key).ifPresent(this::refuse);
+            PacketInspector.validateKey(key).ifPresent(this::rejectKeyOption);
         }
         PacketInspector inspector = PacketInspector.of(keys);
         PrintWriter out = spec.commandLine().getOut();
@@ -71,7 +71,7 @@ public final class DecodeCommand implements Callable<Integer> {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (!line.isBlank() && !line.strip().startsWith("#")) {
                     PacketReport report = inspector.inspect(line);
-                    print(out, report);
+                    printReport(out, report);
                     exitCode = report.isValid() ? exitCode : BAD_PACKET;
                 }
             }
@@ -79,11 +79,11 @@ public final class DecodeCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    private void refuse(String problem) {
+    private void rejectKeyOption(String problem) {
         throw new ParameterException(spec.commandLine(), "--key: " + problem);
     }
 
-    private void print(PrintWriter out, PacketReport report) {
+    private void printReport(PrintWriter out, PacketReport report) {
         if (json) {
             out.println(report.toJson());
         } else {

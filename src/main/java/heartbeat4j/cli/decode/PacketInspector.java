@@ -51,16 +51,16 @@ public final class PacketInspector {
     public PacketReport inspect(String hex) {
         String digits = hex.replaceAll("[\\s:]", "");
         if (digits.length() > HEX_CHARACTERS_MAX) {
-            return malformed("longer than " + Limits.PACKET_BYTES_MAX + " bytes");
+            return malformedPacketReport("longer than " + Limits.PACKET_BYTES_MAX + " bytes");
         }
         try {
             return new PacketReport(inspectDatagram(HexFormat.of().parseHex(digits)));
         } catch (IllegalArgumentException e) {
-            return malformed("not a datagram in hex: " + e.getMessage());
+            return malformedPacketReport("not a datagram in hex: " + e.getMessage());
         }
     }
 
-    private static PacketReport malformed(String reason) {
+    private static PacketReport malformedPacketReport(String reason) {
         return new PacketReport(
                 new Inspection(0, Optional.empty(), List.of(), Optional.of(reason)));
     }
@@ -81,7 +81,8 @@ public final class PacketInspector {
                     case CLASSIC -> Form.CLASSIC;
                 };
         Signature outer =
-                verify(Place.OUTER, opened.keyNumber(), opened.token(), opened.signed(), form);
+                verifySignature(
+                        Place.OUTER, opened.keyNumber(), opened.token(), opened.signed(), form);
         return inspectBody(datagram.length, opened.body(), List.of(outer), Optional.empty());
     }
 
@@ -97,13 +98,13 @@ public final class PacketInspector {
             case Decoded.Accepted<Packet>(Packet packet) -> {
                 List<Signature> all = new ArrayList<>(outer);
                 verifyInnerSignature(packet).ifPresent(all::add);
-                Optional<String> problem = envelopeProblem.or(() -> messageProblem(packet));
+                Optional<String> problem = envelopeProblem.or(() -> messageDecodingError(packet));
                 yield new Inspection(bytes, Optional.of(packet), all, problem);
             }
         };
     }
 
-    private static Optional<String> messageProblem(Packet packet) {
+    private static Optional<String> messageDecodingError(Packet packet) {
         return switch (MessageCodec.decode(packet.fields())) {
             case Decoded.Accepted<Message>(Message message) ->
                     message.body() instanceof Body.Unreadable(_, String reason)
@@ -136,13 +137,15 @@ public final class PacketInspector {
         }
         return switch (PacketCodec.innerSignedText(packet.fields())) {
             case Encoded.Body(byte[] text) ->
-                    verify(Place.INNER, Integer.parseInt(parts[0]), parts[1], text, Form.CLASSIC);
+                    verifySignature(
+                            Place.INNER, Integer.parseInt(parts[0]), parts[1], text, Form.CLASSIC);
             case Encoded.Refused(String reason) ->
                     new Signature(Place.INNER, signature, Verification.NOT_CHECKED, reason);
         };
     }
 
-    private Signature verify(Place place, int keyNumber, String token, byte[] signed, Form form) {
+    private Signature verifySignature(
+            Place place, int keyNumber, String token, byte[] signed, Form form) {
         String text = keyNumber + " " + token;
         List<CandidateKey> candidates =
                 keys.stream().filter(key -> key.matchesNumber(keyNumber)).toList();
@@ -151,7 +154,7 @@ public final class PacketInspector {
             return new Signature(place, text, Verification.NOT_CHECKED, detail);
         }
         for (CandidateKey key : candidates) {
-            if (isValid(key, keyNumber, token, signed, form)) {
+            if (isSignedWithKey(key, keyNumber, token, signed, form)) {
                 String detail = "key " + keyNumber + ", " + key.method().word();
                 return new Signature(place, text, Verification.VALID, detail);
             }
@@ -160,7 +163,7 @@ public final class PacketInspector {
                 place, text, Verification.WRONG, "matches none of the keys given for " + keyNumber);
     }
 
-    private static boolean isValid(
+    private static boolean isSignedWithKey(
             CandidateKey key, int keyNumber, String token, byte[] signed, Form form) {
         if (keyNumber > Key.NUMBER_MAX) {
             return false;

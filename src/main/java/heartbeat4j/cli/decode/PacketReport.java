@@ -57,7 +57,7 @@ public final class PacketReport {
         }
         Packet packet = inspection.packet().get();
         String compressed =
-                packet.compression().map(c -> ", " + c.word() + " compressed").orElse("");
+                packet.compression().map(c -> ", " + c.keyword() + " compressed").orElse("");
         return encodingName(packet.encoding()) + ", " + size + compressed;
     }
 
@@ -66,31 +66,42 @@ public final class PacketReport {
     }
 
     private static void addFields(List<String> lines, String indent, List<Field> fields) {
-        int width = fields.stream().mapToInt(f -> escape(f.name()).length()).max().orElse(0);
+        int width =
+                fields.stream()
+                        .mapToInt(f -> escapeControlCharacters(f.name()).length())
+                        .max()
+                        .orElse(0);
         for (Field field : fields) {
-            String name = escape(field.name());
+            String name = escapeControlCharacters(field.name());
             String start = indent + name + " ".repeat(width - name.length()) + INDENT;
             switch (field.value()) {
                 case Field.Text(String text) ->
-                        lines.add(start + "text    " + escape(text) + hint(field.name(), text));
+                        lines.add(
+                                start
+                                        + "text    "
+                                        + escapeControlCharacters(text)
+                                        + describeHexValue(field.name(), text));
                 case Field.Binary(var octets) -> lines.add(start + "binary  " + octets);
                 case Field.TextList(List<String> texts) ->
-                        lines.add(start + "list    " + escape(String.join(" | ", texts)));
+                        lines.add(
+                                start
+                                        + "list    "
+                                        + escapeControlCharacters(String.join(" | ", texts)));
                 case Field.Struct(List<Field> inner) -> {
                     lines.add(start + "struct");
                     addFields(lines, indent + INDENT, inner);
                 }
                 case Field.Compressed compressed -> {
                     lines.add(start + "compressed struct");
-                    addCompressed(lines, indent + INDENT, compressed, fields);
+                    addUnpackedFields(lines, indent + INDENT, compressed, fields);
                 }
             }
         }
     }
 
-    private static void addCompressed(
+    private static void addUnpackedFields(
             List<String> lines, String indent, Field.Compressed value, List<Field> siblings) {
-        switch (PacketCodec.unpack(value, siblings)) {
+        switch (PacketCodec.inflateStruct(value, siblings)) {
             case Decoded.Accepted<Field.Struct>(Field.Struct(List<Field> fields)) ->
                     addFields(lines, indent, fields);
             case Decoded.Rejected<Field.Struct>(String reason) ->
@@ -99,7 +110,7 @@ public final class PacketReport {
     }
 
     /** Converts the known hexadecimal fields to a readable form. */
-    private static String hint(String name, String text) {
+    private static String describeHexValue(String name, String text) {
         if (!text.matches("[0-9a-fA-F]{1,12}")) {
             return "";
         }
@@ -113,7 +124,7 @@ public final class PacketReport {
     }
 
     /** A packet must not be able to write control sequences to the terminal. */
-    private static String escape(String text) {
+    private static String escapeControlCharacters(String text) {
         StringBuilder escaped = new StringBuilder();
         text.chars()
                 .forEach(
@@ -141,7 +152,7 @@ public final class PacketReport {
                         packet -> {
                             json.addProperty("encoding", encodingName(packet.encoding()));
                             packet.compression()
-                                    .map(Compression::word)
+                                    .map(Compression::keyword)
                                     .ifPresent(
                                             algorithm ->
                                                     json.addProperty("compression", algorithm));
@@ -168,7 +179,7 @@ public final class PacketReport {
         for (Field field : fields) {
             JsonObject json = new JsonObject();
             json.addProperty("name", field.name());
-            json.addProperty("type", field.value().kind());
+            json.addProperty("type", field.value().typeName());
             switch (field.value()) {
                 case Field.Text(String text) -> json.addProperty("value", text);
                 case Field.Binary(var octets) -> json.addProperty("hex", octets.toString());
@@ -178,17 +189,18 @@ public final class PacketReport {
                     json.add("list", list);
                 }
                 case Field.Struct(List<Field> inner) -> json.add("fields", toJson(inner));
-                case Field.Compressed compressed -> addCompressedJson(json, compressed, fields);
+                case Field.Compressed compressed ->
+                        addUnpackedFieldsToJson(json, compressed, fields);
             }
             array.add(json);
         }
         return array;
     }
 
-    private static void addCompressedJson(
+    private static void addUnpackedFieldsToJson(
             JsonObject json, Field.Compressed value, List<Field> siblings) {
         json.addProperty("hex", value.octets().toString());
-        switch (PacketCodec.unpack(value, siblings)) {
+        switch (PacketCodec.inflateStruct(value, siblings)) {
             case Decoded.Accepted<Field.Struct>(Field.Struct(List<Field> fields)) ->
                     json.add("fields", toJson(fields));
             case Decoded.Rejected<Field.Struct>(String reason) ->

@@ -70,7 +70,7 @@ public final class DemoCommand implements Callable<Integer> {
             return PREREQUISITE_MISSING;
         }
         try {
-            return DemoPrerequisites.isRoot() ? runDemo(out, err) : reexecute(err);
+            return DemoPrerequisites.isRoot() ? runDemo(out, err) : reexecuteInUserNamespace(err);
         } catch (IOException e) {
             err.println("ha demo: " + e.getMessage());
             return FAILED;
@@ -107,7 +107,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     /** Re-executes the command as root of a user namespace, where it may create the hosts. */
-    private static int reexecute(PrintWriter err) throws IOException {
+    private static int reexecuteInUserNamespace(PrintWriter err) throws IOException {
         Optional<String> obstacle = DemoPrerequisites.namespaceObstacle();
         if (obstacle.isPresent()) {
             err.println("ha demo: " + obstacle.get());

@@ -35,13 +35,13 @@ final class DemoHostMonitor {
     }
 
     /** Must be called after each power-on, because a power cut kills the address monitor. */
-    void start(DemoHosts hosts) throws IOException {
+    void startAddressMonitor(DemoHosts hosts) throws IOException {
         setPoweredOn(true);
         Process monitor = hosts.startInBackground("run", host, "ip", "monitor", "address");
-        Thread.ofPlatform().daemon().start(() -> readAddresses(monitor));
+        Thread.ofPlatform().daemon().start(() -> readAddressChanges(monitor));
     }
 
-    private void readAddresses(Process monitor) {
+    private void readAddressChanges(Process monitor) {
         try (BufferedReader lines = monitor.inputReader(StandardCharsets.US_ASCII)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.contains(" " + DemoHosts.VIP + "/")) {
@@ -72,15 +72,15 @@ final class DemoHostMonitor {
     /** Follows the log until the hosts are removed; a power cut does not disturb it. */
     void followLog(DemoHosts hosts) {
         Path log = hosts.hostDirectory(host).resolve("log/ha-log");
-        Thread.ofPlatform().daemon().start(() -> follow(log));
+        Thread.ofPlatform().daemon().start(() -> pollLog(log));
     }
 
-    private void follow(Path log) {
+    private void pollLog(Path log) {
         long position = 0;
         try {
             while (Files.isDirectory(log.getParent())) {
                 if (Files.exists(log)) {
-                    position = readFrom(log, position);
+                    position = readNewLogLines(log, position);
                 }
                 Thread.sleep(POLL_MILLIS);
             }
@@ -90,7 +90,7 @@ final class DemoHostMonitor {
         }
     }
 
-    private long readFrom(Path log, long position) throws IOException {
+    private long readNewLogLines(Path log, long position) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
             long end = file.length();
             if (end <= position) {

@@ -29,7 +29,7 @@ final class DemoHosts implements AutoCloseable {
         return Map.of(
                 "LAB", LAB,
                 "LAB_ROOT", root.toString(),
-                "LAB_ETC", program.etc().toString(),
+                "LAB_ETC", program.configTemplateDirectory().toString(),
                 "LAB_PATH", program.commandDirectory().toString());
     }
 
@@ -41,32 +41,33 @@ final class DemoHosts implements AutoCloseable {
         return root.resolve(LAB).resolve(host);
     }
 
-    void build(DemoTiming timing) throws IOException {
-        run("up", "primary", "secondary");
+    void createAndConfigure(DemoTiming timing) throws IOException {
+        runHostsScript("up", "primary", "secondary");
         for (String host : NAMES) {
             Path directory = hostDirectory(host).resolve("ha.d");
-            write(directory.resolve("ha.cf"), "rw-r--r--", timing.haCf());
-            write(directory.resolve("authkeys"), "rw-------", "auth 1\n1 sha1 only-a-demo\n");
-            write(directory.resolve("haresources"), "rw-r--r--", "primary " + VIP + "/24/eth0\n");
+            writeFile(directory.resolve("ha.cf"), "rw-r--r--", timing.renderHaCf());
+            writeFile(directory.resolve("authkeys"), "rw-------", "auth 1\n1 sha1 only-a-demo\n");
+            writeFile(
+                    directory.resolve("haresources"), "rw-r--r--", "primary " + VIP + "/24/eth0\n");
         }
     }
 
-    private static void write(Path file, String permissions, String text) throws IOException {
+    private static void writeFile(Path file, String permissions, String text) throws IOException {
         Files.deleteIfExists(file);
         Files.writeString(file, text);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
     }
 
     void startDaemon(String host) throws IOException {
-        run("start", host, program.daemon().toString(), "-f");
+        runHostsScript("start", host, program.daemonPath().toString(), "-f");
     }
 
     /** Runs a hosts.sh command. On failure, its output becomes the exception's message. */
-    void run(String... arguments) throws IOException {
+    void runHostsScript(String... arguments) throws IOException {
         Path output = Files.createTempFile("heartbeat-demo-", ".out");
         try {
             // Use a file, because background processes would keep a pipe open.
-            Process process = builder(arguments).redirectOutput(output.toFile()).start();
+            Process process = hostsScriptBuilder(arguments).redirectOutput(output.toFile()).start();
             if (process.waitFor() != 0) {
                 throw new IOException(Files.readString(output).strip());
             }
@@ -80,10 +81,10 @@ final class DemoHosts implements AutoCloseable {
 
     /** Starts a long-running command. The caller reads its output; {@link #close} ends it. */
     Process startInBackground(String... arguments) throws IOException {
-        return builder(arguments).start();
+        return hostsScriptBuilder(arguments).start();
     }
 
-    private ProcessBuilder builder(String... arguments) {
+    private ProcessBuilder hostsScriptBuilder(String... arguments) {
         List<String> command = new ArrayList<>(List.of("bash", script.toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command);
@@ -98,7 +99,7 @@ final class DemoHosts implements AutoCloseable {
     }
 
     /** The last lines of each host's logs, for diagnosing a failed step. */
-    String logs() {
+    String logTails() {
         StringBuilder text = new StringBuilder();
         for (String host : NAMES) {
             for (String log : List.of("ha-log", "ha-debug", "console")) {
@@ -122,7 +123,7 @@ final class DemoHosts implements AutoCloseable {
     @Override
     public void close() {
         try {
-            run("down");
+            runHostsScript("down");
         } catch (IOException e) {
             System.err.println("ha demo: cannot clean up " + root + ": " + e.getMessage());
         }

@@ -30,14 +30,15 @@ final class DemoPrerequisites {
         if (DemoProgram.hostsScript().isEmpty()) {
             return Optional.of("share/lab/hosts.sh is missing from this installation");
         }
-        if (!Files.isExecutable(program.daemon())) {
-            return Optional.of("no daemon at " + program.daemon() + "; fix: " + program.remedy());
+        if (!Files.isExecutable(program.daemonPath())) {
+            return Optional.of(
+                    "no daemon at " + program.daemonPath() + "; fix: " + program.installHint());
         }
         List<String> programs = new ArrayList<>();
         TreeSet<String> packages = new TreeSet<>();
         PROGRAMS.forEach(
                 (name, debianPackage) -> {
-                    if (!isOnPath(name)) {
+                    if (!isInSystemBinDirectory(name)) {
                         programs.add(name);
                         packages.add(debianPackage);
                     }
@@ -51,7 +52,7 @@ final class DemoPrerequisites {
                                 + String.join(" ", packages));
     }
 
-    private static boolean isOnPath(String name) {
+    private static boolean isInSystemBinDirectory(String name) {
         return List.of("/usr/sbin", "/usr/bin", "/sbin", "/bin").stream()
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
     }
@@ -83,28 +84,30 @@ final class DemoPrerequisites {
         String output =
                 new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         try {
-            return process.waitFor() == 0 ? Optional.empty() : Optional.of(advice(output));
+            return process.waitFor() == 0
+                    ? Optional.empty()
+                    : Optional.of(explainNamespaceFailure(output));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of("interrupted");
         }
     }
 
-    private static String advice(String output) {
+    private static String explainNamespaceFailure(String output) {
         String problem = "cannot create namespaces without root (" + output + ").";
         if (readSysctl("/proc/sys/kernel/unprivileged_userns_clone").equals("0")) {
-            return problem + remedy("kernel.unprivileged_userns_clone=1");
+            return problem + sysctlRemedy("kernel.unprivileged_userns_clone=1");
         }
         if (readSysctl("/proc/sys/kernel/apparmor_restrict_unprivileged_userns").equals("1")) {
-            return problem + remedy("kernel.apparmor_restrict_unprivileged_userns=0");
+            return problem + sysctlRemedy("kernel.apparmor_restrict_unprivileged_userns=0");
         }
         if (readSysctl("/proc/sys/user/max_user_namespaces").equals("0")) {
-            return problem + remedy("user.max_user_namespaces=10000");
+            return problem + sysctlRemedy("user.max_user_namespaces=10000");
         }
         return problem + "\nRun it as root: sudo ha demo (in a container: started --privileged)";
     }
 
-    private static String remedy(String sysctl) {
+    private static String sysctlRemedy(String sysctl) {
         return "\nEither run it as root: sudo ha demo\nor allow it: sudo sysctl -w " + sysctl;
     }
 

@@ -12,14 +12,14 @@ enum DemoProgram {
     ours,
     c;
 
-    Path daemon() {
+    Path daemonPath() {
         return switch (this) {
-            case ours -> home().resolve("bin/heartbeat");
+            case ours -> installDirectory().resolve("bin/heartbeat");
             case c -> Path.of("/usr/libexec/heartbeat/heartbeat");
         };
     }
 
-    String remedy() {
+    String installHint() {
         return switch (this) {
             case ours -> "install heartbeat4j again, or build it with: mvn package";
             case c -> "apt-get install heartbeat";
@@ -29,36 +29,36 @@ enum DemoProgram {
     /** The directory that comes first in the hosts' PATH, with "ha" and "cl_status". */
     Path commandDirectory() {
         return switch (this) {
-            case ours -> home().resolve("bin");
+            case ours -> installDirectory().resolve("bin");
             case c -> Path.of("/usr/share/heartbeat");
         };
     }
 
     /** The template of the hosts' /etc/ha.d; a package installs it in /etc itself. */
-    Path etc() {
-        Path shipped = home().resolve("etc/ha.d");
+    Path configTemplateDirectory() {
+        Path shipped = installDirectory().resolve("etc/ha.d");
         return this == ours && Files.isDirectory(shipped) ? shipped : Path.of("/etc/ha.d");
     }
 
     /** The lab's script: installed in share/lab, in the source tree in test/lab. */
     static Optional<Path> hostsScript() {
         return Stream.of("share/lab/hosts.sh", "lab/hosts.sh", "../../test/lab/hosts.sh")
-                .map(home()::resolve)
+                .map(installDirectory()::resolve)
                 .map(Path::normalize)
                 .filter(Files::isReadable)
                 .findFirst();
     }
 
     /** The manual's first page: in the installation, or where a package puts it. */
-    static Path manual() {
-        Path installed = home().resolve("share/doc/README.md");
+    static Path manualPath() {
+        Path installed = installDirectory().resolve("share/doc/README.md");
         return Files.isReadable(installed)
                 ? installed
                 : Path.of("/usr/share/doc/heartbeat4j/README.md");
     }
 
     /** The installation directory: the parent of the jar's directory, or target/heartbeat. */
-    private static Path home() {
+    private static Path installDirectory() {
         String configured = System.getProperty("heartbeat.home");
         if (configured != null) {
             return Path.of(configured).toAbsolutePath();

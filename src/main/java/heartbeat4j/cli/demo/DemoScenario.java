@@ -40,11 +40,11 @@ final class DemoScenario {
             screen.printLine("Next");
             screen.printLine("  ha demo --keep    leaves the two hosts running for experiments");
             screen.printLine(
-                    "  two real hosts    six steps: \"Two hosts\" in " + DemoProgram.manual());
+                    "  two real hosts    six steps: \"Two hosts\" in " + DemoProgram.manualPath());
             return 0;
         } catch (IOException e) {
             screen.printLine("FAILED: " + e.getMessage());
-            hosts.logs().lines().forEach(screen::printLine);
+            hosts.logTails().lines().forEach(screen::printLine);
             return 1;
         }
     }
@@ -64,7 +64,7 @@ final class DemoScenario {
     }
 
     private void startCluster() throws IOException {
-        hosts.build(timing);
+        hosts.createAndConfigure(timing);
         client.start(hosts);
         for (String host : DemoHosts.NAMES) {
             DemoHostMonitor monitor = new DemoHostMonitor(timeline, host);
@@ -72,37 +72,37 @@ final class DemoScenario {
             monitor.followLog(hosts);
             startDaemon(host);
         }
-        awaitServer("primary");
-        report("1. Both start");
+        awaitRepliesFrom("primary");
+        printStepTimeline("1. Both start");
     }
 
     private void startDaemon(String host) throws IOException {
-        monitors.get(host).start(hosts);
+        monitors.get(host).startAddressMonitor(hosts);
         hosts.startDaemon(host);
         power.put(host, "on");
     }
 
     private void demonstrateTakeover() throws IOException {
         client.resetLongestGap();
-        timeline.restart("POWER CUT: every process of primary dies at once");
+        timeline.beginStep("POWER CUT: every process of primary dies at once");
         monitors.get("primary").setPoweredOn(false);
-        hosts.run("power_cut", "primary");
+        hosts.runHostsScript("power_cut", "primary");
         timeline.setStartTime(hosts.powerCutMicros("primary"));
         power.put("primary", "OFF");
-        awaitServer("secondary");
-        report("2. Primary loses power");
+        awaitRepliesFrom("secondary");
+        printStepTimeline("2. Primary loses power");
     }
 
     private void demonstrateFailback() throws IOException {
         client.resetLongestGap();
-        timeline.restart("primary is switched on again");
-        hosts.run("power_on", "primary");
+        timeline.beginStep("primary is switched on again");
+        hosts.runHostsScript("power_on", "primary");
         startDaemon("primary");
-        awaitServer("primary");
-        report("3. Primary returns");
+        awaitRepliesFrom("primary");
+        printStepTimeline("3. Primary returns");
     }
 
-    private void awaitServer(String host) throws IOException {
+    private void awaitRepliesFrom(String host) throws IOException {
         long deadline = System.nanoTime() + STEP_MAX.toNanos();
         while (!client.respondingHost().equals(host)) {
             if (System.nanoTime() - deadline > 0) {
@@ -110,15 +110,15 @@ final class DemoScenario {
                         "%s does not answer for %s within %s s"
                                 .formatted(host, DemoHosts.VIP, STEP_MAX.toSeconds()));
             }
-            pause();
+            showProgressAndSleep();
         }
         long displayUntil = System.nanoTime() + DISPLAY_TIME.toNanos();
         while (System.nanoTime() - displayUntil < 0) {
-            pause();
+            showProgressAndSleep();
         }
     }
 
-    private void pause() throws IOException {
+    private void showProgressAndSleep() throws IOException {
         screen.updateLiveLine(this::progressLine);
         try {
             Thread.sleep(PAUSE);
@@ -135,7 +135,7 @@ final class DemoScenario {
         return text + DemoHosts.VIP + " is answered by " + client.respondingHost();
     }
 
-    private void report(String title) {
+    private void printStepTimeline(String title) {
         screen.printLine(title);
         List<String> lines = timeline.lines();
         lines.forEach(screen::printLine);

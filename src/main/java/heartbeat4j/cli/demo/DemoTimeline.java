@@ -24,14 +24,14 @@ final class DemoTimeline {
     private long startMicros;
 
     DemoTimeline(String text) {
-        restart(text);
+        beginStep(text);
     }
 
     static long nowMicros() {
         return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     }
 
-    synchronized void restart(String text) {
+    synchronized void beginStep(String text) {
         events.clear();
         startMicros = nowMicros();
         events.add(new Event(startMicros, text));

@@ -2,7 +2,7 @@ package heartbeat4j.cli.demo;
 
 /** The timing directives of the demo's ha.cf, in ha.cf syntax. */
 record DemoTiming(String keepalive, String deadtime, String initdead) {
-    String haCf() {
+    String renderHaCf() {
         return """
         logfile /var/log/ha-log
         debugfile /var/log/ha-debug

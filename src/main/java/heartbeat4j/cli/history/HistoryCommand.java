@@ -71,7 +71,7 @@ public final class HistoryCommand implements Callable<Integer> {
             return ExitCode.USAGE.number();
         }
         try {
-            show(RuntimePaths.of(System.getenv()), seconds.getAsLong(), out);
+            printHistory(RuntimePaths.of(System.getenv()), seconds.getAsLong(), out);
             return ExitCode.OK.number();
         } catch (IOException e) {
             err.println("ha: " + e.getMessage());
@@ -81,19 +81,21 @@ public final class HistoryCommand implements Callable<Integer> {
         }
     }
 
-    private void show(RuntimePaths paths, long seconds, PrintWriter out) throws IOException {
+    private void printHistory(RuntimePaths paths, long seconds, PrintWriter out)
+            throws IOException {
         long from = since == null ? Long.MIN_VALUE : System.currentTimeMillis() - seconds * 1000;
         Optional<String> daemonError = Optional.empty();
         HistoryReport report;
         try {
             report =
                     HistoryQuery.queryCluster(
-                            ControlClient.at(paths.controlSocket()), seconds + MARGIN_SECONDS);
+                            ControlClient.endpointAt(paths.controlSocket()),
+                            seconds + MARGIN_SECONDS);
         } catch (IOException e) {
             daemonError = Optional.of(String.valueOf(e.getMessage()));
             report = HistoryQuery.readFiles(paths.state());
         }
-        report = (name == null ? report : select(report, name)).since(from);
+        report = (name == null ? report : filterByNodeOrGroup(report, name)).since(from);
         if (json) {
             HistoryJson.write(report, daemonError.isEmpty(), out);
             out.println();
@@ -101,12 +103,12 @@ public final class HistoryCommand implements Callable<Integer> {
         }
         List<String> lines = HistoryView.lines(report, ZoneId.systemDefault());
         out.println(lines.isEmpty() ? "No events." : String.join("\n", lines));
-        HistoryView.problems(report).forEach(out::println);
+        HistoryView.missingEventWarnings(report).forEach(out::println);
         daemonError.ifPresent(reason -> out.println("Missing: all other nodes: " + reason));
     }
 
     /** A node takes precedence over a resource of the same name. */
-    static HistoryReport select(HistoryReport report, String name) throws IOException {
+    static HistoryReport filterByNodeOrGroup(HistoryReport report, String name) throws IOException {
         String node = name.toLowerCase(Locale.ROOT);
         if (report.hasNode(node)) {
             return report.ofNode(node);

@@ -81,7 +81,7 @@ final class HistoryJson {
         writeIfNotEmpty("outcome", failover.result().code());
         json.name("duration_ms").value(failover.durationMillis());
         json.name("phases_ms").beginObject();
-        for (Map.Entry<Failover.Stage, Long> stage : failover.stages().entrySet()) {
+        for (Map.Entry<Failover.Stage, Long> stage : failover.stageDurations().entrySet()) {
             json.name(stage.getKey().code()).value(stage.getValue().longValue());
         }
         json.endObject().name("steps").beginArray();

@@ -50,7 +50,7 @@ public final class HistoryQuery {
                                     "",
                                     send(daemon, new ControlRequest.History(node, age, before))));
         }
-        return collector.report();
+        return collector.buildReport();
     }
 
     private static List<String> send(DaemonEndpoint daemon, ControlRequest request)
@@ -69,6 +69,6 @@ public final class HistoryQuery {
     static HistoryReport readFiles(Path directory) throws IOException {
         HistoryCollector collector = new HistoryCollector(ClockReading.system(), List.of(), 1);
         collector.readFiles(directory);
-        return collector.report();
+        return collector.buildReport();
     }
 }

@@ -36,7 +36,7 @@ public final class HistoryView {
         }
         int width = report.events().stream().mapToInt(it -> it.node().length()).max().orElse(1);
         List<String> lines = new ArrayList<>();
-        for (TimedEvent event : withOutages(report)) {
+        for (TimedEvent event : eventsWithOutageStarts(report)) {
             String offset = offsets.containsKey(event) ? "+" + offsets.get(event) + " ms" : "";
             lines.add(
                     TIME.format(Instant.ofEpochMilli(event.millis()).atZone(zone))
@@ -45,13 +45,13 @@ public final class HistoryView {
                             + ("  " + event.event().describe()));
             Failover ended = endings.remove(event);
             if (ended != null) {
-                lines.add("  => " + summary(ended));
+                lines.add("  => " + summarizeFailover(ended));
             }
         }
         return lines;
     }
 
-    private static List<TimedEvent> withOutages(HistoryReport report) {
+    private static List<TimedEvent> eventsWithOutageStarts(HistoryReport report) {
         Stream<TimedEvent> outages =
                 report.failovers().stream()
                         .map(it -> it.steps().getFirst())
@@ -65,7 +65,7 @@ public final class HistoryView {
     }
 
     /** One line with the group, the nodes, the result and the duration of each stage. */
-    public static String summary(Failover failover) {
+    public static String summarizeFailover(Failover failover) {
         String result =
                 switch (failover.result()) {
                     case OK -> "took " + failover.durationMillis() + " ms";
@@ -73,7 +73,7 @@ public final class HistoryView {
                     case INCOMPLETE -> "has not completed";
                 };
         String stages =
-                failover.stages().entrySet().stream()
+                failover.stageDurations().entrySet().stream()
                         .map(it -> it.getKey().code() + " " + it.getValue())
                         .collect(Collectors.joining(", "));
         String what =
@@ -84,7 +84,7 @@ public final class HistoryView {
     }
 
     /** A line for each node whose events are missing or incomplete. */
-    public static List<String> problems(HistoryReport report) {
+    public static List<String> missingEventWarnings(HistoryReport report) {
         return report.sources().stream()
                 .filter(it -> !it.problem().isEmpty())
                 .map(

@@ -34,7 +34,7 @@ public final class LastMove {
         Optional<TimedEvent> move =
                 group.events().reversed().stream().filter(it -> isMove(it.event())).findFirst();
         move.ifPresent(it -> lines.addAll(HistoryView.lines(timeline(group, it), zone)));
-        lines.addAll(HistoryView.problems(group));
+        lines.addAll(HistoryView.missingEventWarnings(group));
         lines.replaceAll(line -> "    " + line);
         if (!lines.isEmpty()) {
             lines.addFirst("  last move to or from this node (ha history shows all nodes)");

@@ -100,7 +100,8 @@ public final class PlanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        DaemonEndpoint daemon = ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket());
+        DaemonEndpoint daemon =
+                ControlClient.endpointAt(RuntimePaths.of(System.getenv()).controlSocket());
         ControlResult version = daemon.send(new ControlRequest.Version());
         if (version instanceof ControlResult.Unanswered unanswered) {
             return reportRequestFailure(unanswered);
@@ -110,8 +111,8 @@ public final class PlanCommand implements Callable<Integer> {
         }
         return switch (daemon.send(new ControlRequest.Snapshot())) {
             case ControlResult.Answered(List<String> lines) ->
-                    PlanInput.read(String.join("", lines))
-                            .map(this::plan)
+                    PlanInput.fromJson(String.join("", lines))
+                            .map(this::planRequestedChange)
                             .orElseGet(this::reportVersionMismatch);
             case ControlResult.UnknownCommand _ -> reportVersionMismatch();
             case ControlResult.Unanswered unanswered -> reportRequestFailure(unanswered);
@@ -130,13 +131,14 @@ public final class PlanCommand implements Callable<Integer> {
                 ExitCode.FAILURE.number());
     }
 
-    private int plan(PlanInput input) {
+    private int planRequestedChange(PlanInput input) {
         ClusterSnapshot snapshot = input.snapshot();
         if (subject.kill != null) {
-            return plan(snapshot, new Change.Kill(parseNode(snapshot, subject.kill)));
+            return simulateAndPrint(snapshot, new Change.Kill(parseNode(snapshot, subject.kill)));
         }
         if (subject.standby != null) {
-            return plan(snapshot, new Change.Standby(parseNode(snapshot, subject.standby)));
+            return simulateAndPrint(
+                    snapshot, new Change.Standby(parseNode(snapshot, subject.standby)));
         }
         return planReload(input, subject.config);
     }
@@ -151,9 +153,9 @@ public final class PlanCommand implements Callable<Integer> {
     }
 
     private int planReload(PlanInput input, Path directory) {
-        ConfigResult checked = ConfigReader.readWithAgents(directory, Optional.empty());
+        ConfigResult checked = ConfigReader.readWithAgentMetadata(directory, Optional.empty());
         problems.addAll(checked.problems());
-        DirectorFiles.read(directory, checked, false).stream()
+        DirectorFiles.validateAll(directory, checked, false).stream()
                 .filter(DirectorFiles.Verdict::used)
                 .forEach(it -> problems.addAll(it.problems()));
         problems.removeIf(it -> it.severity() == Severity.NOTE);
@@ -162,7 +164,7 @@ public final class PlanCommand implements Callable<Integer> {
             return reportNoPlan("the configuration in " + directory + " is invalid", INVALID);
         }
         Optional<String> refusal =
-                ConfigReader.reloadError(directory, checked, input.snapshot().policy())
+                ConfigReader.findReloadError(directory, checked, input.snapshot().policy())
                         .map(Problem::toString)
                         .or(() -> input.startup().reloadRefusal(changed, input.watchdogOpen()));
         if (refusal.isPresent()) {
@@ -171,14 +173,14 @@ public final class PlanCommand implements Callable<Integer> {
         if (!changed.nodes().equals(input.startup().nodes())) {
             return reportNoPlan("the node list changed, which is not simulated", INVALID);
         }
-        needsRestart.addAll(input.startup().deferredChanges(changed));
+        needsRestart.addAll(input.startup().restartRequiredWarnings(changed));
         Policy policy = changed.policy();
-        return plan(
+        return simulateAndPrint(
                 input.snapshot(),
                 new Change.Reload(input.managesResources() ? policy : policy.withoutGroups()));
     }
 
-    private int plan(ClusterSnapshot snapshot, Change change) {
+    private int simulateAndPrint(ClusterSnapshot snapshot, Change change) {
         long startNanos = System.nanoTime();
         Plan plan;
         try {
@@ -195,7 +197,7 @@ public final class PlanCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            out.println(PlanJson.plan(plan, problems, needsRestart));
+            out.println(PlanJson.formatPlan(plan, problems, needsRestart));
         } else {
             problems.forEach(out::println);
             PlanView.lines(change, plan, needsRestart).forEach(out::println);
@@ -209,7 +211,7 @@ public final class PlanCommand implements Callable<Integer> {
     private int reportNoPlan(String reason, int code) {
         PrintWriter out = json ? spec.commandLine().getOut() : spec.commandLine().getErr();
         if (json) {
-            out.println(PlanJson.noPlan(reason, problems, needsRestart));
+            out.println(PlanJson.formatNoPlan(reason, problems, needsRestart));
         } else {
             problems.forEach(out::println);
             needsRestart.forEach(it -> out.println("ha: " + it));

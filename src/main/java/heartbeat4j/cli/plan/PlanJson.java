@@ -16,15 +16,15 @@ import java.util.function.Function;
 final class PlanJson {
     private PlanJson() {}
 
-    static String plan(Plan plan, List<Problem> problems, List<String> needsRestart) {
+    static String formatPlan(Plan plan, List<Problem> problems, List<String> needsRestart) {
         JsonObject json = commonFields(true, problems, needsRestart);
-        json.add("steps", array(plan.steps(), PlanJson::step));
-        json.add("groups", array(plan.groups(), PlanJson::outcome));
-        json.add("assumptions", array(plan.assumptions(), JsonPrimitive::new));
+        json.add("steps", toJsonArray(plan.steps(), PlanJson::stepToJson));
+        json.add("groups", toJsonArray(plan.groups(), PlanJson::outcomeToJson));
+        json.add("assumptions", toJsonArray(plan.assumptions(), JsonPrimitive::new));
         return json.toString();
     }
 
-    static String noPlan(String reason, List<Problem> problems, List<String> needsRestart) {
+    static String formatNoPlan(String reason, List<Problem> problems, List<String> needsRestart) {
         JsonObject json = commonFields(false, problems, needsRestart);
         json.addProperty("reason", reason);
         return json.toString();
@@ -34,12 +34,12 @@ final class PlanJson {
             boolean planned, List<Problem> problems, List<String> needsRestart) {
         JsonObject json = new JsonObject();
         json.addProperty("planned", planned);
-        json.add("problems", array(problems, PlanJson::problem));
-        json.add("needsRestart", array(needsRestart, JsonPrimitive::new));
+        json.add("problems", toJsonArray(problems, PlanJson::problemToJson));
+        json.add("needsRestart", toJsonArray(needsRestart, JsonPrimitive::new));
         return json;
     }
 
-    private static JsonObject step(Plan.Step step) {
+    private static JsonObject stepToJson(Plan.Step step) {
         JsonObject json = new JsonObject();
         json.addProperty("node", step.node().text());
         switch (step) {
@@ -52,13 +52,13 @@ final class PlanJson {
                 json.addProperty("group", scripts.group().text());
                 json.add(
                         "resources",
-                        array(scripts.resources(), it -> new JsonPrimitive(it.text())));
+                        toJsonArray(scripts.resources(), it -> new JsonPrimitive(it.text())));
             }
         }
         return json;
     }
 
-    private static JsonObject outcome(Plan.Outcome outcome) {
+    private static JsonObject outcomeToJson(Plan.Outcome outcome) {
         JsonObject json = new JsonObject();
         json.addProperty("name", outcome.group().text());
         json.addProperty("effect", outcome.effect().name().toLowerCase(Locale.ROOT));
@@ -70,7 +70,7 @@ final class PlanJson {
     }
 
     /** Formats a problem with the same keys as {@code ha check --json}. */
-    private static JsonObject problem(Problem problem) {
+    private static JsonObject problemToJson(Problem problem) {
         JsonObject json = new JsonObject();
         json.addProperty("file", problem.file());
         json.addProperty("line", problem.line());
@@ -79,7 +79,7 @@ final class PlanJson {
         return json;
     }
 
-    private static <T> JsonArray array(List<T> values, Function<T, JsonElement> element) {
+    private static <T> JsonArray toJsonArray(List<T> values, Function<T, JsonElement> element) {
         JsonArray array = new JsonArray();
         values.forEach(it -> array.add(element.apply(it)));
         return array;

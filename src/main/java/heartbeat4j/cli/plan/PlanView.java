@@ -20,7 +20,7 @@ final class PlanView {
 
     static List<String> lines(Change change, Plan plan, List<String> needsRestart) {
         List<String> lines = new ArrayList<>();
-        lines.add(describeChange(change) + ": " + verdict(plan) + ".");
+        lines.add(describeChange(change) + ": " + summarizeEffects(plan) + ".");
         addSection(
                 lines,
                 "Steps",
@@ -52,21 +52,21 @@ final class PlanView {
         };
     }
 
-    private static String verdict(Plan plan) {
+    private static String summarizeEffects(Plan plan) {
         List<String> parts = new ArrayList<>();
-        addCount(parts, plan, Effect.NOWHERE, "has nowhere to run", "have nowhere to run");
-        addCount(parts, plan, Effect.MOVES, "moves", "move");
-        addCount(parts, plan, Effect.STARTS, "starts", "start");
-        addCount(parts, plan, Effect.REMOVED, "is removed", "are removed");
-        addCount(parts, plan, Effect.STAYS, "stays", "stay");
-        addCount(parts, plan, Effect.DISABLED, "is disabled", "are disabled");
+        addEffectCount(parts, plan, Effect.NOWHERE, "has nowhere to run", "have nowhere to run");
+        addEffectCount(parts, plan, Effect.MOVES, "moves", "move");
+        addEffectCount(parts, plan, Effect.STARTS, "starts", "start");
+        addEffectCount(parts, plan, Effect.REMOVED, "is removed", "are removed");
+        addEffectCount(parts, plan, Effect.STAYS, "stays", "stay");
+        addEffectCount(parts, plan, Effect.DISABLED, "is disabled", "are disabled");
         if (plan.steps().isEmpty()) {
             parts.add("no script runs");
         }
         return String.join(", ", parts);
     }
 
-    private static void addCount(
+    private static void addEffectCount(
             List<String> parts, Plan plan, Effect effect, String singular, String plural) {
         long count = plan.groups().stream().filter(it -> it.effect() == effect).count();
         String noun = !parts.isEmpty() ? "" : count == 1 ? "group " : "groups ";

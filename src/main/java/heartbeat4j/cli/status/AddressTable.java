@@ -32,7 +32,7 @@ final class AddressTable {
                     List.of(
                             address.address(),
                             address.group(),
-                            lease.map(AddressTable::lifetime).orElse("none"),
+                            lease.map(AddressTable::formatLeaseLifetime).orElse("none"),
                             lease.flatMap(Lease::refreshedMillis)
                                     .map(StatusView::formatAgo)
                                     .orElse("-"),
@@ -44,11 +44,11 @@ final class AddressTable {
         return rows;
     }
 
-    private static String lifetime(Lease lease) {
+    private static String formatLeaseLifetime(Lease lease) {
         return lease.seconds().isPresent() ? lease.seconds().getAsInt() + " s" : "none";
     }
 
-    static List<List<String>> overlapRows(StatusDocument document) {
+    static List<List<String>> duplicateAddressRiskRows(StatusDocument document) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("FAILURE", "DUPLICATE ADDRESS FOR", "REASON"));
         for (Overlap overlap : document.overlaps()) {

@@ -20,13 +20,13 @@ final class CellColours {
     static final String NEVER = "never";
 
     private static final Set<String> GOOD =
-            texts(
+            stateNames(
                     NodeStatus.ACTIVE,
                     NodeStatus.PING,
                     GroupStatus.RUNNING,
                     HealthCheckStatus.State.PASSING);
     private static final Set<String> NOTABLE =
-            texts(
+            stateNames(
                     NodeStatus.INIT,
                     NodeStatus.UP,
                     GroupStatus.STARTING,
@@ -35,7 +35,7 @@ final class CellColours {
                     GroupStatus.MAINTENANCE,
                     SettingKind.STANDBY);
     private static final Set<String> BAD =
-            texts(
+            stateNames(
                     NodeStatus.DEAD,
                     GroupStatus.FAILED,
                     GroupStatus.BLOCKED,
@@ -62,7 +62,7 @@ final class CellColours {
         return bad ? Optional.of(StatusView.RED) : Optional.empty();
     }
 
-    private static Set<String> texts(Enum<?>... states) {
+    private static Set<String> stateNames(Enum<?>... states) {
         return Set.copyOf(Stream.of(states).map(OpenEnum::textOf).toList());
     }
 }

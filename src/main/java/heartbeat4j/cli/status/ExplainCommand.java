@@ -56,7 +56,7 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     static ExitCode explain(Path socket, Optional<String> name, PrintWriter out, PrintWriter err) {
-        DaemonEndpoint daemon = ControlClient.at(socket);
+        DaemonEndpoint daemon = ControlClient.endpointAt(socket);
         return StatusQuery.query(
                 daemon,
                 out,
@@ -89,6 +89,6 @@ public final class ExplainCommand implements Callable<Integer> {
 
     private static String unknownNameMessage(String name, ExplainView view) {
         return "ha: unknown group or node %s; valid names: %s"
-                .formatted(name, String.join(", ", view.names()));
+                .formatted(name, String.join(", ", view.groupAndNodeNames()));
     }
 }

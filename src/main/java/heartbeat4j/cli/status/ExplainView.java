@@ -25,7 +25,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
     private static final int DECISIONS_MAX = 10;
 
     /** The names of all groups and nodes. */
-    List<String> names() {
+    List<String> groupAndNodeNames() {
         return Stream.concat(
                         document.groups().stream().map(GroupView::name),
                         document.nodes().stream().map(Node::name))
@@ -45,7 +45,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
     Optional<String> explain(String name) {
         return findGroup(name)
                 .map(this::explainGroup)
-                .or(() -> document.node(name).map(this::explainNode));
+                .or(() -> document.findNode(name).map(this::explainNode));
     }
 
     /** A node takes precedence over a group that matches only by a script or another spelling. */
@@ -58,7 +58,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
                                 document.groups().stream()
                                         .filter(it -> matchesName(it, name))
                                         .findFirst())
-                .or(() -> document.group(name).filter(_ -> document.node(name).isEmpty()));
+                .or(() -> document.findGroup(name).filter(_ -> document.findNode(name).isEmpty()));
     }
 
     /** Matches the group's name without netmask and interface, or a resource. */
@@ -74,7 +74,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
                 .ifPresentOrElse(
                         observed -> addObserverDetails(group, observed, lines),
                         () -> addDaemonDetails(group, lines));
-        addDecisions(lines, decision -> appliesTo(text(decision), group));
+        addDecisions(lines, decision -> isRelevantToGroup(textWithReason(decision), group));
         return lines.toString();
     }
 
@@ -83,7 +83,8 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         String wanted = observed.wanted().get(group.name());
         String prediction = wanted == null ? "would wait" : "would run it on " + wanted;
         lines.add("  heartbeat4j   " + prediction + ": " + group.reason());
-        String announced = new ObserverView(document, observed, false).announcedBy(group);
+        String announced =
+                new ObserverView(document, observed, false).describeAnnouncedOwners(group);
         lines.add("  announced by  " + announced);
     }
 
@@ -104,7 +105,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
                                         "  waits for     fencing of %s %s"
                                                 .formatted(fence.node(), describeFence(fence))));
         document.condition().waits().stream()
-                .filter(wait -> appliesTo(wait, group))
+                .filter(wait -> isRelevantToGroup(wait, group))
                 .forEach(wait -> lines.add("  waits         " + wait));
         document.describeFindings(group).forEach(text -> lines.add("  note          " + text));
         lines.add("  on this node  " + group.state() + ": " + group.reason());
@@ -156,7 +157,8 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         document.fences().stream()
                 .filter(fence -> fence.node().equals(node.name()))
                 .forEach(fence -> lines.add("  fencing       " + describeFence(fence)));
-        addDecisions(lines, decision -> Mentions.in(text(decision)).containsNode(node.name()));
+        addDecisions(
+                lines, decision -> Mentions.in(textWithReason(decision)).containsNode(node.name()));
         return lines.toString();
     }
 
@@ -180,7 +182,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
      * True unless the text names only other groups. Most decisions name none, because they move a
      * whole local or foreign resource set.
      */
-    private boolean appliesTo(String text, GroupView group) {
+    private boolean isRelevantToGroup(String text, GroupView group) {
         Mentions mentions = Mentions.in(text);
         return mentions.containsGroup(group.name())
                 || document.groups().stream()
@@ -188,7 +190,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
                         .noneMatch(mentions::containsGroup);
     }
 
-    private static String text(Decision decision) {
+    private static String textWithReason(Decision decision) {
         return decision.text() + " " + decision.reason();
     }
 }

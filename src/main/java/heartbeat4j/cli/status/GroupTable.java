@@ -29,11 +29,11 @@ final class GroupTable {
                                     formatAge(it.group().ageMillis()),
                                     "")));
         }
-        int width = TextLayout.widths(rows)[RESOURCES_COLUMN];
+        int width = TextLayout.columnWidths(rows)[RESOURCES_COLUMN];
         for (int i = 0; i < groups.size(); i++) {
             rows.get(i + 1).set(RESOURCES_COLUMN, formatResources(groups.get(i).group(), width));
         }
-        return TextLayout.fit(rows);
+        return TextLayout.fitTableToWidth(rows);
     }
 
     static String formatAge(OptionalLong millis) {

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 final class HealthView {
     private HealthView() {}
 
-    static List<List<String>> checkRows(StatusDocument document) {
+    static List<List<String>> healthCheckRows(StatusDocument document) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(
                 List.of(
@@ -53,7 +53,7 @@ final class HealthView {
         return check.weight().isEmpty() ? "unhealthy" : "penalty " + check.weight().getAsInt();
     }
 
-    static List<List<String>> notifyRows(StatusDocument document) {
+    static List<List<String>> notifyCommandRows(StatusDocument document) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "NOTIFIED", "ENDED", "COMMAND", "RESULT"));
         for (NotifyStatus status : document.notified()) {

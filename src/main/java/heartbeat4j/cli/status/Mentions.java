@@ -24,11 +24,11 @@ record Mentions(Set<String> tokens) {
     /** A group that is named after a virtual IP is also mentioned by the bare address. */
     boolean containsGroup(String name) {
         return tokens.contains(trimPunctuation(name))
-                || tokens.contains(trimPunctuation(address(name)));
+                || tokens.contains(trimPunctuation(bareAddress(name)));
     }
 
     /** The address in 10.0.0.1/24 or IPaddr2::10.0.0.1/24; any other name is unchanged. */
-    private static String address(String name) {
+    private static String bareAddress(String name) {
         boolean script = name.startsWith("IP") && name.contains("::");
         if (!script && !Character.isDigit(name.charAt(0))) {
             return name;

@@ -48,7 +48,7 @@ record NagiosResult(ExitCode code, String line) {
     }
 
     private static NagiosResult of(StatusDocument document, Optional<String> name) {
-        Optional<GroupView> selectedGroup = name.flatMap(document::group);
+        Optional<GroupView> selectedGroup = name.flatMap(document::findGroup);
         if (name.isPresent() && selectedGroup.isEmpty()) {
             return unknown(StatusQuery.unknownGroupMessage(name.get()));
         }

@@ -46,7 +46,7 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
             rows.add(
                     List.of(
                             group.name(),
-                            announcedBy(group),
+                            describeAnnouncedOwners(group),
                             group.preferred(),
                             wanted == null ? "wait" : "run it on " + wanted,
                             group.reason()));
@@ -55,7 +55,7 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
     }
 
     /** Heartbeat 3 announces only changes, so the owner is unknown at first. */
-    String announcedBy(GroupView group) {
+    String describeAnnouncedOwners(GroupView group) {
         List<String> owners = document.owners(group);
         if (!owners.isEmpty()) {
             return String.join(", ", owners);

@@ -16,11 +16,11 @@ final class SettingsView {
     /** One line for each active setting. */
     static List<String> lines(StatusDocument document) {
         return document.admin().settings().stream()
-                .map(it -> subject(document, it) + ": " + describeOrigin(it))
+                .map(it -> describeSetting(document, it) + ": " + describeOrigin(it))
                 .toList();
     }
 
-    private static String subject(StatusDocument document, AdminView.Setting setting) {
+    private static String describeSetting(StatusDocument document, AdminView.Setting setting) {
         if (setting.target().isEmpty()) {
             return "The cluster is in maintenance";
         }

@@ -60,7 +60,7 @@ final class ShortView {
         lines.add(verdictLine(counts + (document.settled() ? "" : ", in transition")));
         addNotes(SettingsView.lines(document), lines);
         addNotes(document.condition().waits(), lines);
-        addNotes(document.notes(), lines);
+        addNotes(document.transitionAndRestartNotes(), lines);
         addProblems(lines);
         lines.add("");
         addNodes(lines);
@@ -75,7 +75,7 @@ final class ShortView {
         if (document.observed().isPresent()) {
             lines.add(verdictLine(document.self() + " is observing"));
         } else {
-            lines.add(verdictLine(describe(groups.get(document.groups().indexOf(group)))));
+            lines.add(verdictLine(describeGroup(groups.get(document.groups().indexOf(group)))));
         }
         addProblems(lines);
         lines.add("");
@@ -88,7 +88,7 @@ final class ShortView {
         return lines.toString();
     }
 
-    private static String describe(GroupSummary summary) {
+    private static String describeGroup(GroupSummary summary) {
         String state =
                 summary.state()
                         .constant()
@@ -188,15 +188,15 @@ final class ShortView {
             rows.add(
                     List.of(
                             node.name(),
-                            state(node),
+                            nodeStateText(node),
                             started,
-                            StatusView.lastSeen(node),
-                            StatusView.linksOf(node)));
+                            StatusView.formatLastSeen(node),
+                            StatusView.formatLinks(node)));
         }
-        statusView.addTable(TextLayout.fit(rows), lines);
+        statusView.addTable(TextLayout.fitTableToWidth(rows), lines);
     }
 
-    private String state(Node node) {
+    private String nodeStateText(Node node) {
         for (AdminView.Setting setting : document.admin().settings()) {
             boolean standby =
                     setting.kind().is(SettingKind.STANDBY)

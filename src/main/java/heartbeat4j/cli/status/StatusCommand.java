@@ -86,7 +86,7 @@ public final class StatusCommand implements Callable<Integer> {
         RuntimePaths paths = RuntimePaths.of(System.getenv());
         // An observer must not hide from a monitoring system that the daemon is down.
         Path socket = nagios && !observe ? paths.controlSocket() : DaemonSocket.of(paths, observe);
-        DaemonEndpoint daemon = ControlClient.at(socket);
+        DaemonEndpoint daemon = ControlClient.endpointAt(socket);
         ExitCode code = StatusQuery.show(daemon, out, err, options);
         while (watch && !out.checkError()) {
             Thread.sleep(WATCH_INTERVAL);

@@ -39,10 +39,12 @@ public record StatusOptions(Format format, Optional<String> group, boolean colou
                 .map(
                         it ->
                                 new StatusOptions(
-                                        format(it), it.operands().stream().findFirst(), coloured));
+                                        selectedFormat(it),
+                                        it.operands().stream().findFirst(),
+                                        coloured));
     }
 
-    private static Format format(SimpleArguments parsed) {
+    private static Format selectedFormat(SimpleArguments parsed) {
         boolean verbose = parsed.has("--verbose") || parsed.has("-v");
         return Format.of(parsed.has("--json"), parsed.has("--nagios"), verbose);
     }

@@ -47,7 +47,7 @@ public final class StatusQuery {
         StatusProblems problems = StatusProblems.of(document);
         boolean coloured = options.coloured();
         if (options.group().isPresent()) {
-            Optional<GroupView> group = document.group(options.group().get());
+            Optional<GroupView> group = document.findGroup(options.group().get());
             if (group.isEmpty()) {
                 err.println("ha: " + unknownGroupMessage(options.group().get()));
                 return ExitCode.FAILURE;

@@ -26,7 +26,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         lines.add(headline());
         lines.add("");
         List<String> notes = new ArrayList<>(SettingsView.lines(document));
-        notes.addAll(document.notes());
+        notes.addAll(document.transitionAndRestartNotes());
         notes.forEach(line -> lines.add(colourize(YELLOW, line)));
         if (!notes.isEmpty()) {
             lines.add("");
@@ -37,7 +37,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
             lines.add(document.pings());
             lines.add("");
         }
-        addCondition(lines);
+        addLocalHealthAndWaits(lines);
         document.quorum()
                 .ifPresent(
                         quorum -> {
@@ -47,11 +47,11 @@ public record StatusView(StatusDocument document, boolean coloured) {
                         });
         addGroups(lines);
         addTableIfNotEmpty(AddressTable.addressRows(document.addresses()), lines);
-        addTableIfNotEmpty(AddressTable.overlapRows(document), lines);
+        addTableIfNotEmpty(AddressTable.duplicateAddressRiskRows(document), lines);
         addHelpers(lines);
         addBalancer(lines);
-        addTableIfNotEmpty(HealthView.checkRows(document), lines);
-        addTableIfNotEmpty(HealthView.notifyRows(document), lines);
+        addTableIfNotEmpty(HealthView.healthCheckRows(document), lines);
+        addTableIfNotEmpty(HealthView.notifyCommandRows(document), lines);
         addDecisions(lines);
         addDroppedPackets(lines);
         addProblems(lines);
@@ -59,7 +59,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
     }
 
     /** Adds the tie-breaker state, this node's health and what it is waiting for. */
-    private void addCondition(StringJoiner lines) {
+    private void addLocalHealthAndWaits(StringJoiner lines) {
         var condition = document.condition();
         if (!condition.tiebreaker().isEmpty()) {
             lines.add(condition.tiebreaker());
@@ -106,22 +106,22 @@ public record StatusView(StatusDocument document, boolean coloured) {
                     List.of(
                                     node.name(),
                                     node.state().text(),
-                                    holdingsOf(node),
-                                    lastSeen(node),
-                                    linksOf(node),
+                                    formatHoldings(node),
+                                    formatLastSeen(node),
+                                    formatLinks(node),
                                     version)
                             .subList(0, columns));
         }
         addTable(rows, lines);
     }
 
-    private String holdingsOf(Node node) {
+    private String formatHoldings(Node node) {
         return node.self()
                 ? document.holdings().text()
                 : node.holdings().map(OpenEnum::text).orElse("-");
     }
 
-    static String lastSeen(Node node) {
+    static String formatLastSeen(Node node) {
         if (node.self()) {
             return "this node";
         }
@@ -130,7 +130,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
                 : CellColours.NEVER;
     }
 
-    static String linksOf(Node node) {
+    static String formatLinks(Node node) {
         StringJoiner links = new StringJoiner(", ");
         links.setEmptyValue("-");
         node.links().forEach(link -> links.add(link.name() + " " + link.state()));

@@ -80,7 +80,7 @@ final class TextLayout {
     }
 
     /** The column widths of a table: the widest columns shrink, and the last gets the rest. */
-    static int[] widths(List<List<String>> rows) {
+    static int[] columnWidths(List<List<String>> rows) {
         int last = rows.getFirst().size() - 1;
         int[] widths = new int[last + 1];
         int free = WIDTH - GAP * last;
@@ -101,9 +101,9 @@ final class TextLayout {
         return widths;
     }
 
-    /** Shortens the cells to the {@link #widths} of their columns. */
-    static List<List<String>> fit(List<List<String>> rows) {
-        int[] widths = widths(rows);
+    /** Shortens the cells to the {@link #columnWidths} of their columns. */
+    static List<List<String>> fitTableToWidth(List<List<String>> rows) {
+        int[] widths = columnWidths(rows);
         List<List<String>> fitted = new ArrayList<>();
         for (List<String> row : rows) {
             List<String> cells = new ArrayList<>();

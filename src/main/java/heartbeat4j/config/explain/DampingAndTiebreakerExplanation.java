@@ -32,8 +32,8 @@ final class DampingAndTiebreakerExplanation {
 
     private static List<String> describeTiebreaker(Configuration configuration) {
         Tiebreaker tiebreaker = configuration.tiebreaker();
-        long hold = configuration.policy().tiebreakHold().toMillis();
-        long wait = configuration.policy().tiebreakWait().toMillis();
+        long hold = configuration.policy().voteHoldTime().toMillis();
+        long wait = configuration.policy().enforcedVoteTimeout().toMillis();
         List<String> addresses = tiebreaker.addresses().stream().map(NodeName::text).toList();
         return List.of(
                 "tiebreaker %s: a silent node's groups are taken over %s after"

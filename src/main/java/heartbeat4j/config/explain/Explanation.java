@@ -47,7 +47,7 @@ public final class Explanation {
         List<String> lines = new ArrayList<>();
         lines.add(
                 "nodes: "
-                        + String.join(", ", names(configuration.nodes()))
+                        + String.join(", ", nodeNames(configuration.nodes()))
                         + "; this node is "
                         + configuration.self());
         lines.addAll(describeMedia());
@@ -64,11 +64,13 @@ public final class Explanation {
         HealthExplanation.describeLinkTracking(configuration).ifPresent(lines::add);
         lines.add(describeQuorum());
         if (configuration.nodes().size() > 1) {
-            lines.add(configuration.guarantee().explanation());
+            lines.add(configuration.guarantee().labelledDescription());
         }
         DampingAndTiebreakerExplanation.of(configuration).forEach(lines::add);
         configuration.daemon().watchdog().ifPresent(device -> lines.add(describeWatchdog(device)));
-        configuration.programs().forEach(client -> lines.add(describeProgram(client)));
+        configuration
+                .respawnedPrograms()
+                .forEach(client -> lines.add(describeRespawnedProgram(client)));
         lines.addAll(describeGroups());
         lines.addAll(describeTimeouts());
         lines.addAll(HealthExplanation.of(configuration));
@@ -91,7 +93,7 @@ public final class Explanation {
         return lines;
     }
 
-    private static List<String> names(List<NodeName> nodes) {
+    private static List<String> nodeNames(List<NodeName> nodes) {
         return nodes.stream().map(NodeName::text).toList();
     }
 
@@ -104,7 +106,8 @@ public final class Explanation {
             case MediumConfig.Bcast m ->
                     "link " + m.networkInterface() + ": broadcast, port " + m.port();
             case MediumConfig.Ucast m ->
-                    "link %s: to %s, port %d".formatted(m.networkInterface(), host(m), m.port());
+                    "link %s: to %s, port %d"
+                            .formatted(m.networkInterface(), describeUcastHost(m), m.port());
             case MediumConfig.Mcast m ->
                     "link %s: multicast group %s, port %d"
                             .formatted(m.networkInterface(), m.group().getHostAddress(), m.port());
@@ -117,19 +120,19 @@ public final class Explanation {
                             .formatted(m.networkInterface(), m.group().getHostAddress(), m.port());
             case MediumConfig.Serial m ->
                     "link %s: serial line at %d baud".formatted(m.device(), m.baud());
-            case MediumConfig.Ping m -> pingNode(m.host());
+            case MediumConfig.Ping m -> describePingNode(m.host());
             case MediumConfig.PingGroup m ->
                     "ping group %s: reachable if any of its hosts replies: %s"
                             .formatted(m.name(), String.join(", ", m.hosts()));
-            case MediumConfig.Ping6 m -> pingNode(m.host());
+            case MediumConfig.Ping6 m -> describePingNode(m.host());
         };
     }
 
-    private static String pingNode(String host) {
+    private static String describePingNode(String host) {
         return "ping node: " + host;
     }
 
-    private static String host(MediumConfig.Ucast ucast) {
+    private static String describeUcastHost(MediumConfig.Ucast ucast) {
         String address = ucast.address().map(it -> it.getHostAddress()).orElse("not resolved");
         return ucast.host().equals(address) ? address : ucast.host() + " (" + address + ")";
     }
@@ -152,10 +155,14 @@ public final class Explanation {
 
     private String describeTime(Directive directive, Duration duration, String meaning) {
         return "%s %s%s: %s"
-                .formatted(directive, formatDuration(duration), originSuffix(directive), meaning);
+                .formatted(
+                        directive,
+                        formatDuration(duration),
+                        defaultValueSuffix(directive),
+                        meaning);
     }
 
-    private String originSuffix(Directive directive) {
+    private String defaultValueSuffix(Directive directive) {
         if (configuration.explicitDirectives().contains(directive)) {
             return "";
         }
@@ -171,19 +178,19 @@ public final class Explanation {
         return switch (configuration.failback()) {
             case ON ->
                     "on: a group fails back "
-                            + HealthExplanation.failbackCondition(configuration.health());
+                            + HealthExplanation.describeFailbackCondition(configuration.health());
             case OFF -> "off: a group stays where it is until that node fails or hands over";
             case LEGACY ->
                     "legacy: a group fails back by the Heartbeat 1 protocol; between two"
                             + " heartbeat4j nodes "
-                            + HealthExplanation.failbackCondition(configuration.health());
+                            + HealthExplanation.describeFailbackCondition(configuration.health());
         };
     }
 
     /** Empty unless some node is the preferred node of several groups. */
     private Optional<String> describeGroupMoves() {
         long preferredNodeCount =
-                configuration.groups().stream().map(Group::preferred).distinct().count();
+                configuration.groups().stream().map(Group::preferredNode).distinct().count();
         if (configuration.nodes().size() < 2
                 || preferredNodeCount == configuration.groups().size()) {
             return Optional.empty();
@@ -209,7 +216,7 @@ public final class Explanation {
 
     private Optional<String> describeIpfail() {
         String effect = "groups move to the node that reaches more ping nodes";
-        return switch (configuration.ipfail()) {
+        return switch (configuration.ipfailMode()) {
             case NOT_ASKED_FOR -> Optional.empty();
             case BUILT_IN ->
                     Optional.of("ipfail: %s; built in, no program is started".formatted(effect));
@@ -221,7 +228,7 @@ public final class Explanation {
         return "packets are signed with key %d (%s); %d key(s) are accepted"
                 .formatted(
                         configuration.keys().signingKeyNumber(),
-                        configuration.keys().signingKey().method().word(),
+                        configuration.keys().signingKey().method().keyword(),
                         configuration.keys().keys().size());
     }
 
@@ -290,7 +297,7 @@ public final class Explanation {
                 .formatted(ConfigText.printable(device));
     }
 
-    private static String describeProgram(Configuration.Client client) {
+    private static String describeRespawnedProgram(Configuration.Client client) {
         return "program %s is kept running as user %s%s"
                 .formatted(
                         ConfigText.printable(client.command()),
@@ -311,7 +318,7 @@ public final class Explanation {
         return "group %s prefers %s: %s"
                 .formatted(
                         ConfigText.printable(group.name().text()),
-                        String.join(", then ", names(group.order())),
+                        String.join(", then ", nodeNames(group.order())),
                         String.join(", ", resources));
     }
 
@@ -324,9 +331,9 @@ public final class Explanation {
                                         .formatted(
                                                 ConfigText.printable(resource.text()),
                                                 ValueParser.formatDuration(
-                                                        limits.of(resource, Verb.START)),
+                                                        limits.timeoutFor(resource, Verb.START)),
                                                 ValueParser.formatDuration(
-                                                        limits.of(resource, Verb.STOP))))
+                                                        limits.timeoutFor(resource, Verb.STOP))))
                 .toList();
     }
 
@@ -339,7 +346,7 @@ public final class Explanation {
         Timing timing = configuration.timing();
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("self", configuration.self().text());
-        values.put("nodes", names(configuration.nodes()));
+        values.put("nodes", nodeNames(configuration.nodes()));
         values.put(
                 "media", configuration.media().stream().map(Explanation::describeMedium).toList());
         values.put("keepalive_ms", timing.keepalive().toMillis());
@@ -348,27 +355,29 @@ public final class Explanation {
         values.put("initdead_ms", timing.initdead().toMillis());
         values.put("auto_failback", configuration.failback().name().toLowerCase(Locale.ROOT));
         values.put("guarantee", configuration.guarantee().name().toLowerCase(Locale.ROOT));
-        values.put("groups", configuration.groups().stream().map(Explanation::valuesOf).toList());
-        values.put("resource_timeouts", timeoutValues(configuration.limits()));
+        values.put(
+                "groups",
+                configuration.groups().stream().map(Explanation::groupJsonValues).toList());
+        values.put("resource_timeouts", timeoutJsonValues(configuration.limits()));
         values.put("parameters", configuration.parameters());
         return values;
     }
 
-    private static Map<String, Object> valuesOf(Group group) {
+    private static Map<String, Object> groupJsonValues(Group group) {
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("name", group.name().text());
-        values.put("node", group.preferred().text());
+        values.put("node", group.preferredNode().text());
         values.put("resources", group.resources().stream().map(Resource::text).toList());
         return values;
     }
 
-    private static List<Map<String, Object>> timeoutValues(ScriptLimits limits) {
+    private static List<Map<String, Object>> timeoutJsonValues(ScriptLimits limits) {
         List<Map<String, Object>> all = new ArrayList<>();
         for (Resource resource : resourcesWithTimeouts(limits)) {
             Map<String, Object> values = new LinkedHashMap<>();
             values.put("resource", resource.text());
-            values.put("start_ms", limits.of(resource, Verb.START).toMillis());
-            values.put("stop_ms", limits.of(resource, Verb.STOP).toMillis());
+            values.put("start_ms", limits.timeoutFor(resource, Verb.START).toMillis());
+            values.put("stop_ms", limits.timeoutFor(resource, Verb.STOP).toMillis());
             all.add(values);
         }
         return all;

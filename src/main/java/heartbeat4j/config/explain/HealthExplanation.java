@@ -110,7 +110,8 @@ public final class HealthExplanation {
     private static String describeTrackedCheck(Watch watch) {
         Check check = watch.check();
         String failureCondition =
-                failureCondition(watch.probe(), printable(check.name().text()), check.fall());
+                describeFailureCondition(
+                        watch.probe(), printable(check.name().text()), check.fall());
         boolean all = check.groups().isEmpty();
         String groups = all ? "all groups" : formatGroups(check.groups());
         return check.weight().isPresent()
@@ -125,7 +126,7 @@ public final class HealthExplanation {
         return points == 1 ? "1 point" : points + " points";
     }
 
-    private static String failureCondition(Probe probe, String name, int fall) {
+    private static String describeFailureCondition(Probe probe, String name, int fall) {
         return switch (probe) {
             case Probe.Script script ->
                     "%s runs every %s; after %s"
@@ -177,7 +178,7 @@ public final class HealthExplanation {
     }
 
     /** Describes when a group fails back to its preferred node. */
-    static String failbackCondition(HealthConfig health) {
+    static String describeFailbackCondition(HealthConfig health) {
         String when =
                 health.preemptDelay().isPositive()
                         ? "once its preferred node has been healthy for "

@@ -19,13 +19,13 @@ final class LeaseExplanation {
         Timing timing = configuration.timing();
         AddressLease lease = configuration.lease();
         String withoutProbe =
-                lease.seconds(timing).stream()
+                lease.effectiveSeconds(timing).stream()
                         .mapToObj(seconds -> describeLease(seconds, timing))
                         .findFirst()
                         .orElseGet(() -> describeNoLease(lease, timing));
         boolean probes = configuration.addressRules().probe().isPresent();
         return "address_lease: "
-                + lease.seconds(timing, probes).stream()
+                + lease.effectiveSeconds(timing, probes).stream()
                         .filter(_ -> probes)
                         .mapToObj(seconds -> describeWithProbe(seconds) + withoutProbe)
                         .findFirst()
@@ -43,7 +43,8 @@ final class LeaseExplanation {
     /** Describes how long a planned restart may take without a failover. */
     static String describeRestart(Configuration configuration) {
         int seconds =
-                AddressLease.restartSeconds(AddressLease.RESTART_SECONDS, configuration.timing());
+                AddressLease.maxRestartSeconds(
+                        AddressLease.RESTART_SECONDS, configuration.timing());
         return seconds == 0
                 ? "planned restart: moves the groups, because initdead is too short to keep them"
                         + " here"
@@ -56,7 +57,7 @@ final class LeaseExplanation {
     }
 
     private static String describeLease(int seconds, Timing timing) {
-        Duration expiry = AddressLease.expiredAfter(seconds);
+        Duration expiry = AddressLease.worstCaseExpiryDelay(seconds);
         String text =
                 "%d s; if this daemon hangs or is killed, its virtual IPs expire %s after its"
                         + " last heartbeat";
@@ -75,7 +76,8 @@ final class LeaseExplanation {
             return "off" + UNBOUNDED;
         }
         int minSeconds = AddressLease.minSeconds(timing.keepalive());
-        String needed = ConfigText.formatDuration(AddressLease.expiredAfter(minSeconds).toMillis());
+        String needed =
+                ConfigText.formatDuration(AddressLease.worstCaseExpiryDelay(minSeconds).toMillis());
         return "none, because the shortest lease, %d s, takes %s to expire and deadtime is %s"
                         .formatted(
                                 minSeconds,

@@ -40,7 +40,7 @@ final class CommandValidator {
      * an error and returns empty if the command cannot be run or is unsafe.
      */
     static Optional<String> parse(HostFacts host, DirectiveOptions options, String user) {
-        String text = options.rest().strip();
+        String text = options.remainingText().strip();
         if (text.isEmpty()) {
             if (options.isValid()) {
                 options.error("a command is missing at the end of the line");
@@ -77,13 +77,13 @@ final class CommandValidator {
             return Optional.empty();
         }
         Optional<String> path = resolvePath(command.program());
-        if (path.isEmpty() || !isSafe(path.get(), true)) {
+        if (path.isEmpty() || !validatePermissions(path.get(), true)) {
             return Optional.empty();
         }
         String name = path.get().substring(path.get().lastIndexOf('/') + 1);
         if (INTERPRETER_OR_WRAPPER.matcher(name).matches()) {
-            Optional<String> script = fileNamedIn(command.arguments());
-            if (script.isPresent() && !isSafe(script.get(), false)) {
+            Optional<String> script = findScriptArgument(command.arguments());
+            if (script.isPresent() && !validatePermissions(script.get(), false)) {
                 return Optional.empty();
             }
         }
@@ -91,11 +91,13 @@ final class CommandValidator {
     }
 
     /** Whether the name is that of a program in the search path. */
-    static boolean isProgram(HostFacts host, String token) {
-        return !token.isEmpty() && !token.contains("/") && find(host, token).isPresent();
+    static boolean isInSearchPath(HostFacts host, String token) {
+        return !token.isEmpty()
+                && !token.contains("/")
+                && findInSearchPath(host, token).isPresent();
     }
 
-    private static Optional<String> find(HostFacts host, String program) {
+    private static Optional<String> findInSearchPath(HostFacts host, String program) {
         return SEARCH_PATH.stream()
                 .map(directory -> directory + "/" + program)
                 .filter(path -> host.fileKind(path) == FileKind.EXECUTABLE)
@@ -110,7 +112,7 @@ final class CommandValidator {
             options.error("command %s is not a full path", ConfigText.quoted(program));
             return Optional.empty();
         }
-        Optional<String> found = find(host, program);
+        Optional<String> found = findInSearchPath(host, program);
         if (found.isEmpty()) {
             options.error(
                     "there is no program %s in %s; install it, or write its full path",
@@ -120,7 +122,7 @@ final class CommandValidator {
     }
 
     /** Finds the file in {@code python3 /opt/check.py} or {@code sh -c '/opt/check | grep ok'}. */
-    private Optional<String> fileNamedIn(List<String> arguments) {
+    private Optional<String> findScriptArgument(List<String> arguments) {
         return arguments.stream()
                 .map(
                         argument ->
@@ -133,7 +135,7 @@ final class CommandValidator {
                 .findFirst();
     }
 
-    private boolean isSafe(String path, boolean executed) {
+    private boolean validatePermissions(String path, boolean executed) {
         SafeProgram.Verdict verdict = SafeProgram.check(host, user, path, executed);
         verdict.errors().forEach(error -> options.error("%s", error));
         verdict.warnings().forEach(warning -> options.warn("%s", warning));

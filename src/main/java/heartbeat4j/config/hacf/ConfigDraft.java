@@ -95,7 +95,7 @@ public final class ConfigDraft {
     }
 
     /** The directives that occur in the file, with aliases resolved. */
-    public Set<Directive> given() {
+    public Set<Directive> explicitDirectives() {
         return Collections.unmodifiableSet(places.keySet());
     }
 
@@ -105,10 +105,10 @@ public final class ConfigDraft {
 
     /** The place of a directive; the file as a whole when it does not occur. */
     Place placeOf(Directive directive) {
-        return places.getOrDefault(directive, wholeFile());
+        return places.getOrDefault(directive, wholeFilePlace());
     }
 
-    Place wholeFile() {
+    Place wholeFilePlace() {
         return problems.at(file, 0);
     }
 
@@ -122,7 +122,7 @@ public final class ConfigDraft {
     }
 
     /** Counts a node or ping node; false at the limit. */
-    boolean tryCountNode(Place place) {
+    boolean countNodeAgainstLimit(Place place) {
         nodeCount++;
         if (nodeCount == NODES_MAX + 1) {
             place.error("more than %d nodes, ping nodes included", NODES_MAX);
@@ -142,7 +142,7 @@ public final class ConfigDraft {
         }
     }
 
-    public Guarantee guarantee() {
+    public Guarantee exclusionGuarantee() {
         if (nodesWithoutFenceDevice().isEmpty()) {
             return Guarantee.FENCING;
         }

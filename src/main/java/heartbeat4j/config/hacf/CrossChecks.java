@@ -42,13 +42,13 @@ public final class CrossChecks {
         UnicastChecks.run(draft);
         checks.checkTwoNodeSettings();
         FenceConfigValidator.run(draft);
-        checks.checkPingNodes();
+        checks.dropMembersFromPingNodes();
         checks.checkTiebreaker();
         checks.checkIpfail();
-        checks.checkTimes();
+        checks.checkAndDeriveTimes();
         checks.checkLease();
-        checks.checkLogging();
-        checks.checkFailback();
+        checks.checkAndDeriveLogging();
+        checks.warnOfLegacyFailback();
         HealthConfigValidator.run(draft);
         int udpport = draft.udpport();
         draft.scalars.setNumber(Directive.UDPPORT, udpport);
@@ -59,12 +59,12 @@ public final class CrossChecks {
         boolean hasMediumDirective = MEDIA.stream().anyMatch(draft::isSet);
         boolean hasValidMedium = !draft.media.isEmpty();
         if (!hasValidMedium && !hasMediumDirective) {
-            draft.wholeFile()
+            draft.wholeFilePlace()
                     .error(
                             "no heartbeat link is configured; add for example \"ucast eth0"
                                     + " ADDRESS-OF-PEER\"");
         } else if (hasValidMedium && draft.media.stream().allMatch(m -> m.link().isEmpty())) {
-            draft.wholeFile()
+            draft.wholeFilePlace()
                     .warn(
                             "no configured medium carries heartbeats; add a ucast, bcast or"
                                     + " mcast line");
@@ -81,10 +81,10 @@ public final class CrossChecks {
                         ConfigText.printable(draft.self.text()));
             }
         } else if (!draft.hasNode(draft.self)) {
-            String shortName = ConfigText.untilFirst(".", draft.self.text());
+            String shortName = ConfigText.beforeAnyOf(".", draft.self.text());
             boolean sameShortName =
                     draft.nodes.stream()
-                            .anyMatch(n -> ConfigText.untilFirst(".", n.text()).equals(shortName));
+                            .anyMatch(n -> ConfigText.beforeAnyOf(".", n.text()).equals(shortName));
             place.error(
                     "this node, %s, is not among the nodes; node names must match \"uname -n\"%s",
                     ConfigText.quoted(draft.self.text()),
@@ -130,7 +130,7 @@ public final class CrossChecks {
     }
 
     /** Drops ping nodes that have the name of a cluster node: names must be unique. */
-    private void checkPingNodes() {
+    private void dropMembersFromPingNodes() {
         for (NodeName node : draft.nodes) {
             if (draft.pingNodes.remove(node.text()) != null) {
                 draft.placeOf(Directive.PING)
@@ -146,14 +146,14 @@ public final class CrossChecks {
      * Validates the timing directives and derives those that are not set. Times that could not be
      * parsed are skipped, because they have already been reported.
      */
-    private void checkTimes() {
+    private void checkAndDeriveTimes() {
         if (draft.scalars.millis(Directive.KEEPALIVE).isEmpty()
                 || draft.scalars.millis(Directive.DEADTIME).isEmpty()) {
             return;
         }
         long keepalive = draft.scalars.millis(Directive.KEEPALIVE).orElseThrow();
         long deadtime = draft.scalars.millis(Directive.DEADTIME).orElseThrow();
-        deriveIfUnset(Directive.WARNTIME, Math.max(1, deadtime / 2), deadtime / 2);
+        deriveTimeIfUnset(Directive.WARNTIME, Math.max(1, deadtime / 2), deadtime / 2);
         if (deadtime <= 2 * keepalive) {
             Directive given =
                     draft.isSet(Directive.DEADTIME) ? Directive.DEADTIME : Directive.KEEPALIVE;
@@ -163,9 +163,9 @@ public final class CrossChecks {
                             ConfigText.formatDuration(deadtime),
                             ConfigText.formatDuration(keepalive));
         }
-        checkInitdead(deadtime);
+        checkAndDeriveInitdead(deadtime);
         boolean deadpingSet = draft.isSet(Directive.DEADPING);
-        deriveIfUnset(Directive.DEADPING, deadtime, deadtime);
+        deriveTimeIfUnset(Directive.DEADPING, deadtime, deadtime);
         long deadping = draft.scalars.millis(Directive.DEADPING).orElse(deadtime);
         if (deadpingSet && deadping <= 2 * keepalive) {
             draft.placeOf(Directive.DEADPING)
@@ -200,17 +200,17 @@ public final class CrossChecks {
         }
     }
 
-    private void deriveIfUnset(Directive directive, long millis, long recorded) {
+    private void deriveTimeIfUnset(Directive directive, long millis, long recorded) {
         if (!draft.isSet(directive)) {
             draft.scalars.setMillis(directive, millis);
             draft.scalars.setText(directive, recorded + "ms");
         }
     }
 
-    private void checkInitdead(long deadtime) {
+    private void checkAndDeriveInitdead(long deadtime) {
         long defaultMillis =
                 deadtime > 10_000 ? deadtime : deadtime < 6_000 ? 12_000 : 2 * deadtime;
-        deriveIfUnset(Directive.INITDEAD, defaultMillis, defaultMillis);
+        deriveTimeIfUnset(Directive.INITDEAD, defaultMillis, defaultMillis);
         long initdead = draft.scalars.millis(Directive.INITDEAD).orElse(defaultMillis);
         Place place = draft.placeOf(Directive.INITDEAD);
         if (initdead < deadtime) {
@@ -224,7 +224,7 @@ public final class CrossChecks {
         }
     }
 
-    private void checkLogging() {
+    private void checkAndDeriveLogging() {
         String facility = draft.scalars.text(Directive.LOGFACILITY).orElse("none");
         boolean noDestination =
                 facility.equals("none")
@@ -240,7 +240,7 @@ public final class CrossChecks {
         }
         if (!draft.isSet(Directive.USE_LOGD)) {
             draft.scalars.setText(Directive.USE_LOGD, "yes");
-            draft.wholeFile().note("no log destination is set; add \"logfacility local0\"");
+            draft.wholeFilePlace().note("no log destination is set; add \"logfacility local0\"");
         } else if (!draft.scalars.bool(Directive.USE_LOGD).orElse(true)) {
             draft.placeOf(Directive.USE_LOGD)
                     .error(
@@ -263,7 +263,7 @@ public final class CrossChecks {
         }
     }
 
-    private void checkFailback() {
+    private void warnOfLegacyFailback() {
         boolean legacy =
                 ConfigText.lowerCase(draft.scalars.text(Directive.AUTO_FAILBACK).orElse(""))
                         .equals("legacy");

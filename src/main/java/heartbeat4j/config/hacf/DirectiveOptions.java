@@ -65,7 +65,7 @@ final class DirectiveOptions {
         return options;
     }
 
-    /** Parses the options that precede a command; {@link #rest()} is the command. */
+    /** Parses the options that precede a command; {@link #remainingText()} is the command. */
     static DirectiveOptions parseBeforeCommand(
             Place place, String subject, String text, List<String> keys) {
         DirectiveOptions options = new DirectiveOptions(place, subject, text, keys);
@@ -79,15 +79,15 @@ final class DirectiveOptions {
         Matcher key = KEY.matcher(rest);
         while (key.lookingAt()) {
             rest = rest.substring(key.end());
-            addOption(key.group(1), consumeValue(isList(key.group(1))));
+            addOption(key.group(1), consumeValue(isListOption(key.group(1))));
             rest = ConfigText.withoutLeading(SEPARATORS, rest);
             key = KEY.matcher(rest);
         }
-        rejectSpaces();
+        rejectKeepalivedSyntax();
         return !rest.isEmpty();
     }
 
-    private static boolean isList(String key) {
+    private static boolean isListOption(String key) {
         return key.equals("group") || key.equals(GROUPS);
     }
 
@@ -113,7 +113,7 @@ final class DirectiveOptions {
     }
 
     private void addOption(String writtenKey, String value) {
-        String key = isList(writtenKey) && keys.contains(GROUPS) ? GROUPS : writtenKey;
+        String key = isListOption(writtenKey) && keys.contains(GROUPS) ? GROUPS : writtenKey;
         if (!keys.contains(key)) {
             String hint =
                     writtenKey.equals("script") || writtenKey.equals("command")
@@ -123,7 +123,7 @@ final class DirectiveOptions {
                                             .formatted(
                                                     ConfigText.printable(writtenKey),
                                                     ConfigText.printable(value))
-                                    : ConfigText.nearest(key, keys)
+                                    : ConfigText.closestMatch(key, keys)
                                             .map(
                                                     suggestion ->
                                                             ", did you mean \""
@@ -153,7 +153,7 @@ final class DirectiveOptions {
     }
 
     /** Rejects keepalived's syntax {@code interval 5}, and {@code interval = 5}. */
-    private void rejectSpaces() {
+    private void rejectKeepalivedSyntax() {
         if (rest.startsWith("{")) {
             error("ha.cf has no blocks; put all options on this line");
             rest = "";
@@ -184,7 +184,7 @@ final class DirectiveOptions {
     }
 
     /** The command that follows the options. */
-    String rest() {
+    String remainingText() {
         return rest;
     }
 
@@ -192,7 +192,7 @@ final class DirectiveOptions {
         return !failed;
     }
 
-    Duration duration(String key, Duration fallback, Duration min, Duration max) {
+    Duration parseDuration(String key, Duration fallback, Duration min, Duration max) {
         String text = values.get(key);
         if (text == null) {
             return fallback;
@@ -214,12 +214,14 @@ final class DirectiveOptions {
     }
 
     /** Empty if the line does not set the option. */
-    Optional<Duration> duration(String key, Duration min, Duration max) {
-        return Optional.of(key).filter(values::containsKey).map(_ -> duration(key, min, min, max));
+    Optional<Duration> parseDuration(String key, Duration min, Duration max) {
+        return Optional.of(key)
+                .filter(values::containsKey)
+                .map(_ -> parseDuration(key, min, min, max));
     }
 
     /** Warns if the timeout makes a hang take longer to detect than a failure. */
-    void checkTimeout(Duration interval, Duration timeout, int fall) {
+    void warnIfTimeoutTooLong(Duration interval, Duration timeout, int fall) {
         Duration detectionTime = Durations.multiply(interval, fall);
         if (values.containsKey("timeout") && timeout.compareTo(detectionTime) > 0) {
             warn(
@@ -229,7 +231,7 @@ final class DirectiveOptions {
         }
     }
 
-    int number(String key, int fallback, int min, int max) {
+    int parseNumber(String key, int fallback, int min, int max) {
         String text = values.get(key);
         if (text == null) {
             return fallback;
@@ -243,8 +245,8 @@ final class DirectiveOptions {
     }
 
     /** The penalty of a failed check; empty (weight 0, as in keepalived) means unhealthy. */
-    OptionalInt weight(int max) {
-        int weight = number("weight", 0, -max, max);
+    OptionalInt parseWeight(int max) {
+        int weight = parseNumber("weight", 0, -max, max);
         if (weight > 0) {
             place.note(
                     "%s: weight=%d is treated as weight=%d: this node loses %s while the check"
@@ -254,7 +256,7 @@ final class DirectiveOptions {
         return weight == 0 ? OptionalInt.empty() : OptionalInt.of(Math.abs(weight));
     }
 
-    String text(String key, String fallback) {
+    String valueOrDefault(String key, String fallback) {
         return values.getOrDefault(key, fallback);
     }
 
@@ -265,7 +267,7 @@ final class DirectiveOptions {
     /** Whether the argument has the form of one of this directive's options. */
     boolean isOption(String argument) {
         Matcher key = KEY.matcher(argument);
-        return key.lookingAt() && keys.contains(isList(key.group(1)) ? GROUPS : key.group(1));
+        return key.lookingAt() && keys.contains(isListOption(key.group(1)) ? GROUPS : key.group(1));
     }
 
     @FormatMethod

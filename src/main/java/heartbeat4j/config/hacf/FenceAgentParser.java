@@ -53,7 +53,7 @@ final class FenceAgentParser {
                 parseOptions(place, arguments.subList(2, arguments.size()));
         Optional<String> agent = resolveAgent(place, arguments.get(1));
         if (options.isPresent() && agent.isPresent()) {
-            addCall(place, node, new AgentCall(agent.get(), options.get()));
+            addAndCheckAgentCall(place, node, new AgentCall(agent.get(), options.get()));
             longestTimeout = Durations.longer(longestTimeout, timeout);
             draft.fence = Optional.of(new FenceMethod.Agents(calls, longestTimeout));
         }
@@ -98,7 +98,7 @@ final class FenceAgentParser {
                                         draft, place, Directive.FENCE_AGENT, it));
     }
 
-    private void addCall(Place place, NodeName node, AgentCall call) {
+    private void addAndCheckAgentCall(Place place, NodeName node, AgentCall call) {
         calls.forEach(
                 (other, otherCall) -> {
                     if (otherCall.equals(call)) {
@@ -115,11 +115,14 @@ final class FenceAgentParser {
                             + " is off already; remove it");
         }
         draft.hostFacts
-                .agentInterface(call.agent(), List.of("-o", "metadata"))
-                .ifPresent(metadata -> validate(place, new FenceAgentApi(node, call, metadata)));
+                .queryAgentMetadata(call.agent(), List.of("-o", "metadata"))
+                .ifPresent(
+                        metadata ->
+                                validateAgentOptions(
+                                        place, new FenceAgentApi(node, call, metadata)));
         boolean readable =
                 draft.hostFacts
-                        .entry(draft.hostFacts.directory() + "/" + draft.file)
+                        .directoryEntry(draft.hostFacts.configDirectory() + "/" + draft.file)
                         .filter(it -> it.isFile() && (it.mode() & READABLE_BY_OTHERS) != 0)
                         .isPresent();
         if (readable && !call.secrets().isEmpty()) {
@@ -128,8 +131,8 @@ final class FenceAgentParser {
     }
 
     /** The daemon parses without metadata, so these findings never keep it from starting. */
-    private void validate(Place place, FenceAgentApi api) {
-        Optional<String> refusal = api.refusal();
+    private void validateAgentOptions(Place place, FenceAgentApi api) {
+        Optional<String> refusal = api.unsupportedAgentReason();
         if (refusal.isPresent()) {
             place.error("fence_agent: %s", refusal.get());
             return;
@@ -147,7 +150,8 @@ final class FenceAgentParser {
             return;
         }
         Optional<String> output =
-                draft.hostFacts.agentFailure(api.call().agent(), api.input(VALIDATE));
+                draft.hostFacts.runAgentForError(
+                        api.call().agent(), api.buildStandardInput(VALIDATE));
         if (output.isPresent()) {
             String cause = ConfigText.printable(api.extractError(output.get()));
             place.warn(
@@ -182,7 +186,7 @@ final class FenceAgentParser {
     }
 
     /** Checks, after the whole file is parsed, that the lines match the nodes. */
-    void finish() {
+    void checkNodesAndDelays() {
         if (places.isEmpty()) {
             return;
         }
@@ -192,7 +196,7 @@ final class FenceAgentParser {
                         place.error("fence_agent: %s is not a node of ha.cf", node);
                     }
                 });
-        calls.forEach((node, call) -> checkDelay(places.get(node), call));
+        calls.forEach((node, call) -> warnIfDelayExhaustsTimeout(places.get(node), call));
         List<NodeName> missing = new ArrayList<>(draft.nodes);
         missing.removeIf(node -> places.containsKey(node) || draft.witnesses.contains(node));
         for (NodeName node : missing) {
@@ -201,7 +205,7 @@ final class FenceAgentParser {
         }
     }
 
-    private void checkDelay(Place place, AgentCall call) {
+    private void warnIfDelayExhaustsTimeout(Place place, AgentCall call) {
         String delay = call.options().getOrDefault("delay", "");
         // The standard agents sleep one second longer than requested.
         if (delay.matches("0*[1-9]\\d{0,17}")

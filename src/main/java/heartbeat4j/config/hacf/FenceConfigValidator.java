@@ -29,7 +29,7 @@ final class FenceConfigValidator {
     static void run(ConfigDraft draft) {
         FenceConfigValidator checks = new FenceConfigValidator(draft);
         checks.checkSingleFenceMethod();
-        draft.fenceAgents.finish();
+        draft.fenceAgents.checkNodesAndDelays();
         checks.checkDelay();
         checks.checkStopFailure();
         checks.checkQuorumOff();

@@ -54,12 +54,12 @@ final class FenceDirectiveParser {
         this.draft = draft;
     }
 
-    void apply(Place place, Directive directive, String rest) {
+    void parseDirective(Place place, Directive directive, String rest) {
         switch (directive) {
             case STONITH -> parseStonith(place, ConfigText.splitWords(rest));
             case STONITH_HOST -> parseStonithHost(place, rest);
             case FENCE_COMMAND, FENCE_AGENT ->
-                    parseWithTimeout(place, directive, ConfigText.splitWords(rest));
+                    parseFenceCommandOrAgent(place, directive, ConfigText.splitWords(rest));
             default -> throw new IllegalStateException("directive " + directive + " has no rule");
         }
     }
@@ -112,7 +112,7 @@ final class FenceDirectiveParser {
         } else if (draft.hostFacts.fileKind(STONITH) != FileKind.EXECUTABLE) {
             place.error("stonith: there is no %s on this host; install cluster-glue", STONITH);
             return false;
-        } else if (type.startsWith(EXTERNAL) && !isPlugin(type)) {
+        } else if (type.startsWith(EXTERNAL) && !mayPluginExist(type)) {
             place.error("stonith: there is no plugin %s", ConfigText.quoted(PLUGINS + type));
             return false;
         }
@@ -120,7 +120,7 @@ final class FenceDirectiveParser {
     }
 
     /** If the plugin directory is elsewhere, the device's status check finds a missing plugin. */
-    private boolean isPlugin(String type) {
+    private boolean mayPluginExist(String type) {
         return draft.hostFacts.fileKind(PLUGINS) != FileKind.DIRECTORY
                 || draft.hostFacts.fileKind(PLUGINS + type) == FileKind.EXECUTABLE;
     }
@@ -132,7 +132,8 @@ final class FenceDirectiveParser {
         draft.fence = Optional.of(method);
     }
 
-    private void parseWithTimeout(Place place, Directive directive, List<String> arguments) {
+    private void parseFenceCommandOrAgent(
+            Place place, Directive directive, List<String> arguments) {
         boolean hasTimeout = !arguments.isEmpty() && arguments.getFirst().startsWith(TIMEOUT);
         List<String> rest = hasTimeout ? arguments.subList(1, arguments.size()) : arguments;
         Optional<Duration> timeout =

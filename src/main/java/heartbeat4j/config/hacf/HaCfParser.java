@@ -53,7 +53,7 @@ public final class HaCfParser {
 
     private void parseLine(Piece piece) {
         String line =
-                ConfigText.withoutLeadingWhitespace(ConfigText.untilFirst("#\r\n", piece.text()));
+                ConfigText.withoutLeadingWhitespace(ConfigText.beforeAnyOf("#\r\n", piece.text()));
         if (line.isEmpty()) {
             warnOfIgnoredText(piece);
             return;
@@ -62,7 +62,7 @@ public final class HaCfParser {
         String name = ConfigText.firstWord(line);
         String rest = ConfigText.withoutLeading(" \t\f,", line.substring(name.length()));
         Optional<Directive> directive = Directive.named(name);
-        Typography.warn(place, line);
+        Typography.warnOfTypographicCharacter(place, line);
         if (piece.overflow()) {
             place.error(
                     "longer than %d bytes; the rest would count as a new line. Shorten the line",
@@ -70,14 +70,14 @@ public final class HaCfParser {
         } else if (directive.isEmpty()) {
             reportUnknownDirective(place, name);
         } else {
-            apply(place, directive.get(), rest);
+            parseDirective(place, directive.get(), rest);
         }
         warnOfIgnoredText(piece);
     }
 
     /** Warns about classic Mac OS line ends: the text after a carriage return is ignored. */
     private void warnOfIgnoredText(Piece piece) {
-        String code = ConfigText.untilFirst("#", piece.text());
+        String code = ConfigText.beforeAnyOf("#", piece.text());
         int end = code.indexOf('\r');
         if (end >= 0 && !ConfigText.withoutLeadingWhitespace(code.substring(end)).isEmpty()) {
             draft.problems
@@ -96,7 +96,7 @@ public final class HaCfParser {
                     "%s is a keepalived keyword; convert keepalived.conf with \"ha import\"", name);
             return;
         }
-        String prefix = ConfigText.untilFirst(",:=", name);
+        String prefix = ConfigText.beforeAnyOf(",:=", name);
         if (prefix.length() < name.length() && Directive.named(prefix).isPresent()) {
             place.error(
                     "unknown directive %s; add a space after %s", ConfigText.quoted(name), prefix);
@@ -111,13 +111,13 @@ public final class HaCfParser {
         place.error("unknown directive %s%s", ConfigText.quoted(maskedName), hint);
     }
 
-    private void apply(Place place, Directive directive, String rest) {
+    private void parseDirective(Place place, Directive directive, String rest) {
         Directive canonical = directive.canonical();
         if (directive.syntax() == Syntax.LINE) {
             draft.recordOccurrence(canonical, place);
-            lineDirectives.apply(place, canonical, rest);
+            lineDirectives.parseDirective(place, canonical, rest);
             if (directive.effect() == Effect.OWN) {
-                addNotes(place, directive, List.of());
+                reportDirectiveCaveats(place, directive, List.of());
             }
             return;
         }
@@ -133,7 +133,7 @@ public final class HaCfParser {
             place.note("udp is the old name of bcast");
         }
         for (String value : arguments) {
-            valueDirectives.apply(place, canonical, value);
+            valueDirectives.parseValue(place, canonical, value);
             draft.recordOccurrence(canonical, place);
             if (directive.isScalar()) {
                 // Scripts and API clients parse a time by Heartbeat's rules.
@@ -142,10 +142,10 @@ public final class HaCfParser {
                         canonical, time ? ValueParser.inHeartbeatUnits(value) : value);
             }
         }
-        addNotes(place, directive, arguments);
+        reportDirectiveCaveats(place, directive, arguments);
     }
 
-    private void addNotes(Place place, Directive directive, List<String> arguments) {
+    private void reportDirectiveCaveats(Place place, Directive directive, List<String> arguments) {
         if (directive.isScalar() && arguments.size() > 1) {
             place.warn("%s has several values; the last one is used", directive);
         }
@@ -163,7 +163,7 @@ public final class HaCfParser {
         for (Directive directive : Directive.all()) {
             Optional<String> value = directive.defaultValue();
             if (value.isPresent() && !draft.isSet(directive)) {
-                valueDirectives.apply(draft.wholeFile(), directive, value.get());
+                valueDirectives.parseValue(draft.wholeFilePlace(), directive, value.get());
                 draft.scalars.setText(directive, value.get());
             }
         }

@@ -35,20 +35,21 @@ final class HealthConfigValidator {
     static void run(ConfigDraft draft) {
         HealthConfigValidator checks = new HealthConfigValidator(draft);
         draft.health.monitored.forEach(checks::checkMonitor);
-        draft.health.tracked.forEach(checks::checkTracked);
+        draft.health.tracked.forEach(checks::checkTrackDirective);
         checks.checkPreemptDelay();
     }
 
     private void checkMonitor(Monitored line) {
         String subject = "monitor " + ConfigText.printable(line.target());
-        checkFall(line.place(), subject, line.interval(), line.fall());
+        noteIfOneFailureSuffices(line.place(), subject, line.interval(), line.fall());
     }
 
-    private void checkTracked(Tracked line) {
+    private void checkTrackDirective(Tracked line) {
         String name = ConfigText.printable(line.name().text());
         switch (line.probe()) {
             case Probe.Script script ->
-                    checkFall(line.place(), "track_script " + name, script.interval(), line.fall());
+                    noteIfOneFailureSuffices(
+                            line.place(), "track_script " + name, script.interval(), line.fall());
             case Probe.Interface trackedInterface -> {
                 if (draft.hostFacts.networkInterface(trackedInterface.name()).isEmpty()) {
                     line.place()
@@ -62,7 +63,8 @@ final class HealthConfigValidator {
         }
     }
 
-    private void checkFall(Place place, String subject, Duration interval, int fall) {
+    private void noteIfOneFailureSuffices(
+            Place place, String subject, Duration interval, int fall) {
         if (fall == 1 && interval.compareTo(SHORT_INTERVAL) <= 0 && draft.nodes.size() > 1) {
             place.note(
                     "%s: with fall=1 a single slow response counts as a failure; consider fall=2",
@@ -88,8 +90,8 @@ final class HealthConfigValidator {
                                 "%s: %s cannot be monitored: it contains non-ASCII characters",
                                 subject, ConfigText.quoted(resource.text()));
             }
-            Optional<String> text = draft.hostFacts.resourceScript(resource.script());
-            if (text.filter(script -> lacksStatus(draft.hostFacts, script)).isPresent()) {
+            Optional<String> text = draft.hostFacts.readResourceScript(resource.script());
+            if (text.filter(script -> lacksStatusAction(draft.hostFacts, script)).isPresent()) {
                 line.place()
                         .warn(
                                 "%s: the script %s has no \"status\" action; add one that exits"
@@ -99,7 +101,7 @@ final class HealthConfigValidator {
         }
     }
 
-    private static boolean lacksStatus(HostFacts host, String script) {
+    private static boolean lacksStatusAction(HostFacts host, String script) {
         // Under systemd, Debian's init functions pass every action to systemctl.
         boolean delegatesToSystemd =
                 script.contains("/lsb/init-functions")

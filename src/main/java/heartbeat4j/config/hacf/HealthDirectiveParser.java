@@ -44,7 +44,7 @@ final class HealthDirectiveParser {
         this.draft = draft;
     }
 
-    void apply(Place place, Directive directive, String rest) {
+    void parseDirective(Place place, Directive directive, String rest) {
         switch (directive) {
             case MONITOR -> parseMonitor(place, rest);
             case TRACK_SCRIPT -> parseTrackScript(place, rest);
@@ -64,14 +64,15 @@ final class HealthDirectiveParser {
         List<String> keys = List.of("interval", "timeout", "fall", "rise", "restart", "grace");
         DirectiveOptions options = DirectiveOptions.parse(place, "monitor", rest, keys);
         Optional<String> target =
-                onlyArgument(options, "a group or resource of haresources, as \"monitor httpd\"");
-        Duration interval = interval(options, MONITOR_INTERVAL);
-        Duration timeout = options.duration("timeout", MONITOR_TIMEOUT, TIMEOUT_MIN, TIME_MAX);
-        int fall = threshold(options, "fall", FALL_DEFAULT);
-        options.checkTimeout(interval, timeout, fall);
-        int rise = threshold(options, "rise", 1);
-        int restarts = options.number("restart", RESTARTS_DEFAULT, 0, Check.STREAK_MAX);
-        Duration grace = options.duration("grace", Duration.ZERO, Duration.ZERO, GRACE_MAX);
+                requireSingleOperand(
+                        options, "a group or resource of haresources, as \"monitor httpd\"");
+        Duration interval = parseInterval(options, MONITOR_INTERVAL);
+        Duration timeout = options.parseDuration("timeout", MONITOR_TIMEOUT, TIMEOUT_MIN, TIME_MAX);
+        int fall = parseRiseOrFall(options, "fall", FALL_DEFAULT);
+        options.warnIfTimeoutTooLong(interval, timeout, fall);
+        int rise = parseRiseOrFall(options, "rise", 1);
+        int restarts = options.parseNumber("restart", RESTARTS_DEFAULT, 0, Check.STREAK_MAX);
+        Duration grace = options.parseDuration("grace", Duration.ZERO, Duration.ZERO, GRACE_MAX);
         if (options.isValid()) {
             draft.health.monitored.add(
                     new Monitored(
@@ -86,16 +87,17 @@ final class HealthDirectiveParser {
         }
     }
 
-    private static Duration interval(DirectiveOptions options, Duration defaultValue) {
-        return options.duration("interval", defaultValue, INTERVAL_MIN, TIME_MAX);
+    private static Duration parseInterval(DirectiveOptions options, Duration defaultValue) {
+        return options.parseDuration("interval", defaultValue, INTERVAL_MIN, TIME_MAX);
     }
 
-    private static int threshold(DirectiveOptions options, String key, int defaultValue) {
-        return options.number(key, defaultValue, 1, Check.STREAK_MAX);
+    private static int parseRiseOrFall(DirectiveOptions options, String key, int defaultValue) {
+        return options.parseNumber(key, defaultValue, 1, Check.STREAK_MAX);
     }
 
     /** The line's name argument; reports an error unless there is exactly one. */
-    private static Optional<String> onlyArgument(DirectiveOptions options, String expected) {
+    private static Optional<String> requireSingleOperand(
+            DirectiveOptions options, String expected) {
         List<String> arguments = options.operands();
         if (arguments.isEmpty() && options.isValid()) {
             options.error("name %s", expected);
@@ -122,19 +124,20 @@ final class HealthDirectiveParser {
                             + " nginx\"");
             return;
         }
-        if (CommandValidator.isProgram(draft.hostFacts, name)
-                && options.rest().matches("[\\w-].*")
-                && !CommandValidator.isProgram(
-                        draft.hostFacts, ConfigText.firstWord(options.rest()))) {
+        if (CommandValidator.isInSearchPath(draft.hostFacts, name)
+                && options.remainingText().matches("[\\w-].*")
+                && !CommandValidator.isInSearchPath(
+                        draft.hostFacts, ConfigText.firstWord(options.remainingText()))) {
             options.error(
                     "the first word is the name of the check; write \"track_script NAME %s\"",
                     ConfigText.printable(rest));
             return;
         }
-        Duration interval = interval(options, SCRIPT_INTERVAL);
-        Duration timeout = options.duration("timeout", interval, TIMEOUT_MIN, TIME_MAX);
-        options.checkTimeout(interval, timeout, threshold(options, "fall", FALL_DEFAULT));
-        String user = options.text("user", "root");
+        Duration interval = parseInterval(options, SCRIPT_INTERVAL);
+        Duration timeout = options.parseDuration("timeout", interval, TIMEOUT_MIN, TIME_MAX);
+        options.warnIfTimeoutTooLong(
+                interval, timeout, parseRiseOrFall(options, "fall", FALL_DEFAULT));
+        String user = options.valueOrDefault("user", "root");
         Optional<String> command = CommandValidator.parse(draft.hostFacts, options, user);
         if (command.isPresent()) {
             addTrackedCheck(
@@ -148,9 +151,9 @@ final class HealthDirectiveParser {
 
     private void addTrackedCheck(
             Place place, DirectiveOptions options, String name, Probe probe, int defaultFall) {
-        int fall = threshold(options, "fall", defaultFall);
-        int rise = threshold(options, "rise", 1);
-        var weight = options.weight(Check.WEIGHT_MAX);
+        int fall = parseRiseOrFall(options, "fall", defaultFall);
+        int rise = parseRiseOrFall(options, "rise", 1);
+        var weight = options.parseWeight(Check.WEIGHT_MAX);
         if (!CheckName.isValid(name)) {
             options.error(
                     "%s is not a valid check name; use 1 to 64 ASCII letters, digits or"
@@ -201,14 +204,15 @@ final class HealthDirectiveParser {
     private void parseTrackProcess(Place place, String rest) {
         List<String> keys = List.of("quorum", "interval", "fall", "rise", "weight", "groups");
         DirectiveOptions options = DirectiveOptions.parse(place, "track_process", rest, keys);
-        Optional<String> argument = onlyArgument(options, "a program, as \"track_process nginx\"");
+        Optional<String> argument =
+                requireSingleOperand(options, "a program, as \"track_process nginx\"");
         String name = argument.map(w -> w.substring(w.lastIndexOf('/') + 1)).orElse("");
         if (name.contains(",")) {
             options.error(
-                    "only one program per line; write %s alone", ConfigText.untilFirst(",", name));
+                    "only one program per line; write %s alone", ConfigText.beforeAnyOf(",", name));
         }
-        int quorum = options.number("quorum", 1, 1, QUORUM_MAX);
-        Duration interval = interval(options, POLL_INTERVAL);
+        int quorum = options.parseNumber("quorum", 1, 1, QUORUM_MAX);
+        Duration interval = parseInterval(options, POLL_INTERVAL);
         if (options.isValid()) {
             addTrackedCheck(
                     place, options, name, new Probe.Program(name, quorum, interval), FALL_DEFAULT);
@@ -218,8 +222,10 @@ final class HealthDirectiveParser {
     private void parseTrackFile(Place place, String rest) {
         List<String> keys = List.of("interval", "weight", "groups");
         DirectiveOptions options = DirectiveOptions.parse(place, "track_file", rest, keys);
-        String path = onlyArgument(options, "a file, as \"track_file /run/unhealthy\"").orElse("");
-        Duration interval = interval(options, POLL_INTERVAL);
+        String path =
+                requireSingleOperand(options, "a file, as \"track_file /run/unhealthy\"")
+                        .orElse("");
+        Duration interval = parseInterval(options, POLL_INTERVAL);
         if (options.isValid() && !path.startsWith("/")) {
             options.error("%s is not a full path", ConfigText.quoted(path));
         }
@@ -232,10 +238,10 @@ final class HealthDirectiveParser {
         DirectiveOptions options =
                 DirectiveOptions.parseBeforeCommand(
                         place, directive.keyword(), rest, List.of("groups", "user", "timeout"));
-        Duration timeout = options.duration("timeout", NOTIFY_TIMEOUT, TIMEOUT_MIN, TIME_MAX);
-        String user = options.text("user", "root");
+        Duration timeout = options.parseDuration("timeout", NOTIFY_TIMEOUT, TIMEOUT_MIN, TIME_MAX);
+        String user = options.valueOrDefault("user", "root");
         Optional<String> command = CommandValidator.parse(draft.hostFacts, options, user);
-        List<String> arguments = ConfigText.splitWords(options.rest());
+        List<String> arguments = ConfigText.splitWords(options.remainingText());
         if (command.isPresent()
                 && arguments.size() == 2
                 && draft.hostFacts.userExists(DirectiveOptions.unquote(arguments.get(1)))) {

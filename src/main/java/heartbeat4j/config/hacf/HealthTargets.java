@@ -66,7 +66,7 @@ public final class HealthTargets {
         }
     }
 
-    public HealthConfig healthConfig() {
+    public HealthConfig buildHealthConfig() {
         return new HealthConfig(
                 resolveTrackedChecks(),
                 healthDraft.trackAddressInterfaces,
@@ -110,7 +110,7 @@ public final class HealthTargets {
         List<Monitor> monitors = new ArrayList<>();
         Set<Target> seen = new LinkedHashSet<>();
         for (Monitored line : healthDraft.monitored) {
-            Optional<Target> found = find(line.place(), line.target());
+            Optional<Target> found = resolveOrReport(line.place(), line.target());
             if (found.isPresent() && !seen.add(found.get())) {
                 line.place().error("monitor %s: occurs twice", ConfigText.printable(line.target()));
             }
@@ -160,12 +160,13 @@ public final class HealthTargets {
     private List<GroupName> resolveGroups(Place place, List<String> references) {
         Set<GroupName> names = new LinkedHashSet<>();
         references.forEach(
-                reference -> find(place, reference).map(Target::name).ifPresent(names::add));
+                reference ->
+                        resolveOrReport(place, reference).map(Target::name).ifPresent(names::add));
         return List.copyOf(names);
     }
 
     /** Resolves a group name (its first resource), a resource, or a resource's script name. */
-    Optional<Target> find(Place place, String reference) {
+    Optional<Target> resolveOrReport(Place place, String reference) {
         if (byName.containsKey(reference)) {
             return Optional.of(byName.get(reference));
         }
@@ -191,14 +192,14 @@ public final class HealthTargets {
                             : "write one of " + formatList(texts));
             return;
         }
-        if (this.configDraft.problems.isFull()) {
+        if (this.configDraft.problems.hasReachedErrorLimit()) {
             place.error("%s is not a group or resource in haresources", quotedName);
             return;
         }
-        String suggestion = byAddress().get(addressOf(reference));
+        String suggestion = namesByAddress().get(addressOf(reference));
         String hint =
                 suggestion == null
-                        ? ConfigText.didYouMean(reference, byAddress().values())
+                        ? ConfigText.didYouMean(reference, namesByAddress().values())
                         : ", did you mean %s?".formatted(ConfigText.quoted(suggestion));
         place.error(
                 "%s is not a group or resource in haresources%s",
@@ -215,7 +216,7 @@ public final class HealthTargets {
     }
 
     /** All known names by their bare address, for suggestions; built on first use. */
-    private Map<String, String> byAddress() {
+    private Map<String, String> namesByAddress() {
         if (byAddress.isEmpty()) {
             groups.forEach(group -> indexByAddress(group.name().text()));
             for (Group group : groups) {

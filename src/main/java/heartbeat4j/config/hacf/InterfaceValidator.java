@@ -42,7 +42,7 @@ final class InterfaceValidator {
         } else if (name.contains(":")) {
             place.error(
                     "%s: %s is an address label, not an interface; write %s",
-                    directive, quotedName, ConfigText.quoted(ConfigText.untilFirst(":", name)));
+                    directive, quotedName, ConfigText.quoted(ConfigText.beforeAnyOf(":", name)));
         } else if (name.isEmpty() || name.length() > LENGTH_MAX || name.contains("/")) {
             place.error("%s: %s is not a valid interface name", directive, quotedName);
         } else {

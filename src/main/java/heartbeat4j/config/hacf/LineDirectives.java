@@ -34,20 +34,20 @@ final class LineDirectives {
         this.health = new HealthDirectiveParser(draft);
     }
 
-    void apply(Place place, Directive directive, String rest) {
+    void parseDirective(Place place, Directive directive, String rest) {
         switch (directive) {
-            case RESPAWN, FAILFAST -> parseClient(place, directive, rest);
+            case RESPAWN, FAILFAST -> parseRespawnOrFailfast(place, directive, rest);
             case APIAUTH -> parseApiauth(place, ConfigText.splitWords(rest));
             case FLAP_DAMPING -> damping.parseFlapDamping(place, ConfigText.splitWords(rest));
             case TIEBREAKER -> damping.parseTiebreaker(place, ConfigText.splitWords(rest));
             case STONITH, STONITH_HOST, FENCE_COMMAND, FENCE_AGENT ->
-                    fence.apply(place, directive, rest);
+                    fence.parseDirective(place, directive, rest);
             case UCAST, MCAST, UCAST6, MCAST6, PING_GROUP ->
-                    media.apply(place, directive, ConfigText.splitWords(rest));
+                    media.parseDirective(place, directive, ConfigText.splitWords(rest));
             case MONITOR, TRACK_SCRIPT, TRACK_INTERFACE, TRACK_PROCESS, TRACK_FILE ->
-                    health.apply(place, directive, rest);
+                    health.parseDirective(place, directive, rest);
             case NOTIFY, NOTIFY_MASTER, NOTIFY_BACKUP, NOTIFY_FAULT, NOTIFY_STOP ->
-                    health.apply(place, directive, rest);
+                    health.parseDirective(place, directive, rest);
             case RESOURCE_TIMEOUT -> draft.timeouts.parseLine(place, rest);
             case PREEMPT_DELAY ->
                     new FailbackDirectiveParser(draft)
@@ -56,7 +56,7 @@ final class LineDirectives {
         }
     }
 
-    private void parseClient(Place place, Directive directive, String rest) {
+    private void parseRespawnOrFailfast(Place place, Directive directive, String rest) {
         String user = ConfigText.firstWord(rest);
         String command =
                 ConfigText.withoutLeadingWhitespace(rest.substring(user.length())).stripTrailing();
@@ -65,7 +65,7 @@ final class LineDirectives {
             place.error(
                     "%s needs a user and a command; write \"%s USER /full/path\"",
                     directive, directive);
-        } else if (!isUser(user)) {
+        } else if (!isExistingUserName(user)) {
             place.error("%s: there is no user %s on this host", directive, ConfigText.quoted(user));
         } else if (!path.startsWith("/")) {
             place.error("%s: command %s is not a full path", directive, ConfigText.quoted(path));
@@ -82,7 +82,7 @@ final class LineDirectives {
     }
 
     /** Accepts only names: Heartbeat does not accept numeric IDs here. */
-    private boolean isUser(String user) {
+    private boolean isExistingUserName(String user) {
         return user.length() <= USER_MAX
                 && !user.matches("[0-9]+")
                 && draft.hostFacts.userExists(user);
@@ -109,7 +109,7 @@ final class LineDirectives {
             place.error("apiauth: duplicate line for client %s", ConfigText.quoted(client));
         } else if (arguments.stream()
                 .skip(1)
-                .allMatch(argument -> parseIdList(place, argument, lists))) {
+                .allMatch(argument -> parseUidOrGidList(place, argument, lists))) {
             draft.apiauth.put(
                     client,
                     new ApiPermission(
@@ -118,7 +118,8 @@ final class LineDirectives {
         }
     }
 
-    private boolean parseIdList(Place place, String argument, Map<String, List<String>> lists) {
+    private boolean parseUidOrGidList(
+            Place place, String argument, Map<String, List<String>> lists) {
         String kind =
                 argument.startsWith("uid=") ? "uid" : argument.startsWith("gid=") ? "gid" : "";
         if (kind.isEmpty()) {

@@ -25,7 +25,7 @@ final class LineMedia {
         this.draft = draft;
     }
 
-    void apply(Place place, Directive directive, List<String> arguments) {
+    void parseDirective(Place place, Directive directive, List<String> arguments) {
         if (arguments.isEmpty()) {
             place.error("%s needs %s", directive, directive.grammar());
             return;
@@ -40,12 +40,12 @@ final class LineMedia {
         }
     }
 
-    private int portOf(Directive type) {
+    private int getOrAssignPort(Directive type) {
         return draft.portOfType.computeIfAbsent(type, _ -> draft.udpport());
     }
 
     private void parseUcast(Place place, List<String> arguments) {
-        int port = portOf(Directive.UCAST);
+        int port = getOrAssignPort(Directive.UCAST);
         String device = arguments.getFirst();
         if (arguments.size() < 2) {
             place.error(
@@ -57,7 +57,7 @@ final class LineMedia {
         }
         Optional<Inet4Address> peer = IpParser.resolveV4(arguments.get(1), draft.hostFacts);
         if (peer.isEmpty()
-                && !ListMedia.acceptUnresolved(place, Directive.UCAST, arguments.get(1))) {
+                && !ListMedia.acceptUnresolvedHostName(place, Directive.UCAST, arguments.get(1))) {
             place.error(
                     "ucast %s: unknown host %s; write its address, or add it to /etc/hosts",
                     ConfigText.quoted(device), ConfigText.quoted(arguments.get(1)));
@@ -81,7 +81,7 @@ final class LineMedia {
     }
 
     private void parseUcast6(Place place, List<String> arguments) {
-        int port = portOf(Directive.UCAST6);
+        int port = getOrAssignPort(Directive.UCAST6);
         String device = arguments.getFirst();
         if (arguments.size() < 2) {
             place.error("ucast6 needs INTERFACE ADDRESS; add the address of the other node");
@@ -126,10 +126,11 @@ final class LineMedia {
         Optional<Inet4Address> group =
                 IpParser.parseDottedQuad(arguments.get(1)).filter(Inet4Address::isMulticastAddress);
         Optional<Integer> port =
-                parseTruncated(place, "mcast port", arguments.get(2), 16, 1, 65535);
+                parseNumberTruncatedToBits(place, "mcast port", arguments.get(2), 16, 1, 65535);
         Optional<Integer> ttl =
-                parseTruncated(place, "mcast ttl", arguments.get(3), 8, 0, HOPS_MAX);
-        Optional<Integer> loop = parseTruncated(place, "mcast loop", arguments.get(4), 8, 0, 1);
+                parseNumberTruncatedToBits(place, "mcast ttl", arguments.get(3), 8, 0, HOPS_MAX);
+        Optional<Integer> loop =
+                parseNumberTruncatedToBits(place, "mcast loop", arguments.get(4), 8, 0, 1);
         if (group.isEmpty()) {
             place.error(
                     "mcast group %s is not an address from 224.0.0.0 to 239.255.255.255",
@@ -160,7 +161,7 @@ final class LineMedia {
     }
 
     /** Truncates a number to {@code bits} as C does; an error if the result is out of range. */
-    private static Optional<Integer> parseTruncated(
+    private static Optional<Integer> parseNumberTruncatedToBits(
             Place place, String label, String text, int bits, int min, int max) {
         Int number = ValueParser.parseInt(text);
         int value = number.value() & ((1 << bits) - 1);
@@ -180,11 +181,12 @@ final class LineMedia {
         }
         String device = arguments.getFirst();
         Optional<Inet6Address> group =
-                IpParser.parseV6(arguments.get(1)).filter(LineMedia::isValidGroup);
+                IpParser.parseV6(arguments.get(1)).filter(LineMedia::isValidMulticastGroup);
         Optional<Integer> port = parsePort(place, arguments.get(2));
         Optional<Integer> hops =
-                parseTruncated(place, "mcast6 hops", arguments.get(3), 8, 0, HOPS_MAX);
-        Optional<Integer> loop = parseTruncated(place, "mcast6 loop", arguments.get(4), 8, 0, 1);
+                parseNumberTruncatedToBits(place, "mcast6 hops", arguments.get(3), 8, 0, HOPS_MAX);
+        Optional<Integer> loop =
+                parseNumberTruncatedToBits(place, "mcast6 loop", arguments.get(4), 8, 0, 1);
         if (group.isEmpty()) {
             place.error(
                     "mcast6 group %s is not a multicast address of link, site or organization, such"
@@ -202,7 +204,7 @@ final class LineMedia {
     }
 
     /** Requires scope 2, 4, 5 or 8, no flag other than "transient", and a non-zero group ID. */
-    private static boolean isValidGroup(Inet6Address address) {
+    private static boolean isValidMulticastGroup(Inet6Address address) {
         byte[] bytes = address.getAddress();
         int flags = (bytes[1] & 0xf0) >> 4;
         int scope = bytes[1] & 0x0f;
@@ -218,7 +220,7 @@ final class LineMedia {
 
     private Optional<Integer> parsePort(Place place, String text) {
         if (text.matches("[0-9]+")) {
-            return parseTruncated(place, "mcast6 port", text, 16, 1, 65535);
+            return parseNumberTruncatedToBits(place, "mcast6 port", text, 16, 1, 65535);
         }
         OptionalInt port = draft.hostFacts.servicePort(text);
         if (port.isEmpty()) {

@@ -21,7 +21,7 @@ final class ListMedia {
         this.draft = draft;
     }
 
-    void apply(Place place, Directive directive, String value) {
+    void parseValue(Place place, Directive directive, String value) {
         switch (directive) {
             case BCAST -> parseBcast(place, value);
             case SERIAL -> parseSerial(place, value);
@@ -34,12 +34,14 @@ final class ListMedia {
     private void parseBcast(Place place, String name) {
         int port = draft.portOfType.computeIfAbsent(Directive.BCAST, _ -> draft.udpport());
         if (InterfaceValidator.validate(draft, place, Directive.BCAST, name)) {
-            draft.hostFacts.networkInterface(name).ifPresent(i -> checkBroadcast(place, i));
+            draft.hostFacts
+                    .networkInterface(name)
+                    .ifPresent(i -> warnIfNoBroadcastAddress(place, i));
             draft.addMedium(place, new MediumConfig.Bcast(name, port));
         }
     }
 
-    private static void checkBroadcast(Place place, NetworkInterface networkInterface) {
+    private static void warnIfNoBroadcastAddress(Place place, NetworkInterface networkInterface) {
         if (!networkInterface.loopback()
                 && networkInterface.v4().stream().allMatch(v4 -> v4.broadcast().isEmpty())) {
             place.warn(
@@ -73,7 +75,7 @@ final class ListMedia {
 
     private void parsePing(Place place, String host) {
         Optional<Inet4Address> address = IpParser.resolveV4(host, draft.hostFacts);
-        if (address.isEmpty() && !acceptUnresolved(place, Directive.PING, host)) {
+        if (address.isEmpty() && !acceptUnresolvedHostName(place, Directive.PING, host)) {
             place.error(
                     "ping %s: unknown host%s",
                     ConfigText.quoted(host),
@@ -84,7 +86,7 @@ final class ListMedia {
     }
 
     /** Warns of a name that may resolve later; returns false if the text is not a name. */
-    static boolean acceptUnresolved(Place place, Directive directive, String host) {
+    static boolean acceptUnresolvedHostName(Place place, Directive directive, String host) {
         if (!IpParser.isHostName(host)) {
             return false;
         }
@@ -113,6 +115,6 @@ final class ListMedia {
             return false;
         }
         draft.pingNodes.putIfAbsent(ConfigText.lowerCase(name), draft.nodes.size());
-        return draft.tryCountNode(place);
+        return draft.countNodeAgainstLimit(place);
     }
 }

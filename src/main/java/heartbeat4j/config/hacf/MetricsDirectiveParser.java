@@ -59,12 +59,12 @@ public final class MetricsDirectiveParser {
     public static void validate(ConfigDraft draft, List<Group> groups) {
         if (draft.metrics.isPresent()) {
             Place place = draft.placeOf(Directive.METRICS);
-            checkAddress(place, draft.metrics.get(), draft.hostFacts.addresses());
-            checkNames(place, groups);
+            checkListenAddress(place, draft.metrics.get(), draft.hostFacts.addresses());
+            noteDuplicatePublicNames(place, groups);
         }
     }
 
-    private static void checkAddress(
+    private static void checkListenAddress(
             Place place, ListenAddress listen, List<HostAddress> hostAddresses) {
         InetAddress address = listen.address();
         if (address.isLoopbackAddress()) {
@@ -83,7 +83,7 @@ public final class MetricsDirectiveParser {
         }
     }
 
-    private static void checkNames(Place place, List<Group> groups) {
+    private static void noteDuplicatePublicNames(Place place, List<Group> groups) {
         Map<String, String> names = PublicNames.ofGroups(groups);
         groups.stream()
                 .filter(it -> !names.get(it.name().text()).equals(PublicNames.preferredName(it)))

@@ -33,7 +33,7 @@ public final class ResourceTimeoutParser {
                 DirectiveOptions.parse(place, DIRECTIVE, rest, List.of("start", "stop"));
         Map<Verb, Duration> limits = new EnumMap<>(Verb.class);
         for (Verb verb : VERBS) {
-            options.duration(verb.word(), TIMEOUT_MIN, TIMEOUT_MAX)
+            options.parseDuration(verb.word(), TIMEOUT_MIN, TIMEOUT_MAX)
                     .ifPresent(limit -> limits.put(verb, limit));
         }
         if (!options.isValid()) {
@@ -53,8 +53,8 @@ public final class ResourceTimeoutParser {
         Map<Target, Line> found = resolveTargets(targets);
         List<ResourceTimeout> timeouts = new ArrayList<>();
         for (Verb verb : VERBS) {
-            Map<ResourceKey, ResourceTimeout> all = timeouts(found, verb, true);
-            all.putAll(timeouts(found, verb, false));
+            Map<ResourceKey, ResourceTimeout> all = timeoutsByResource(found, verb, true);
+            all.putAll(timeoutsByResource(found, verb, false));
             timeouts.addAll(all.values());
         }
         return timeouts;
@@ -64,7 +64,7 @@ public final class ResourceTimeoutParser {
         Map<Target, Line> found = new LinkedHashMap<>();
         for (Line line : lines) {
             Optional<Line> earlier =
-                    targets.find(line.place(), line.name())
+                    targets.resolveOrReport(line.place(), line.name())
                             .map(target -> found.putIfAbsent(target, line));
             if (earlier.isPresent()) {
                 line.place()
@@ -80,7 +80,7 @@ public final class ResourceTimeoutParser {
     }
 
     /** A resource that several groups share gets the longest of their limits. */
-    private static Map<ResourceKey, ResourceTimeout> timeouts(
+    private static Map<ResourceKey, ResourceTimeout> timeoutsByResource(
             Map<Target, Line> found, Verb verb, boolean ofGroups) {
         Map<ResourceKey, ResourceTimeout> timeouts = new LinkedHashMap<>();
         for (Map.Entry<Target, Line> entry : found.entrySet()) {

@@ -40,7 +40,7 @@ public final class ScalarValues {
     }
 
     /** The constant that a validated value names, such as FENCE_ME for {@code fence-me}. */
-    public <E extends Enum<E>> Optional<E> choice(Directive directive, Class<E> type) {
+    public <E extends Enum<E>> Optional<E> enumValue(Directive directive, Class<E> type) {
         checkSyntax(directive, Syntax.TEXT);
         return text(directive)
                 .map(text -> Enum.valueOf(type, text.toUpperCase(Locale.ROOT).replace('-', '_')));

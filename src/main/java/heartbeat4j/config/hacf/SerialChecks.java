@@ -48,7 +48,7 @@ public final class SerialChecks {
                             "a serial link reaches one node, which does not forward; connect"
                                     + " all nodes by a network too");
         }
-        long bytes = heartbeatBytes(configuration);
+        long bytes = estimateHeartbeatBytes(configuration);
         long millisMin = Math.ceilDiv(bytes * BAUD_PER_BYTE * 1000, baud);
         if (configuration.timing().keepalive().toMillis() < millisMin) {
             draft.placeOf(Directive.SERIAL)
@@ -59,7 +59,7 @@ public final class SerialChecks {
         }
     }
 
-    private static long heartbeatBytes(Configuration configuration) {
+    private static long estimateHeartbeatBytes(Configuration configuration) {
         int nodes = configuration.nodes().size();
         int rowsMax =
                 configuration.groupMoves() == GroupMoves.TOGETHER

@@ -30,7 +30,7 @@ final class UnicastChecks {
 
     private UnicastChecks(ConfigDraft draft) {
         this.draft = draft;
-        if (draft.hostFacts.isNamedNode()) {
+        if (draft.hostFacts.isValidatingOwnNode()) {
             draft.hostFacts.addresses().forEach(own -> ownAddresses.add(own.address()));
         }
     }
@@ -39,11 +39,11 @@ final class UnicastChecks {
         boolean unicast = draft.isSet(Directive.UCAST) || draft.isSet(Directive.UCAST6);
         // A line with an error is missing from the media, and is already reported.
         if (unicast && draft.nodes.size() > 1 && !draft.problems.hasErrors(draft.file)) {
-            new UnicastChecks(draft).check();
+            new UnicastChecks(draft).checkPeersAreReached();
         }
     }
 
-    private void check() {
+    private void checkPeersAreReached() {
         boolean onlyUnicast = true;
         for (MediumConfig medium : draft.media) {
             if (medium instanceof MediumConfig.Ucast it) {
@@ -55,8 +55,8 @@ final class UnicastChecks {
                 onlyUnicast = false;
             }
         }
-        links.forEach(UnicastChecks::warnIfOnlyOwn);
-        int reached = reachedMax();
+        links.forEach(UnicastChecks::warnIfSendsOnlyToSelf);
+        int reached = reachablePeersMax();
         if (onlyUnicast && reached > 0 && reached < draft.nodes.size() - 1) {
             warnOfUnreachedMember(reached);
         }
@@ -79,7 +79,7 @@ final class UnicastChecks {
                 .add(address.map(InetAddress::getHostAddress).orElse(host));
     }
 
-    private static void warnIfOnlyOwn(String link, Destinations destinations) {
+    private static void warnIfSendsOnlyToSelf(String link, Destinations destinations) {
         if (destinations.others().isEmpty()) {
             destinations
                     .place()
@@ -95,7 +95,7 @@ final class UnicastChecks {
      * links are parallel networks that each list their members. Otherwise, each link may be a cable
      * to a different member.
      */
-    private int reachedMax() {
+    private int reachablePeersMax() {
         boolean parallel = links.values().stream().noneMatch(link -> link.own().isEmpty());
         var counts = links.values().stream().mapToInt(link -> link.others().size());
         return parallel ? counts.max().orElse(0) : counts.sum();

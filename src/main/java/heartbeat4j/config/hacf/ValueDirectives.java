@@ -54,7 +54,7 @@ final class ValueDirectives {
         this.media = new ListMedia(draft);
     }
 
-    void apply(Place place, Directive directive, String value) {
+    void parseValue(Place place, Directive directive, String value) {
         switch (directive) {
             case DEADTIME, DEADPING, INITDEAD, FENCE_DELAY -> parseTime(place, directive, value, 0);
             case KEEPALIVE, WARNTIME, CONN_LOGD_TIME, SCRIPT_TIMEOUT ->
@@ -105,7 +105,7 @@ final class ValueDirectives {
             case WITNESS -> parseWitness(place, value);
             case NODE -> parseNode(place, value);
             case ENV -> parseEnv(place, value);
-            case BCAST, SERIAL, PING, PING6 -> media.apply(place, directive, value);
+            case BCAST, SERIAL, PING, PING6 -> media.parseValue(place, directive, value);
             default -> throw new IllegalStateException("directive " + directive + " has no rule");
         }
     }
@@ -191,7 +191,7 @@ final class ValueDirectives {
                     "%s %s is not known%s",
                     directive,
                     ConfigText.quoted(value),
-                    ConfigText.nearest(value, known)
+                    ConfigText.closestMatch(value, known)
                             .map(suggestion -> ", did you mean \"" + suggestion + "\"?")
                             .orElse("; write one of " + String.join(", ", known)));
         }
@@ -228,7 +228,7 @@ final class ValueDirectives {
             place.warn("udpport %s is read as %d", ConfigText.quoted(value), port.value());
         }
         draft.hostFacts
-                .serviceOf(port.value())
+                .serviceOnPort(port.value())
                 .filter(service -> !service.equals("ha-cluster"))
                 .ifPresent(
                         s ->
@@ -326,7 +326,7 @@ final class ValueDirectives {
             place.error(
                     "node %s: a name has at most %d characters and no equals sign",
                     ConfigText.quoted(value), NodeName.LENGTH_MAX);
-        } else if (draft.tryCountNode(place)) {
+        } else if (draft.countNodeAgainstLimit(place)) {
             addNode(place, new NodeName(name));
         }
     }

@@ -41,7 +41,7 @@ public final class AddressReload {
                 .findFirst()
                 .flatMap(
                         fault ->
-                                removedAddress(running, next, host)
+                                firstRemovedUsableAddress(running, next, host)
                                         .map(old -> replacementError(old, fault.warning())));
     }
 
@@ -72,12 +72,13 @@ public final class AddressReload {
 
     private static List<Group> ownableGroups(Policy policy) {
         return policy.groups().stream()
-                .filter(group -> policy.candidates(group).contains(policy.self()))
+                .filter(group -> policy.allowedOwners(group).contains(policy.self()))
                 .toList();
     }
 
     /** The first virtual IP that the reload removes although this host can start it. */
-    private static Optional<Resource> removedAddress(Policy running, Policy next, HostFacts host) {
+    private static Optional<Resource> firstRemovedUsableAddress(
+            Policy running, Policy next, HostFacts host) {
         Set<ResourceKey> kept = resourceKeys(next);
         return ownableGroups(running).stream()
                 .flatMap(group -> group.resources().stream())

@@ -65,7 +65,7 @@ final class AddressWarnings {
             return;
         }
         Optional<FloatingAddress> parsed =
-                FloatingAddress.of(place, text, withPrimaryName(argument));
+                FloatingAddress.of(place, text, withPrimaryInterfaceName(argument));
         if (parsed.isEmpty()) {
             String cause =
                     "%s is not an %s address"
@@ -78,20 +78,20 @@ final class AddressWarnings {
         }
         virtualIps.add(parsed.get());
         checkNetmask(parsed.get());
-        checkAddressKind(parsed.get(), ConfigText.quoted(text));
+        checkIsHostAddress(parsed.get(), ConfigText.quoted(text));
         checkInterface(place, argument, text);
         checkDuplicate(parsed.get());
     }
 
     /** Reports a missing script, which may be a mistyped address or address script. */
     void reportMissingScript(Place place, Resource resource, String finding) {
-        String address = ConfigText.untilFirst("/", resource.text());
+        String address = ConfigText.beforeAnyOf("/", resource.text());
         if (LIKE_ADDRESS.matcher(resource.script()).matches()) {
             reportMalformed(
                     place, resource.text(), ConfigText.quoted(address) + " is not an IPv4 address");
         } else if (IpParser.parseV6(address).isPresent()
                 || LIKE_ADDRESS_SCRIPT.matcher(resource.script()).matches()) {
-            report(place, resource, finding, false);
+            warnAndRecordFault(place, resource, finding, false);
         } else {
             place.warn("%s", finding);
         }
@@ -108,10 +108,10 @@ final class AddressWarnings {
                                                 .noneMatch(own -> isInSubnet(own, it.address())))
                         .toList();
         List<InetAddress> unrouted =
-                host.unroutable(remote.stream().map(FloatingAddress::address).toList());
+                host.unroutableAddresses(remote.stream().map(FloatingAddress::address).toList());
         for (FloatingAddress address : remote) {
             if (unrouted.contains(address.address())
-                    && virtualIps.stream().noneMatch(other -> addsRoute(other, address))) {
+                    && virtualIps.stream().noneMatch(other -> providesRouteTo(other, address))) {
                 reportUnusable(
                         address.place(),
                         address.text(),
@@ -120,7 +120,7 @@ final class AddressWarnings {
         }
     }
 
-    private static boolean addsRoute(FloatingAddress other, FloatingAddress to) {
+    private static boolean providesRouteTo(FloatingAddress other, FloatingAddress to) {
         return !other.argument().interfaceName().isEmpty()
                 && other.prefix().isPresent()
                 && Netmasks.isSameNetwork(other.address(), to.address(), other.prefix().getAsInt());
@@ -135,25 +135,28 @@ final class AddressWarnings {
     }
 
     private void reportFault(Place place, String resource, String cause, boolean malformed) {
-        report(
+        warnAndRecordFault(
                 place,
                 Resource.parse(resource),
                 ConfigText.quoted(resource) + ": " + cause,
                 malformed);
     }
 
-    private void report(Place place, Resource resource, String text, boolean malformed) {
+    private void warnAndRecordFault(
+            Place place, Resource resource, String text, boolean malformed) {
         place.warn("%s", text);
         var warning = new Problem(place.file(), place.line(), Severity.WARNING, text);
         faults.add(new AddressFault(resource, warning, malformed));
     }
 
     /** Replaces an alternative interface name by the primary one, which the kernel reports. */
-    private AddressArgument withPrimaryName(AddressArgument argument) {
-        return primaryName(argument.interfaceName()).map(argument::withInterface).orElse(argument);
+    private AddressArgument withPrimaryInterfaceName(AddressArgument argument) {
+        return primaryInterfaceName(argument.interfaceName())
+                .map(argument::withInterface)
+                .orElse(argument);
     }
 
-    private Optional<String> primaryName(String name) {
+    private Optional<String> primaryInterfaceName(String name) {
         return name.isEmpty()
                 ? Optional.empty()
                 : primaryNames.computeIfAbsent(
@@ -182,7 +185,7 @@ final class AddressWarnings {
     }
 
     /** Warns about addresses at which no host can be reached. */
-    private void checkAddressKind(FloatingAddress floating, String quotedResource) {
+    private void checkIsHostAddress(FloatingAddress floating, String quotedResource) {
         InetAddress address = floating.address();
         Place place = floating.place();
         boolean leadingZeros =
@@ -244,7 +247,7 @@ final class AddressWarnings {
             reportUnusable(
                     place, text, ConfigText.quoted(broadcast) + " is not a broadcast address");
         }
-        if (name.isEmpty() || primaryName(name).isPresent()) {
+        if (name.isEmpty() || primaryInterfaceName(name).isPresent()) {
             return;
         }
         List<String> known =

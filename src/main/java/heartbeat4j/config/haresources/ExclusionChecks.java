@@ -31,15 +31,15 @@ final class ExclusionChecks {
 
     void checkGroup(Place place, Group group) {
         if (draft.nodes.size() > 1) {
-            group.resources().forEach(resource -> check(new Line(place, group), resource));
+            group.resources().forEach(resource -> checkResource(new Line(place, group), resource));
         }
     }
 
-    private void check(Line line, Resource resource) {
+    private void checkResource(Line line, Resource resource) {
         ResourceIdentity identity = ResourceIdentity.of(resource);
         String quotedResource = ConfigText.quoted(resource.text());
         Map<NodeName, Line> earlier = uses.computeIfAbsent(identity, _ -> new LinkedHashMap<>());
-        Line sameNode = earlier.get(line.group().preferred());
+        Line sameNode = earlier.get(line.group().preferredNode());
         if (sameNode != null) {
             if (identity.kind() != Kind.ADDRESS
                     && identity.kind() != Kind.STATELESS
@@ -48,13 +48,13 @@ final class ExclusionChecks {
             }
         } else if (identity.kind() == Kind.STORAGE) {
             if (earlier.isEmpty()) {
-                warnIfUnprotected(line.place(), quotedResource);
+                warnIfStorageUnfenced(line.place(), quotedResource);
             } else {
                 warnOfStorageOnTwoNodes(
                         line.place(), earlier.values().iterator().next(), quotedResource);
             }
         }
-        earlier.putIfAbsent(line.group().preferred(), line);
+        earlier.putIfAbsent(line.group().preferredNode(), line);
     }
 
     private void checkSharedResource(Line line, Line first, String quotedResource) {
@@ -85,8 +85,8 @@ final class ExclusionChecks {
                                 .toList());
     }
 
-    private void warnIfUnprotected(Place place, String quotedResource) {
-        if (draft.guarantee().protectsStorage()) {
+    private void warnIfStorageUnfenced(Place place, String quotedResource) {
+        if (draft.exclusionGuarantee().protectsStorage()) {
             return;
         }
         List<String> nodes = draft.nodesWithoutFenceDevice().stream().map(NodeName::text).toList();
@@ -102,6 +102,6 @@ final class ExclusionChecks {
         place.warn(
                 "storage resource %s is also in line %d, which belongs to %s: it will be active on"
                         + " both nodes, even with fencing; give both lines to one node",
-                quotedResource, other.place().line(), other.group().preferred());
+                quotedResource, other.place().line(), other.group().preferredNode());
     }
 }

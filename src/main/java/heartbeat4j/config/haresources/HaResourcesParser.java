@@ -39,7 +39,7 @@ public final class HaResourcesParser {
         String text = parser.stripCarriageReturns(rawText);
         parser.checkNodeNames(ConfigText.splitLines(text));
         parser.readGroups(text);
-        parser.warnings.finish(parser.groups);
+        parser.warnings.runWholeFileChecks(parser.groups);
         return List.copyOf(parser.groups);
     }
 
@@ -69,17 +69,17 @@ public final class HaResourcesParser {
             if (line.isEmpty() || line.startsWith("#")) {
                 continue;
             }
-            Typography.warn(
-                    draft.problems.at(file, piece.line()), ConfigText.untilFirst("#", line));
+            Typography.warnOfTypographicCharacter(
+                    draft.problems.at(file, piece.line()), ConfigText.beforeAnyOf("#", line));
             checkNodeNames(piece, ConfigText.firstWord(line));
-            while (i + 1 < pieces.size() && isContinued(pieces.get(i))) {
+            while (i + 1 < pieces.size() && hasLineContinuation(pieces.get(i))) {
                 i++;
             }
         }
     }
 
     /** Heartbeat tests the second-to-last character, whatever the last one is. */
-    private static boolean isContinued(Piece piece) {
+    private static boolean hasLineContinuation(Piece piece) {
         int length = piece.text().length();
         return length > 1 && piece.text().charAt(length - 2) == '\\';
     }
@@ -149,7 +149,7 @@ public final class HaResourcesParser {
     }
 
     private String stripFirstLineComment(Place place, String physical, boolean hasNextLine) {
-        String line = ConfigText.untilFirst("#\0", physical);
+        String line = ConfigText.beforeAnyOf("#\0", physical);
         boolean comment = line.length() < physical.length();
         boolean onlyComment = ConfigText.withoutLeadingWhitespace(line).isEmpty();
         if (comment && !onlyComment && hasNextLine && physical.endsWith("\\")) {

@@ -70,11 +70,12 @@ final class OwnAddresses {
     }
 
     private void addUnicastDestination(String networkInterface, InetAddress address) {
-        unicast.computeIfAbsent(primaryName(networkInterface), _ -> new HashSet<>()).add(address);
+        unicast.computeIfAbsent(primaryInterfaceName(networkInterface), _ -> new HashSet<>())
+                .add(address);
     }
 
     /** Resolves an alternative interface name to the primary one. */
-    private String primaryName(String networkInterface) {
+    private String primaryInterfaceName(String networkInterface) {
         return primaryNames.computeIfAbsent(
                 networkInterface,
                 name ->
@@ -104,17 +105,17 @@ final class OwnAddresses {
         }
         Optional<HostAddress> hostAddress =
                 Optional.ofNullable(localByAddress.get(address.address()));
-        Optional<String> link = linkTo(address.address());
+        Optional<String> link = unicastLinkTo(address.address());
         if (link.isPresent()) {
             checkUnicastDestination(address, hostAddress, link.get());
         } else if (hostAddress.isPresent()) {
-            checkPresentAddress(address, hostAddress.get());
+            checkLocallyAssignedAddress(address, hostAddress.get());
         } else {
             checkStaticConfiguration(address);
         }
     }
 
-    private Optional<String> linkTo(InetAddress address) {
+    private Optional<String> unicastLinkTo(InetAddress address) {
         return unicast.entrySet().stream()
                 .filter(link -> link.getValue().contains(address))
                 .map(Map.Entry::getKey)
@@ -125,12 +126,12 @@ final class OwnAddresses {
     private void checkUnicastDestination(
             FloatingAddress address, Optional<HostAddress> hostAddress, String link) {
         String line = "the unicast line for %s in ha.cf".formatted(link);
-        if (hostAddress.filter(p -> p.first() || isOnlyPermanentCandidate(p)).isPresent()) {
+        if (hostAddress.filter(p -> p.first() || hasNoOtherPermanentAddress(p)).isPresent()) {
             address.place()
                     .error(
                             "%s is this host's own address, according to %s%s",
                             address, line, OFF_THE_NETWORK);
-        } else if (hostAddress.isEmpty() && !reachesAllWithout(link)) {
+        } else if (hostAddress.isEmpty() && !reachesPeersWithoutVirtualIps(link)) {
             address.place()
                     .error(
                             "%s is another node's own address, according to %s%s",
@@ -145,7 +146,7 @@ final class OwnAddresses {
     }
 
     /** Whether the interface has no other address that could be the host's permanent one. */
-    private boolean isOnlyPermanentCandidate(HostAddress hostAddress) {
+    private boolean hasNoOtherPermanentAddress(HostAddress hostAddress) {
         return localAddresses.stream()
                 .filter(a -> a.networkInterface().equals(hostAddress.networkInterface()))
                 .filter(a -> a.address().getClass() == hostAddress.address().getClass())
@@ -153,7 +154,7 @@ final class OwnAddresses {
     }
 
     /** Whether the link has a destination other than a virtual IP for every peer. */
-    private boolean reachesAllWithout(String link) {
+    private boolean reachesPeersWithoutVirtualIps(String link) {
         long others =
                 unicast.get(link).stream()
                         .filter(a -> !floating.contains(a))
@@ -162,12 +163,13 @@ final class OwnAddresses {
         return others >= draft.nodes.size() - 1;
     }
 
-    private void checkPresentAddress(FloatingAddress address, HostAddress hostAddress) {
-        Optional<String> file = settings.fileOf(address.address());
+    private void checkLocallyAssignedAddress(FloatingAddress address, HostAddress hostAddress) {
+        Optional<String> file = settings.fileThatAssigns(address.address());
         String configuredInterface = address.argument().interfaceName();
         boolean sameInterface =
                 configuredInterface.isEmpty()
-                        || primaryName(configuredInterface).equals(hostAddress.networkInterface());
+                        || primaryInterfaceName(configuredInterface)
+                                .equals(hostAddress.networkInterface());
         if (file.isPresent() && hostAddress.first() && sameInterface) {
             address.place()
                     .error(
@@ -176,8 +178,8 @@ final class OwnAddresses {
         } else if (file.isPresent()) {
             warnAssignedAtBoot(address, file.get());
         } else if (sameInterface
-                && carriesLink(hostAddress)
-                && isOnlyPermanentCandidate(hostAddress)) {
+                && isOnHeartbeatInterface(hostAddress)
+                && hasNoOtherPermanentAddress(hostAddress)) {
             address.place()
                     .warn(
                             "%s is the only address of %s, which carries heartbeats. If it is"
@@ -188,10 +190,13 @@ final class OwnAddresses {
         }
     }
 
-    private boolean carriesLink(HostAddress hostAddress) {
+    private boolean isOnHeartbeatInterface(HostAddress hostAddress) {
         return draft.media.stream()
                 .flatMap(medium -> medium.link().stream())
-                .anyMatch(link -> primaryName(link.text()).equals(hostAddress.networkInterface()));
+                .anyMatch(
+                        link ->
+                                primaryInterfaceName(link.text())
+                                        .equals(hostAddress.networkInterface()));
     }
 
     private static void warnAssignedAtBoot(FloatingAddress address, String file) {
@@ -203,7 +208,7 @@ final class OwnAddresses {
     }
 
     private void checkStaticConfiguration(FloatingAddress address) {
-        Optional<String> file = settings.fileOf(address.address());
+        Optional<String> file = settings.fileThatAssigns(address.address());
         Optional<NodeName> node =
                 draft.nodes.stream()
                         .filter(n -> settings.hasHostName(address.address(), n.text()))

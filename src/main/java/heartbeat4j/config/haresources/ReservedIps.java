@@ -17,13 +17,13 @@ final class ReservedIps {
         this.host = host;
     }
 
-    void check(Place place, Resource resource) {
+    void warnIfSecondReservedIp(Place place, Resource resource) {
         if (!resource.script().equals("floatip")) {
             return;
         }
         String file =
                 resource.arguments().isEmpty()
-                        ? host.directory() + "/floatip.conf"
+                        ? host.configDirectory() + "/floatip.conf"
                         : resource.arguments().getFirst();
         String text =
                 host.fileKind(file) == HostFacts.FileKind.PLAIN

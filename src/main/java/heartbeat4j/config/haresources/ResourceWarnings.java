@@ -81,15 +81,15 @@ final class ResourceWarnings {
                     quotedResource);
             return;
         }
-        if (prerequisites.isBuiltIn(resource)) {
+        if (prerequisites.isBuiltInLoadBalancer(resource)) {
             return;
         }
-        List<String> missing = prerequisites.missingFiles(resource);
+        List<String> missing = prerequisites.describeMissingFiles(resource);
         missing.forEach(finding -> addresses.reportMissingScript(place, resource, finding));
         Optional<String> path = prerequisites.scriptPath(resource);
         if (path.isEmpty()) {
             if (missing.isEmpty() && AgentAdapter.named(script).isEmpty()) {
-                units.unitOf(resource).ifPresent(unit -> checkUnit(place, unit));
+                units.unitOf(resource).ifPresent(unit -> warnIfUnitStartsAtBoot(place, unit));
             }
         } else if (checked.add(script)) {
             SafeFiles.warnIfUnsafe(host, place, path.get(), true);
@@ -98,13 +98,13 @@ final class ResourceWarnings {
                     .ifPresent(_ -> checkLeaseSupport(place, script, path.get()));
         }
         if (script.equals("Filesystem") && resource.arguments().size() > 1) {
-            checkUnit(place, SystemdUnits.mountUnit(resource.arguments().get(1)));
+            warnIfUnitStartsAtBoot(place, SystemdUnits.mountUnitName(resource.arguments().get(1)));
         }
         if (script.equals("OCF") && missing.isEmpty() && path.isPresent() && host.areFilesKnown()) {
             agents.checkParameters(place, resource);
         }
         agents.checkPortblock(place, resource);
-        reservedIps.check(place, resource);
+        reservedIps.warnIfSecondReservedIp(place, resource);
         if (script.startsWith("IPv6addr") && resource.arguments().size() != 1) {
             place.warn(
                     "%s: \"::\" separates arguments; write the IPv6 address in full",
@@ -122,14 +122,14 @@ final class ResourceWarnings {
         }
         for (Resource resource : group.resources()) {
             for (Capability capability : Capability.neededBy(resource)) {
-                if (needed.add(capability) && host.lacks(capability)) {
+                if (needed.add(capability) && host.lacksCapability(capability)) {
                     place.warn("%s", capability.missingMessage());
                 }
             }
         }
     }
 
-    private void checkUnit(Place place, String unit) {
+    private void warnIfUnitStartsAtBoot(Place place, String unit) {
         if (checked.add(unit)) {
             bootServices.bootStartWarning(unit).ifPresent(finding -> place.warn("%s", finding));
         }
@@ -139,7 +139,7 @@ final class ResourceWarnings {
     private void checkLeaseSupport(Place place, String script, String path) {
         boolean leaseEnabled = !(draft.lease instanceof AddressLease.Off);
         if (leaseEnabled
-                && host.resourceScript(script)
+                && host.readResourceScript(script)
                         .filter(t -> !t.contains(LEASE_VARIABLE_PREFIX))
                         .isPresent()) {
             place.warn(
@@ -150,7 +150,7 @@ final class ResourceWarnings {
     }
 
     /** Runs the checks that need the whole file. */
-    void finish(List<Group> groups) {
+    void runWholeFileChecks(List<Group> groups) {
         checkOverlappingGroups(groups);
         OwnAddresses.check(draft, addresses.virtualIps());
         addresses.checkRoutes();

@@ -45,9 +45,9 @@ public final class AgentChecks {
     }
 
     /** What is missing for a Heartbeat script name that maps to an OCF agent. */
-    List<String> findMissing(Resource resource, AgentAdapter adapter) {
+    List<String> findMissingPrerequisites(Resource resource, AgentAdapter adapter) {
         List<String> findings = new ArrayList<>();
-        if (adapter.translate(resource.arguments()).isEmpty()) {
+        if (adapter.toOcfArguments(resource.arguments()).isEmpty()) {
             findings.add(
                     "%s has a wrong number of arguments; write %s"
                             .formatted(ConfigText.quoted(resource.text()), adapter.usage()));
@@ -62,7 +62,7 @@ public final class AgentChecks {
     }
 
     /** What is missing for {@code OCF::[provider::]type::instance}. */
-    Optional<String> findMissing(Resource resource) {
+    Optional<String> findMissingPrerequisites(Resource resource) {
         String quotedResource = ConfigText.quoted(resource.text());
         Optional<String> file = parameterFile(resource);
         if (file.isEmpty()) {
@@ -88,7 +88,7 @@ public final class AgentChecks {
         }
         String type = arguments.get(arguments.size() - 2);
         return Optional.of(
-                "%s/conf/OCF/%s/%s".formatted(host.directory(), type, arguments.getLast()));
+                "%s/conf/OCF/%s/%s".formatted(host.configDirectory(), type, arguments.getLast()));
     }
 
     /** Checks the parameter file of an OCF resource whose agent and file both exist. */
@@ -131,7 +131,7 @@ public final class AgentChecks {
     }
 
     private void checkParameters(Place place, String agent, String file, String text) {
-        Optional<AgentInterface> metadata = host.agentInterface(agent, List.of("meta-data"));
+        Optional<AgentInterface> metadata = host.queryAgentMetadata(agent, List.of("meta-data"));
         if (metadata.isEmpty()) {
             return;
         }

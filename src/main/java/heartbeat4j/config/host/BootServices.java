@@ -42,8 +42,8 @@ public final class BootServices {
                 fileNames(linkDirectory).forEach(name -> enabledUnits.put(name, linkDirectory));
             }
         }
-        readLinks(SystemdUnits.LOCAL_DIRECTORY);
-        readLinks("/run/systemd/generator");
+        readDependencyLinks(SystemdUnits.LOCAL_DIRECTORY);
+        readDependencyLinks("/run/systemd/generator");
         for (int level = 2; level <= 5; level++) {
             for (String linkDirectory :
                     List.of("/etc/rc" + level + ".d", "/etc/rc.d/rc" + level + ".d")) {
@@ -55,7 +55,7 @@ public final class BootServices {
         }
     }
 
-    private void readLinks(String directory) {
+    private void readDependencyLinks(String directory) {
         for (String path : host.filesIn(directory)) {
             Matcher dependencies = DEPENDENCIES.matcher(path);
             if (dependencies.matches()) {
@@ -75,7 +75,7 @@ public final class BootServices {
 
     /** The warning for a service or unit that starts at boot; empty if it does not. */
     public Optional<String> bootStartWarning(String service) {
-        String unit = SystemdUnits.withType(service);
+        String unit = SystemdUnits.withUnitSuffix(service);
         if (units.isMasked(unit)) {
             return Optional.empty();
         }
@@ -86,9 +86,12 @@ public final class BootServices {
         if (!units.isInstalled(unit)) {
             return Optional.empty();
         }
-        return chainTo(units.resolveAlias(unit), new HashSet<>())
+        return dependencyChainTo(units.resolveAlias(unit), new HashSet<>())
                 .filter(chain -> chain.size() > 1)
-                .map(chain -> formatWarning(service, String.join(" > ", chain), remedy(chain)));
+                .map(
+                        chain ->
+                                formatWarning(
+                                        service, String.join(" > ", chain), remedyForChain(chain)));
     }
 
     private static String formatWarning(String service, String cause, String remedy) {
@@ -105,15 +108,16 @@ public final class BootServices {
     }
 
     /** The units from a boot target to this one, each of which starts the next. */
-    private Optional<List<String>> chainTo(String unit, Set<String> visited) {
+    private Optional<List<String>> dependencyChainTo(String unit, Set<String> visited) {
         if (BOOT_TARGET.matcher(unit).matches()) {
             return Optional.of(List.of(unit));
         }
         if (!visited.add(unit) || units.isMasked(unit)) {
             return Optional.empty();
         }
-        for (String starter : host.unitStarters(unit).orElseGet(() -> startersOnDisk(unit))) {
-            Optional<List<String>> found = chainTo(starter, visited);
+        for (String starter :
+                host.activatingUnits(unit).orElseGet(() -> activatingUnitsOnDisk(unit))) {
+            Optional<List<String>> found = dependencyChainTo(starter, visited);
             if (found.isPresent()) {
                 List<String> chain = new ArrayList<>(found.get());
                 chain.add(unit);
@@ -127,7 +131,7 @@ public final class BootServices {
      * The units that may start this one, according to the files: those that link to it, and the
      * socket, timer, path or automount unit of the same name.
      */
-    private List<String> startersOnDisk(String unit) {
+    private List<String> activatingUnitsOnDisk(String unit) {
         List<String> starters = new ArrayList<>(linkedBy.getOrDefault(unit, List.of()));
         String stem = unit.substring(0, unit.lastIndexOf('.') + 1);
         if (unit.endsWith(".service")) {
@@ -138,7 +142,7 @@ public final class BootServices {
         return starters;
     }
 
-    private String remedy(List<String> chain) {
+    private String remedyForChain(List<String> chain) {
         String first = chain.get(1);
         if (enabledUnits.containsKey(first)) {
             return disableHint(first);

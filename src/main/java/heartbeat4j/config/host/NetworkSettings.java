@@ -83,7 +83,7 @@ public final class NetworkSettings {
     }
 
     private void parseHostsLine(String line) {
-        List<String> tokens = ConfigText.splitWords(ConfigText.untilFirst("#", line));
+        List<String> tokens = ConfigText.splitWords(ConfigText.beforeAnyOf("#", line));
         if (tokens.size() > 1) {
             List<String> hostNames =
                     tokens.subList(1, tokens.size()).stream().map(ConfigText::lowerCase).toList();
@@ -96,7 +96,7 @@ public final class NetworkSettings {
     }
 
     /** The file that assigns the address to this host; empty if none does. */
-    public Optional<String> fileOf(InetAddress address) {
+    public Optional<String> fileThatAssigns(InetAddress address) {
         return Optional.ofNullable(addresses.get(address));
     }
 

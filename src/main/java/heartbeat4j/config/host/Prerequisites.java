@@ -43,7 +43,7 @@ public final class Prerequisites {
         Prerequisites prerequisites = new Prerequisites(host);
         Map<String, Set<GroupName>> missing = new LinkedHashMap<>();
         for (Group group : policy.groups()) {
-            if (policy.candidates(group).contains(policy.self())) {
+            if (policy.allowedOwners(group).contains(policy.self())) {
                 for (String finding : prerequisites.findMissing(group, isMissing)) {
                     missing.computeIfAbsent(finding, _ -> new LinkedHashSet<>()).add(group.name());
                 }
@@ -57,7 +57,7 @@ public final class Prerequisites {
         boolean afterStorage = false;
         for (Resource resource : group.resources()) {
             if (!(afterStorage && linksToMissingFile(resource))) {
-                findings.addAll(missingFiles(resource));
+                findings.addAll(describeMissingFiles(resource));
             }
             Capability.neededBy(resource).stream()
                     .filter(isMissing)
@@ -73,13 +73,15 @@ public final class Prerequisites {
      */
     private boolean linksToMissingFile(Resource resource) {
         List<String> paths = new ArrayList<>();
-        paths.add(host.directory() + "/resource.d/" + resource.script());
+        paths.add(host.configDirectory() + "/resource.d/" + resource.script());
         paths.add("/etc/init.d/" + resource.script());
         agents.parameterFile(resource).ifPresent(paths::add);
         return paths.stream()
                 .anyMatch(
                         path ->
-                                host.entry(path).filter(HostFacts.Entry::isLink).isPresent()
+                                host.directoryEntry(path)
+                                                .filter(HostFacts.Entry::isLink)
+                                                .isPresent()
                                         && host.fileKind(path) == HostFacts.FileKind.MISSING);
     }
 
@@ -88,22 +90,22 @@ public final class Prerequisites {
     }
 
     /** Whether the resource is the daemon's built-in load balancer. */
-    public boolean isBuiltIn(Resource resource) {
+    public boolean isBuiltInLoadBalancer(Resource resource) {
         return resource.script().equals("director")
                 || (resource.script().equals("ldirectord") && scriptPath(resource).isEmpty());
     }
 
-    public List<String> missingFiles(Resource resource) {
-        if (isBuiltIn(resource)) {
+    public List<String> describeMissingFiles(Resource resource) {
+        if (isBuiltInLoadBalancer(resource)) {
             return List.of();
         }
         if (scriptPath(resource).isPresent()) {
             boolean agent = resource.script().equals("OCF") && host.areFilesKnown();
-            return agent ? agents.findMissing(resource).stream().toList() : List.of();
+            return agent ? agents.findMissingPrerequisites(resource).stream().toList() : List.of();
         }
         Optional<AgentAdapter> adapter = AgentAdapter.named(resource.script());
         if (adapter.isPresent()) {
-            return agents.findMissing(resource, adapter.get());
+            return agents.findMissingPrerequisites(resource, adapter.get());
         }
         Optional<String> unit = units.unitOf(resource);
         if (unit.isPresent()) {
@@ -112,7 +114,7 @@ public final class Prerequisites {
         return List.of(
                 ("there is no executable script %s in resource.d or /etc/init.d;"
                                 + " starting this resource fails%s")
-                        .formatted(ConfigText.quoted(resource.script()), hint(resource)));
+                        .formatted(ConfigText.quoted(resource.script()), ipv6SyntaxHint(resource)));
     }
 
     private Optional<String> unitProblem(String unit) {
@@ -134,8 +136,8 @@ public final class Prerequisites {
     }
 
     /** The colons of a bare IPv6 address are taken for argument separators. */
-    private static String hint(Resource resource) {
-        String address = ConfigText.untilFirst("/", resource.text());
+    private static String ipv6SyntaxHint(Resource resource) {
+        String address = ConfigText.beforeAnyOf("/", resource.text());
         return IpParser.parseV6(address).isPresent()
                 ? "; write IPv6addr:: before an IPv6 address"
                 : "";

@@ -13,7 +13,7 @@ public final class SafeFiles {
      * @param executed whether the file is executed rather than only read
      */
     public static void warnIfUnsafe(HostFacts host, Place place, String path, boolean executed) {
-        if (!host.isHidden(path) && host.user(host.daemonUser()).isPresent()) {
+        if (!host.isPathInaccessible(path) && host.user(host.daemonUser()).isPresent()) {
             SafeProgram.check(host, host.daemonUser(), path, executed)
                     .errors()
                     .forEach(error -> place.warn("%s", error));

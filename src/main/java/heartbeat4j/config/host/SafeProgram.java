@@ -54,14 +54,14 @@ public final class SafeProgram {
     public static Verdict check(HostFacts host, String user, String path, boolean executed) {
         SafeProgram walk = new SafeProgram(host, user, host.user(user).orElseThrow(), path);
         if (host.areFilesKnown()) {
-            walk.walk(executed);
+            walk.checkPathComponents(executed);
         }
         return new Verdict(List.copyOf(walk.errors), List.copyOf(walk.warnings));
     }
 
-    private void walk(boolean executed) {
-        Optional<Entry> entry = host.entry("/");
-        remainingComponents.addAll(parts(path));
+    private void checkPathComponents(boolean executed) {
+        Optional<Entry> entry = host.directoryEntry("/");
+        remainingComponents.addAll(pathComponents(path));
         entry.ifPresent(root -> checkWriteAccess("/", root));
         Entry directory = entry.orElse(Entry.ROOT_DIRECTORY);
         while (!remainingComponents.isEmpty()) {
@@ -73,19 +73,20 @@ public final class SafeProgram {
                 errors.add(
                         ("user %s cannot access %s; move the command to a directory such as"
                                         + " /usr/local/bin")
-                                .formatted(userName, printable(orRoot(currentPath))));
+                                .formatted(userName, printable(rootIfEmpty(currentPath))));
                 return;
             }
             String name = remainingComponents.removeFirst();
             if (name.equals("..")) {
                 currentPath = currentPath.substring(0, Math.max(0, currentPath.lastIndexOf('/')));
-                directory = host.entry(orRoot(currentPath)).orElse(Entry.ROOT_DIRECTORY);
+                directory =
+                        host.directoryEntry(rootIfEmpty(currentPath)).orElse(Entry.ROOT_DIRECTORY);
                 continue;
             }
-            Optional<Entry> next = host.entry(currentPath + "/" + name);
+            Optional<Entry> next = host.directoryEntry(currentPath + "/" + name);
             if (next.isEmpty()) {
-                if (!host.isHidden(currentPath + "/" + name)) {
-                    errors.add(missingMessage(currentPath + "/" + name));
+                if (!host.isPathInaccessible(currentPath + "/" + name)) {
+                    errors.add(missingPathMessage(currentPath + "/" + name));
                 }
                 return;
             }
@@ -95,20 +96,20 @@ public final class SafeProgram {
                 return;
             }
         }
-        checkProgram(directory, executed);
+        checkFileTypeAndMode(directory, executed);
     }
 
-    private static List<String> parts(String path) {
+    private static List<String> pathComponents(String path) {
         return Arrays.stream(path.split("/"))
                 .filter(part -> !part.isEmpty() && !part.equals("."))
                 .toList();
     }
 
-    private static String orRoot(String directory) {
+    private static String rootIfEmpty(String directory) {
         return directory.isEmpty() ? "/" : directory;
     }
 
-    private String missingMessage(String entryPath) {
+    private String missingPathMessage(String entryPath) {
         return entryPath.equals(path)
                 ? "%s does not exist".formatted(printable(path))
                 : "%s does not exist: there is no %s"
@@ -126,15 +127,15 @@ public final class SafeProgram {
             linksFollowed++;
             // A link has no permissions, but in a sticky directory its owner can replace it.
             if (shared && !hasTrustedOwner(next)) {
-                errors.add(ownerMessage(nextPath, next));
+                errors.add(untrustedOwnerMessage(nextPath, next));
             }
-            List<String> target = parts(next.target());
+            List<String> target = pathComponents(next.target());
             for (int i = target.size() - 1; i >= 0; i--) {
                 remainingComponents.addFirst(target.get(i));
             }
             if (next.target().startsWith("/")) {
                 currentPath = "";
-                return host.entry("/").orElse(Entry.ROOT_DIRECTORY);
+                return host.directoryEntry("/").orElse(Entry.ROOT_DIRECTORY);
             }
             return directory;
         }
@@ -145,7 +146,7 @@ public final class SafeProgram {
                     "other users can create files in %s: if %s is ever deleted, they can"
                                     .formatted(
                                             printable(
-                                                    orRoot(
+                                                    rootIfEmpty(
                                                             nextPath.substring(
                                                                     0, nextPath.lastIndexOf('/')))),
                                             printable(nextPath))
@@ -161,7 +162,7 @@ public final class SafeProgram {
     /** Reports who else can modify an entry; a sticky directory protects its contents. */
     private void checkWriteAccess(String entryPath, Entry entry) {
         if (!hasTrustedOwner(entry)) {
-            errors.add(ownerMessage(entryPath, entry));
+            errors.add(untrustedOwnerMessage(entryPath, entry));
         }
         boolean sticky = entry.isDirectory() && (entry.mode() & STICKY) != 0;
         // A group named after the user is assumed to be a private group, as on most systems.
@@ -182,7 +183,7 @@ public final class SafeProgram {
         }
     }
 
-    private String ownerMessage(String entryPath, Entry entry) {
+    private String untrustedOwnerMessage(String entryPath, Entry entry) {
         return ("%s is owned by user %s, who could use it to run commands as %s; run \"chown"
                         + " %sroot %s\", or move the command to /usr/local/sbin")
                 .formatted(
@@ -197,7 +198,7 @@ public final class SafeProgram {
         return ConfigText.printable(CommandText.quotedForShell(path));
     }
 
-    private void checkProgram(Entry file, boolean executed) {
+    private void checkFileTypeAndMode(Entry file, boolean executed) {
         if (!file.isFile()) {
             errors.add("%s is not a file".formatted(printable(path)));
         } else if (executed && !user.mayExecute(file)) {

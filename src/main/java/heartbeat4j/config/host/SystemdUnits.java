@@ -40,11 +40,12 @@ public final class SystemdUnits {
         if (!resource.arguments().isEmpty() || !NAME.matcher(name).matches()) {
             return Optional.empty();
         }
-        return Optional.of(withType(name)).filter(unit -> unit.equals(name) || isInstalled(unit));
+        return Optional.of(withUnitSuffix(name))
+                .filter(unit -> unit.equals(name) || isInstalled(unit));
     }
 
     /** The mount unit of a directory, as {@code systemd-escape --path} names it. */
-    public static String mountUnit(String directory) {
+    public static String mountUnitName(String directory) {
         String path = directory.replaceAll("/+", "/").replaceAll("^/|/$", "");
         return ESCAPED.matcher(path)
                         .replaceAll(it -> "\\\\x%02x".formatted((int) it.group().charAt(0)))
@@ -52,12 +53,12 @@ public final class SystemdUnits {
                 + ".mount";
     }
 
-    static String withType(String name) {
+    static String withUnitSuffix(String name) {
         return TYPED.matcher(name).matches() ? name : name + SERVICE;
     }
 
     boolean isSystemdRunning() {
-        return host.entry("/run/systemd/system").isPresent();
+        return host.directoryEntry("/run/systemd/system").isPresent();
     }
 
     boolean isInstalled(String unit) {
@@ -81,7 +82,7 @@ public final class SystemdUnits {
         return Stream.of(unit, unit.replaceFirst("@.*\\.", "@."))
                 .distinct()
                 .flatMap(name -> DIRECTORIES.stream().map(directory -> directory + "/" + name))
-                .flatMap(path -> host.entry(path).stream())
+                .flatMap(path -> host.directoryEntry(path).stream())
                 .findFirst();
     }
 }

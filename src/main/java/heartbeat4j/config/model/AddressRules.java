@@ -37,7 +37,7 @@ public record AddressRules(
     }
 
     /** The default probe duration, which fits into the second half of deadtime. */
-    public static Duration defaultProbe(Duration deadtime) {
+    public static Duration defaultProbeDuration(Duration deadtime) {
         Duration part = Durations.divide(Durations.multiply(deadtime, 2), 5);
         return part.compareTo(PROBE_DEFAULT) < 0 ? part : PROBE_DEFAULT;
     }

@@ -48,13 +48,14 @@ public record AgentAdapter(String type, String instance, int required, List<Stri
     }
 
     /** The arguments for the script {@code OCF}, without the action; empty if these do not fit. */
-    public Optional<List<String>> translate(List<String> arguments) {
+    public Optional<List<String>> toOcfArguments(List<String> arguments) {
         boolean oneList = type.equals("AudibleAlarm") && !arguments.isEmpty();
         List<String> values = oneList ? List.of(String.join(" ", arguments)) : arguments;
         if (values.size() < required || values.size() > parameters.size()) {
             return Optional.empty();
         }
-        List<String> translated = new ArrayList<>(List.of("--parameters", type, instance(values)));
+        List<String> translated =
+                new ArrayList<>(List.of("--parameters", type, expandInstanceName(values)));
         for (int i = 0; i < values.size(); i++) {
             boolean port = type.equals("WAS") && values.get(i).matches("[0-9]+");
             translated.add((port ? "port" : parameters.get(i)) + "=" + values.get(i));
@@ -62,7 +63,7 @@ public record AgentAdapter(String type, String instance, int required, List<Stri
         return Optional.of(translated);
     }
 
-    private String instance(List<String> values) {
+    private String expandInstanceName(List<String> values) {
         String name = instance;
         for (int i = 0; i < parameters.size(); i++) {
             name = name.replace("$" + (i + 1), i < values.size() ? values.get(i) : "");

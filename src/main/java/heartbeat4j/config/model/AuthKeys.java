@@ -36,13 +36,13 @@ public record AuthKeys(int signingKeyNumber, List<Key> keys) {
         /** A heartbeat4j extension. */
         SHA512;
 
-        public String word() {
+        public String keyword() {
             return name().toLowerCase(Locale.ROOT);
         }
 
         public static Optional<Method> named(String word) {
             for (Method method : values()) {
-                if (method.word().equals(word)) {
+                if (method.keyword().equals(word)) {
                     return Optional.of(method);
                 }
             }
@@ -67,7 +67,7 @@ public record AuthKeys(int signingKeyNumber, List<Key> keys) {
 
         @Override
         public String toString() {
-            return "Key[" + number + " " + method.word() + "]";
+            return "Key[" + number + " " + method.keyword() + "]";
         }
     }
 

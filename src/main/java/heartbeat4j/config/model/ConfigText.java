@@ -37,7 +37,7 @@ public final class ConfigText {
             int newline = text.indexOf('\n', from);
             int end = newline < 0 ? text.length() : newline + 1;
             end = Math.min(end, from + PIECE_BYTES_MAX);
-            pieces.add(new Piece(line, untilFirst("\0", text.substring(from, end)), overflow));
+            pieces.add(new Piece(line, beforeAnyOf("\0", text.substring(from, end)), overflow));
             overflow = text.charAt(end - 1) != '\n';
             line += overflow ? 0 : 1;
             from = end;
@@ -46,7 +46,7 @@ public final class ConfigText {
     }
 
     /** The part of a text before the first of these characters. */
-    public static String untilFirst(String characters, String text) {
+    public static String beforeAnyOf(String characters, String text) {
         int i = 0;
         while (i < text.length() && characters.indexOf(text.charAt(i)) < 0) {
             i++;
@@ -76,7 +76,7 @@ public final class ConfigText {
 
     /** The first word of a text that does not start with white space. */
     public static String firstWord(String text) {
-        return untilFirst(WHITESPACE, text);
+        return beforeAnyOf(WHITESPACE, text);
     }
 
     public static List<String> splitWords(String text) {
@@ -92,7 +92,7 @@ public final class ConfigText {
         List<String> words = new ArrayList<>();
         String rest = withoutLeading(separators, text);
         while (!rest.isEmpty()) {
-            String word = untilFirst(separators, rest);
+            String word = beforeAnyOf(separators, rest);
             words.add(word);
             rest = withoutLeading(separators, rest.substring(word.length()));
         }
@@ -152,10 +152,10 @@ public final class ConfigText {
 
     /** {@code , did you mean "X"?} for a known word that differs by one or two letters. */
     public static String didYouMean(String word, Collection<String> known) {
-        return nearest(word, known).map(n -> ", did you mean \"" + n + "\"?").orElse("");
+        return closestMatch(word, known).map(n -> ", did you mean \"" + n + "\"?").orElse("");
     }
 
-    public static Optional<String> nearest(String word, Collection<String> known) {
+    public static Optional<String> closestMatch(String word, Collection<String> known) {
         String lower = lowerCase(word);
         int limit = lower.length() <= 3 ? 1 : 2;
         String best = null;
@@ -208,6 +208,6 @@ public final class ConfigText {
     public static String formatDuration(long millis) {
         return millis % 1000 == 0
                 ? millis / 1000 + " s"
-                : millis < 1000 ? millis + " ms" : Formats.thousandths(millis);
+                : millis < 1000 ? millis + " ms" : Formats.secondsWithMillis(millis);
     }
 }

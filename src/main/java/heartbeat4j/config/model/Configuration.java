@@ -180,7 +180,7 @@ public record Configuration(
         return Optional.ofNullable(parameters.get(directive.canonical().keyword()));
     }
 
-    public Ipfail ipfail() {
+    public Ipfail ipfailMode() {
         if (pings.ipfail()) {
             return Ipfail.BUILT_IN;
         }
@@ -190,7 +190,7 @@ public record Configuration(
     }
 
     /** The clients that run as processes; ipfail is built in. */
-    public List<Client> programs() {
+    public List<Client> respawnedPrograms() {
         return clients.stream().filter(client -> !client.isIpfail()).toList();
     }
 

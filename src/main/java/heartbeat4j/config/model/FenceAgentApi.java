@@ -37,8 +37,8 @@ public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface metada
     private static final int ERROR_CHARACTERS_MAX = 500;
 
     /** The agent's standard input. */
-    public String input(String action) {
-        Map<String, String> options = options();
+    public String buildStandardInput(String action) {
+        Map<String, String> options = effectiveOptions();
         options.put("action", action);
         StringBuilder input = new StringBuilder();
         options.forEach((name, value) -> input.append(name).append('=').append(value).append('\n'));
@@ -46,7 +46,7 @@ public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface metada
     }
 
     /** The configured options, and the node's name where it cannot override them. */
-    private Map<String, String> options() {
+    private Map<String, String> effectiveOptions() {
         Map<String, String> options = new LinkedHashMap<>();
         boolean hasPlug = PLUG.stream().anyMatch(call.options()::containsKey);
         // If an agent has both plug and nodename, nodename may not mean the target: for fence_pve
@@ -73,7 +73,8 @@ public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface metada
 
     /** The required options that the agent would receive under neither of their names. */
     public List<String> missingOptions() {
-        List<String> given = options().keySet().stream().map(it -> it.replace('-', '_')).toList();
+        List<String> given =
+                effectiveOptions().keySet().stream().map(it -> it.replace('-', '_')).toList();
         Map<String, String> former = metadata.formerNames();
         return requiredOptions().stream()
                 .filter(name -> !name.equals("action") && !former.containsValue(name))
@@ -83,12 +84,12 @@ public record FenceAgentApi(NodeName node, AgentCall call, AgentInterface metada
     }
 
     /** Prefers status, because monitor does not check that the device knows the node. */
-    public String testAction() {
+    public String deviceTestAction() {
         return metadata.actions().contains("status") ? "status" : "monitor";
     }
 
     /** Why a confirmation from this agent would prove nothing, and the remedy. */
-    public Optional<String> refusal() {
+    public Optional<String> unsupportedAgentReason() {
         if (!metadata.unfencing() || SWITCH_AGENT.matcher(call.agent()).matches()) {
             return Optional.empty();
         }

@@ -28,7 +28,7 @@ public enum Guarantee {
         return this == FENCING || this == SELF_FENCING;
     }
 
-    public String explanation() {
+    public String labelledDescription() {
         return "guarantee: " + description();
     }
 

@@ -21,13 +21,16 @@ public final class Heartbeat3Notes {
     }
 
     /** The problems without these notes; if they are relevant, one last note names all settings. */
-    public static List<Problem> fold(List<Problem> problems, boolean relevant) {
-        List<Problem> notes = problems.stream().filter(Heartbeat3Notes::isNote).toList();
+    public static List<Problem> mergeOrRemove(List<Problem> problems, boolean relevant) {
+        List<Problem> notes =
+                problems.stream().filter(Heartbeat3Notes::isCompatibilityWarning).toList();
         List<Problem> folded = new ArrayList<>(problems);
         folded.removeAll(notes);
         if (relevant && !notes.isEmpty()) {
             String settings =
-                    notes.stream().map(Heartbeat3Notes::setting).collect(Collectors.joining(", "));
+                    notes.stream()
+                            .map(Heartbeat3Notes::settingWithLocation)
+                            .collect(Collectors.joining(", "));
             String text = "Heartbeat 3 would not start, because it does not support " + settings;
             folded.add(new Problem(notes.getLast().file(), 0, Severity.NOTE, text));
         }
@@ -39,11 +42,11 @@ public final class Heartbeat3Notes {
         return peerVersion.equals(PeerVersion.HEARTBEAT_3);
     }
 
-    private static boolean isNote(Problem problem) {
+    private static boolean isCompatibilityWarning(Problem problem) {
         return problem.text().startsWith(PREFIX) && problem.text().endsWith(SUFFIX);
     }
 
-    private static String setting(Problem note) {
+    private static String settingWithLocation(Problem note) {
         String text = note.text();
         String name = text.substring(PREFIX.length(), text.length() - SUFFIX.length());
         return "%s (%s:%d)".formatted(name, note.file(), note.line());

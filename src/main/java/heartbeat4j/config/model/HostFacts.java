@@ -16,7 +16,7 @@ public interface HostFacts {
     String nodeName();
 
     /** False if the files are validated for another node, whose addresses are unknown here. */
-    default boolean isNamedNode() {
+    default boolean isValidatingOwnNode() {
         return true;
     }
 
@@ -24,7 +24,7 @@ public interface HostFacts {
     Optional<NetworkInterface> networkInterface(String name);
 
     /** Resolves a name through the hosts file and DNS, with a timeout; empty if unknown. */
-    Optional<Inet4Address> resolve(String host);
+    Optional<Inet4Address> resolveHostName(String host);
 
     boolean userExists(String name);
 
@@ -33,7 +33,7 @@ public interface HostFacts {
     FileKind fileKind(String path);
 
     /** Whether only the caller's lack of privileges hides the path; it is then assumed valid. */
-    default boolean isHidden(String path) {
+    default boolean isPathInaccessible(String path) {
         return false;
     }
 
@@ -43,7 +43,7 @@ public interface HostFacts {
     }
 
     /** The directory entry at a path, without following a symbolic link. */
-    Optional<Entry> entry(String path);
+    Optional<Entry> directoryEntry(String path);
 
     Optional<User> user(String name);
 
@@ -51,18 +51,18 @@ public interface HostFacts {
     Optional<String> resourceScriptPath(String name);
 
     /** The contents of that script; empty if there is none. */
-    Optional<String> resourceScript(String name);
+    Optional<String> readResourceScript(String name);
 
     /**
      * The metadata that an agent prints for these arguments; empty when it is unknown. Only {@code
      * ha check} runs agents for that.
      */
-    default Optional<AgentInterface> agentInterface(String agent, List<String> arguments) {
+    default Optional<AgentInterface> queryAgentMetadata(String agent, List<String> arguments) {
         return Optional.empty();
     }
 
     /** The output of a fence agent that fails with this input. Only {@code ha check} runs it. */
-    default Optional<String> agentFailure(String agent, String input) {
+    default Optional<String> runAgentForError(String agent, String input) {
         return Optional.empty();
     }
 
@@ -70,21 +70,21 @@ public interface HostFacts {
     OptionalInt servicePort(String service);
 
     /** The service that owns a UDP port. */
-    Optional<String> serviceOf(int port);
+    Optional<String> serviceOnPort(int port);
 
     /** The file authkeys (the target, for a link); empty when there is none. */
-    Optional<Entry> authkeys();
+    Optional<Entry> authkeysEntry();
 
     /**
      * The units that pull in or trigger a unit; empty if unknown. Only {@code ha check} queries
      * systemd for that.
      */
-    default Optional<List<String>> unitStarters(String unit) {
+    default Optional<List<String>> activatingUnits(String unit) {
         return Optional.empty();
     }
 
     /** The configuration directory. */
-    default String directory() {
+    default String configDirectory() {
         return "/etc/ha.d";
     }
 
@@ -94,7 +94,7 @@ public interface HostFacts {
     }
 
     /** Whether the daemon would lack the capability; false if that is unknown. */
-    default boolean lacks(Capability capability) {
+    default boolean lacksCapability(Capability capability) {
         return false;
     }
 
@@ -104,7 +104,7 @@ public interface HostFacts {
     }
 
     /** Those of the addresses to which this host has no route; empty if that is unknown. */
-    default List<InetAddress> unroutable(List<InetAddress> addresses) {
+    default List<InetAddress> unroutableAddresses(List<InetAddress> addresses) {
         return List.of();
     }
 

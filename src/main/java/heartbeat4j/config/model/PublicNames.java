@@ -34,8 +34,8 @@ public final class PublicNames {
     public static String preferredName(Group group) {
         Optional<Resource> withoutArguments = Optional.empty();
         for (Resource resource : group.resources()) {
-            if (isAddress(resource)) {
-                return address(resource);
+            if (isVirtualIp(resource)) {
+                return formatVirtualIp(resource);
             }
             if (withoutArguments.isEmpty() && resource.arguments().isEmpty()) {
                 withoutArguments = Optional.of(resource);
@@ -46,19 +46,21 @@ public final class PublicNames {
 
     /** The address of a virtual IP, else the script. */
     public static String ofResource(Resource resource) {
-        return isAddress(resource) ? address(resource) : ConfigText.printable(resource.script());
+        return isVirtualIp(resource)
+                ? formatVirtualIp(resource)
+                : ConfigText.printable(resource.script());
     }
 
     /**
      * Whether the resource is a well-formed virtual IP. The key of any other resource has an empty
      * place.
      */
-    private static boolean isAddress(Resource resource) {
+    private static boolean isVirtualIp(Resource resource) {
         return !resource.key().place().isEmpty();
     }
 
     /** The key has all eight parts of an IPv6 address; operators expect it as they wrote it. */
-    private static String address(Resource resource) {
+    private static String formatVirtualIp(Resource resource) {
         String canonical = resource.key().what();
         return canonical.contains(":")
                 ? ConfigText.lowerCase(AddressArgument.of(resource).orElseThrow().address())

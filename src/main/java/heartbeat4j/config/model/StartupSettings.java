@@ -39,7 +39,7 @@ public record StartupSettings(
     }
 
     /** A warning for each change that a reload accepts but does not apply. */
-    public List<String> deferredChanges(Configuration changed) {
+    public List<String> restartRequiredWarnings(Configuration changed) {
         List<String> warnings = new ArrayList<>();
         if (!changed.logging().equals(logging)) {
             warnings.add("the log directives changed; they take effect at the next start");

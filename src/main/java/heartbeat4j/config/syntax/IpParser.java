@@ -22,7 +22,7 @@ public final class IpParser {
     public static Optional<Inet4Address> resolveV4(String host, HostFacts hostFacts) {
         Optional<Inet4Address> literal = parseInetAton(host);
         boolean name = host.matches(NAME);
-        return literal.isPresent() || !name ? literal : hostFacts.resolve(host);
+        return literal.isPresent() || !name ? literal : hostFacts.resolveHostName(host);
     }
 
     /** Whether a name service could know the text; false for a mistyped address. */

@@ -20,29 +20,30 @@ public final class Netmasks {
             return OptionalInt.empty();
         }
         byte[] bytes = dotted.get().getAddress();
-        int ones = (int) bits(0, Integer.SIZE).takeWhile(i -> isSet(bytes, i)).count();
-        boolean hasGap = bits(ones, Integer.SIZE).anyMatch(i -> isSet(bytes, i));
+        int ones = (int) bitPositions(0, Integer.SIZE).takeWhile(i -> isBitSet(bytes, i)).count();
+        boolean hasGap = bitPositions(ones, Integer.SIZE).anyMatch(i -> isBitSet(bytes, i));
         return hasGap ? OptionalInt.empty() : OptionalInt.of(ones);
     }
 
-    private static IntStream bits(int from, int to) {
+    private static IntStream bitPositions(int from, int to) {
         return IntStream.range(from, to);
     }
 
-    private static boolean isSet(byte[] bytes, int bit) {
+    private static boolean isBitSet(byte[] bytes, int bit) {
         return (bytes[bit / Byte.SIZE] >> (Byte.SIZE - 1 - bit % Byte.SIZE) & 1) != 0;
     }
 
     /** Whether the host bits are all 1 (if {@code ones}) or all 0. */
     public static boolean areHostBitsAll(InetAddress address, int prefix, boolean ones) {
         byte[] bytes = address.getAddress();
-        return bits(prefix, bytes.length * Byte.SIZE).allMatch(i -> isSet(bytes, i) == ones);
+        return bitPositions(prefix, bytes.length * Byte.SIZE)
+                .allMatch(i -> isBitSet(bytes, i) == ones);
     }
 
     public static boolean isSameNetwork(InetAddress one, InetAddress other, int prefix) {
         byte[] first = one.getAddress();
         byte[] second = other.getAddress();
         return first.length == second.length
-                && bits(0, prefix).allMatch(i -> isSet(first, i) == isSet(second, i));
+                && bitPositions(0, prefix).allMatch(i -> isBitSet(first, i) == isBitSet(second, i));
     }
 }

@@ -18,7 +18,7 @@ public final class Typography {
     private Typography() {}
 
     /** Warns about the first such character in a line. */
-    public static void warn(Place place, String line) {
+    public static void warnOfTypographicCharacter(Place place, String line) {
         Matcher found = CHARACTERS.matcher(line);
         if (!found.find()) {
             return;

@@ -48,7 +48,7 @@ public final class ApiPermissions {
             return Optional.of("apiauth anon missing");
         }
         boolean allowedAsQueryClient = queryOnly && permission.groups().contains(QUERY_GROUP);
-        return allowedAsQueryClient ? Optional.empty() : authorize(permission, client);
+        return allowedAsQueryClient ? Optional.empty() : refusalUnlessPermitted(permission, client);
     }
 
     /** Heartbeat's refusal text for a named client; empty if it is authorized. */
@@ -56,10 +56,11 @@ public final class ApiPermissions {
         Permission permission = permissions.getOrDefault(name, permissions.get(DEFAULT_ENTRY));
         return permission == null
                 ? Optional.of("no default client auth")
-                : authorize(permission, client);
+                : refusalUnlessPermitted(permission, client);
     }
 
-    private static Optional<String> authorize(Permission permission, ClientCredentials client) {
+    private static Optional<String> refusalUnlessPermitted(
+            Permission permission, ClientCredentials client) {
         return permission.includes(client)
                 ? Optional.empty()
                 : Optional.of("client failed authorization");

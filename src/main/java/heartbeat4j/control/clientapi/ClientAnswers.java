@@ -30,34 +30,36 @@ final class ClientAnswers {
     Optional<List<ClientMessage>> answer(String kind, ClientMessage request) {
         return Optional.ofNullable(
                 switch (kind) {
-                    case "nodelist" -> nodeList();
+                    case "nodelist" -> answerNodeList();
                     case "nodestatus" ->
-                            nodeProperty(kind, request, "st", node -> node.state().text());
+                            answerNodeProperty(kind, request, "st", node -> node.state().text());
                     case "nodetype" ->
-                            nodeProperty(kind, request, "nodetype", node -> node.type().text());
-                    case "nodeweight" -> nodeProperty(kind, request, "weight", this::weight);
-                    case "nodesite" -> nodeProperty(kind, request, "site", this::site);
-                    case "numnodes" -> numberOfNodes();
-                    case "iflist" -> linkList(request);
-                    case "ifstatus" -> linkStatus(request);
-                    case "getparm" -> parameter(request);
-                    case "getrsc" -> resources();
-                    case "getuuid" -> uuid(request);
-                    case "getnodename" -> nodeName(request);
+                            answerNodeProperty(
+                                    kind, request, "nodetype", node -> node.type().text());
+                    case "nodeweight" ->
+                            answerNodeProperty(kind, request, "weight", this::nodeWeight);
+                    case "nodesite" -> answerNodeProperty(kind, request, "site", this::nodeSite);
+                    case "numnodes" -> answerNodeCount();
+                    case "iflist" -> answerLinkList(request);
+                    case "ifstatus" -> answerLinkStatus(request);
+                    case "getparm" -> answerParameter(request);
+                    case "getrsc" -> answerHeldResources();
+                    case "getuuid" -> answerUuidOfNode(request);
+                    case "getnodename" -> answerNameOfUuid(request);
                     default -> null;
                 });
     }
 
     static ClientMessage ok(String kind, String... namesAndValues) {
-        return reply(kind, namesAndValues).with("result", OK);
+        return newReply(kind, namesAndValues).with("result", OK);
     }
 
     static ClientMessage badRequest(String kind, String reason) {
-        ClientMessage reply = reply(kind).with("result", BAD_REQUEST);
+        ClientMessage reply = newReply(kind).with("result", BAD_REQUEST);
         return reason.isEmpty() ? reply : reply.with("info", reason);
     }
 
-    static ClientMessage reply(String kind, String... namesAndValues) {
+    static ClientMessage newReply(String kind, String... namesAndValues) {
         List<Field> fields = new ArrayList<>();
         fields.add(Field.text("t", ClientMessage.RESPONSE));
         fields.add(Field.text("reqtype", kind));
@@ -65,11 +67,11 @@ final class ClientAnswers {
         return new ClientMessage(fields);
     }
 
-    private List<ClientMessage> nodeList() {
+    private List<ClientMessage> answerNodeList() {
         List<ClientMessage> replies = new ArrayList<>();
         for (StatusDocument.Node node : daemon.status().nodes()) {
             replies.add(
-                    reply(
+                    newReply(
                             "nodelist",
                             "node",
                             node.name(),
@@ -91,10 +93,10 @@ final class ClientAnswers {
     }
 
     private Optional<StatusDocument.Node> requestedNode(ClientMessage request) {
-        return request.text("node").flatMap(name -> daemon.status().node(name));
+        return request.text("node").flatMap(name -> daemon.status().findNode(name));
     }
 
-    private List<ClientMessage> nodeProperty(
+    private List<ClientMessage> answerNodeProperty(
             String kind,
             ClientMessage request,
             String field,
@@ -105,20 +107,20 @@ final class ClientAnswers {
                         .orElseGet(() -> badRequest(kind, INVALID)));
     }
 
-    private String weight(StatusDocument.Node node) {
+    private String nodeWeight(StatusDocument.Node node) {
         return Integer.toString(daemon.weight(NodeName.of(node.name())));
     }
 
-    private String site(StatusDocument.Node node) {
+    private String nodeSite(StatusDocument.Node node) {
         return daemon.site(NodeName.of(node.name()));
     }
 
-    private List<ClientMessage> numberOfNodes() {
+    private List<ClientMessage> answerNodeCount() {
         long normal = daemon.status().nodes().stream().filter(node -> !node.isPingNode()).count();
         return List.of(ok("numnodes", "numnodes", Long.toString(normal)));
     }
 
-    private List<ClientMessage> linkList(ClientMessage request) {
+    private List<ClientMessage> answerLinkList(ClientMessage request) {
         return requestedNode(request)
                 .map(
                         node ->
@@ -130,10 +132,10 @@ final class ClientAnswers {
     }
 
     private static ClientMessage linkReply(StatusDocument.Link link) {
-        return reply("iflist", "ifname", link.name(), "st", link.state().text());
+        return newReply("iflist", "ifname", link.name(), "st", link.state().text());
     }
 
-    private List<ClientMessage> linkStatus(ClientMessage request) {
+    private List<ClientMessage> answerLinkStatus(ClientMessage request) {
         String wanted = request.text("ifname").orElse("");
         return List.of(
                 requestedNode(request).stream()
@@ -144,7 +146,7 @@ final class ClientAnswers {
                         .orElseGet(() -> badRequest("ifstatus", INVALID)));
     }
 
-    private List<ClientMessage> parameter(ClientMessage request) {
+    private List<ClientMessage> answerParameter(ClientMessage request) {
         Optional<String> name = request.text("pname");
         if (name.isEmpty()) {
             return List.of(badRequest("getparm", INVALID));
@@ -157,7 +159,7 @@ final class ClientAnswers {
                 value.map(text -> ok("getparm", "pvalue", text)).orElseGet(() -> ok("getparm")));
     }
 
-    private List<ClientMessage> resources() {
+    private List<ClientMessage> answerHeldResources() {
         if (!daemon.managesResources()) {
             return List.of(
                     badRequest(
@@ -172,22 +174,22 @@ final class ClientAnswers {
                         status.settled() ? status.holdings().text() : "transition"));
     }
 
-    private List<ClientMessage> uuid(ClientMessage request) {
+    private List<ClientMessage> answerUuidOfNode(ClientMessage request) {
         Optional<String> name = request.text("queryname");
         if (name.isEmpty()) {
             return List.of(badRequest("getuuid", NO_NODE));
         }
         Optional<NodeUuid> uuid =
                 daemon.status()
-                        .node(name.get())
+                        .findNode(name.get())
                         .map(node -> daemon.uuid(NodeName.of(node.name())))
                         .filter(NodeUuid::isKnown);
-        List<Field> fields = new ArrayList<>(reply("getuuid").fields());
+        List<Field> fields = new ArrayList<>(newReply("getuuid").fields());
         uuid.ifPresent(known -> fields.add(Field.binary("queryuuid", known.bytes())));
         return List.of(new ClientMessage(fields).with("result", OK));
     }
 
-    private List<ClientMessage> nodeName(ClientMessage request) {
+    private List<ClientMessage> answerNameOfUuid(ClientMessage request) {
         Optional<Field.Value> field = request.field("queryuuid");
         if (!(field.orElse(null) instanceof Field.Binary(Octets octets))
                 || octets.length() != NodeUuid.BYTES) {

@@ -42,7 +42,7 @@ public interface ClientApiContext {
     boolean isCongested();
 
     /** Sends a message of a named client to all nodes, this one included. */
-    void send(List<Message.Text> texts);
+    void sendToCluster(List<Message.Text> texts);
 
     /** Asks another node whether that client is signed on there. */
     void queryClientStatus(NodeName node, String client, String requester);
@@ -50,12 +50,12 @@ public interface ClientApiContext {
     /** Publishes the names of the clients that are signed on. */
     void publishClientNames(List<String> names);
 
-    void signal(long pid, int number);
+    void signalProcess(long pid, int number);
 
     /** Queues the work as a separate event. */
     void enqueue(Runnable work);
 
-    void announce(Notice notice);
+    void logNotice(Notice notice);
 
     /**
      * The values that a client receives when it signs on.

@@ -64,7 +64,7 @@ public final class ClientApiService {
             deferredMessages.add(new Deferred(client, message, done));
             return;
         }
-        publish(message.fields(), ClientProgram.REQUESTS);
+        deliverToSubscribers(message.fields(), ClientProgram.REQUESTS);
         if (!client.isSignedOn()) {
             signOn(client, message);
         } else if (forCluster) {
@@ -80,7 +80,7 @@ public final class ClientApiService {
     }
 
     /** Handles deferred messages once the other nodes have caught up. */
-    public void resume() {
+    public void processDeferredMessages() {
         while (!deferredMessages.isEmpty() && !daemon.isCongested()) {
             Deferred deferred = deferredMessages.remove();
             onMessage(deferred.client().channel(), deferred.message(), deferred.done());
@@ -95,33 +95,33 @@ public final class ClientApiService {
     private void signOn(ClientProgram client, ClientMessage request) {
         if (!isRequest(request) || !request.text("reqtype").orElse("").equals("signon")) {
             warn("%s was disconnected: its first message is not a sign-on".formatted(client));
-            remove(client, "not signed on");
+            disconnectClient(client, "not signed on");
             return;
         }
         Optional<String> refusal =
-                ClientSignOn.authorize(client, request, this::isOnline, daemon.permissions());
+                ClientSignOn.authorize(client, request, this::isClientOnline, daemon.permissions());
         if (refusal.isEmpty()) {
-            client.admit();
+            client.markSignedOn();
             if (client.isNamed()) {
                 // Before the answer, as Heartbeat's clients expect it.
-                announce(client, "join", "signon");
+                broadcastClientStatus(client, "join", "signon");
                 daemon.publishClientNames(signedOnNames());
             }
-            deliver(client, withGreeting(ClientAnswers.reply("signon").with("result", "OK")));
+            deliver(client, withGreeting(ClientAnswers.newReply("signon").with("result", "OK")));
             return;
         }
-        String reason = refusal.get() + remedy(request.text("from_id").orElse(""));
+        String reason = refusal.get() + builtInClientHint(request.text("from_id").orElse(""));
         warn("%s may not sign on: %s".formatted(client, reason));
-        ClientMessage reply = ClientAnswers.reply("signon", "info", refusal.get());
+        ClientMessage reply = ClientAnswers.newReply("signon", "info", refusal.get());
         deliver(client, withGreeting(reply.with("result", ClientAnswers.BAD_REQUEST)));
         if (client.isNamed()) {
-            deliver(client, clientStatus(client, "leave", refusal.get()));
+            deliver(client, clientStatusMessage(client, "leave", refusal.get()));
         }
         clients.remove(client.channel());
         client.channel().closeAfterFlush();
     }
 
-    private String remedy(String name) {
+    private String builtInClientHint(String name) {
         return daemon.builtInClients().contains(name)
                 ? "; %s is built into heartbeat, so do not start it separately".formatted(name)
                 : "";
@@ -144,11 +144,11 @@ public final class ClientApiService {
                 .toList();
     }
 
-    private void announce(ClientProgram client, String state, String reason) {
-        daemon.send(clientStatus(client, state, reason).texts());
+    private void broadcastClientStatus(ClientProgram client, String state, String reason) {
+        daemon.sendToCluster(clientStatusMessage(client, state, reason).textFields());
     }
 
-    private ClientMessage clientStatus(ClientProgram client, String state, String reason) {
+    private ClientMessage clientStatusMessage(ClientProgram client, String state, String reason) {
         return ClientMessage.of(
                 "t",
                 ClientMessage.CLIENT_STATUS,
@@ -169,16 +169,16 @@ public final class ClientApiService {
     private void sendToCluster(ClientProgram client, ClientMessage message) {
         if (!client.isNamed()) {
             warn("%s was disconnected: only a named client may send".formatted(client));
-            remove(client, "badclient");
+            disconnectClient(client, "badclient");
             return;
         }
         if (daemon.builtInClients().contains(client.id())) {
             // A reload has enabled the built-in function; both must not make decisions.
-            warn("%s was disconnected%s".formatted(client, remedy(client.id())));
-            remove(client, "duplicate add request");
+            warn("%s was disconnected%s".formatted(client, builtInClientHint(client.id())));
+            disconnectClient(client, "duplicate add request");
             return;
         }
-        Optional<String> binary = message.binaryField();
+        Optional<String> binary = message.firstNonTextFieldName();
         if (message.type().isEmpty() || binary.isPresent()) {
             String reason = binary.map(name -> "field " + name + " is not text").orElse("no type");
             warn("message [%s] of %s not sent: %s".formatted(message.type(), client, reason));
@@ -190,15 +190,15 @@ public final class ClientApiService {
                             .formatted(message.type(), client));
             return;
         }
-        daemon.send(
+        daemon.sendToCluster(
                 message.with("from_id", client.id())
                         .with("to_id", client.id())
                         .with("client_gen", Integer.toString(client.generation()))
-                        .texts());
+                        .textFields());
     }
 
     private static boolean isReservedForRoot(ClientMessage message) {
-        return message.texts().stream()
+        return message.textFields().stream()
                 .filter(field -> field.name().equals("t"))
                 .map(Message.Text::value)
                 .anyMatch(
@@ -231,10 +231,10 @@ public final class ClientApiService {
 
     private void handleCommand(ClientProgram client, String kind, ClientMessage request) {
         switch (kind) {
-            case "signoff" -> remove(client, "signoff");
+            case "signoff" -> disconnectClient(client, "signoff");
             case "clientstatus" -> handleClientStatus(client, request);
-            case "setfilter" -> deliver(client, setFilter(client, request));
-            case "setsignal" -> deliver(client, setSignal(client, request));
+            case "setfilter" -> deliver(client, handleSetFilter(client, request));
+            case "setsignal" -> deliver(client, handleSetSignal(client, request));
             // Ignored: the queue limit already exceeds what Heartbeat's clients request.
             case "set_sendqlen" -> {}
             default -> {
@@ -247,11 +247,11 @@ public final class ClientApiService {
     private void handleClientStatus(ClientProgram client, ClientMessage request) {
         Optional<String> wanted = request.text("cn");
         Optional<StatusDocument.Node> node =
-                request.text("node").flatMap(name -> daemon.status().node(name));
+                request.text("node").flatMap(name -> daemon.status().findNode(name));
         if (wanted.isEmpty() || node.isEmpty()) {
             deliver(client, ClientAnswers.badRequest("clientstatus", ClientAnswers.INVALID));
         } else if (node.get().self() || !node.get().state().is(NodeStatus.ACTIVE)) {
-            boolean online = node.get().self() && isOnline(wanted.get());
+            boolean online = node.get().self() && isClientOnline(wanted.get());
             deliver(
                     client,
                     ClientAnswers.ok(
@@ -266,26 +266,28 @@ public final class ClientApiService {
         }
     }
 
-    private boolean isOnline(String id) {
+    private boolean isClientOnline(String id) {
         return daemon.builtInClients().contains(id)
                 || clients.values().stream()
                         .anyMatch(client -> client.isSignedOn() && client.id().equals(id));
     }
 
-    private static ClientMessage setFilter(ClientProgram client, ClientMessage request) {
+    private static ClientMessage handleSetFilter(ClientProgram client, ClientMessage request) {
         int bits = parseNumber(request.text("fmask"), 16);
         if ((bits & ClientProgram.EVERYTHING) == 0) {
             return ClientAnswers.badRequest("setfilter", ClientAnswers.INVALID);
         }
         boolean beyondEvents = (bits & ~ClientProgram.EVENTS) != 0;
-        if (beyondEvents && client.filter() == ClientProgram.EVENTS && !client.mayMonitor()) {
+        if (beyondEvents
+                && client.filter() == ClientProgram.EVENTS
+                && !client.maySubscribeToAllMessages()) {
             return ClientAnswers.badRequest("setfilter", "EPERM");
         }
         client.setFilter(bits);
         return ClientAnswers.ok("setfilter");
     }
 
-    private static ClientMessage setSignal(ClientProgram client, ClientMessage request) {
+    private static ClientMessage handleSetSignal(ClientProgram client, ClientMessage request) {
         int number = parseNumber(request.text("signal"), 10);
         if (request.text("signal").isEmpty()) {
             return ClientAnswers.badRequest("setsignal", "");
@@ -306,14 +308,15 @@ public final class ClientApiService {
     }
 
     /** Delivers a message to its addressee, or to all subscribed clients if it has none. */
-    public void publish(Supplier<List<Field>> message, boolean isEvent) {
+    public void deliverToSubscribers(Supplier<List<Field>> message, boolean isEvent) {
         if (clients.isEmpty()) {
             return;
         }
-        publish(message.get(), isEvent ? ClientProgram.EVENTS : ClientProgram.UNCHANGED);
+        deliverToSubscribers(
+                message.get(), isEvent ? ClientProgram.EVENTS : ClientProgram.UNCHANGED);
     }
 
-    private void publish(List<Field> message, int kind) {
+    private void deliverToSubscribers(List<Field> message, int kind) {
         ClientMessage clientMessage = new ClientMessage(message);
         Optional<String> to = clientMessage.text("to_id");
         for (ClientProgram client : List.copyOf(clients.values())) {
@@ -327,12 +330,12 @@ public final class ClientApiService {
     }
 
     private void deliver(ClientProgram client, ClientMessage message) {
-        Optional<byte[]> body = message.body(daemon.encoding());
+        Optional<byte[]> body = message.encode(daemon.encoding());
         if (body.isEmpty()) {
             warn("message [%s] cannot be encoded for %s".formatted(message.type(), client));
         } else if (client.channel().send(body.get())) {
             if (client.signal() > 0) {
-                daemon.signal(client.pid(), client.signal());
+                daemon.signalProcess(client.pid(), client.signal());
             }
         } else if (clients.remove(client.channel()) != null) {
             warn("%s was disconnected: it is not reading its messages".formatted(client));
@@ -356,10 +359,10 @@ public final class ClientApiService {
         signOff(client, alive ? ClientListener.END : "died");
     }
 
-    private void remove(ClientProgram client, String reason) {
+    private void disconnectClient(ClientProgram client, String reason) {
         clients.remove(client.channel());
         if (client.isSignedOn() && client.isNamed()) {
-            deliver(client, clientStatus(client, "leave", reason));
+            deliver(client, clientStatusMessage(client, "leave", reason));
         }
         client.channel().closeAfterFlush();
         signOff(client, reason);
@@ -371,7 +374,7 @@ public final class ClientApiService {
                 .forEach(s -> s.done().run());
         deferredMessages.removeIf(deferred -> deferred.client() == client);
         if (client.isSignedOn() && client.isNamed()) {
-            announce(client, "leave", reason);
+            broadcastClientStatus(client, "leave", reason);
             daemon.publishClientNames(signedOnNames());
         }
     }
@@ -382,6 +385,6 @@ public final class ClientApiService {
     }
 
     private void warn(String text) {
-        daemon.announce(new Notice(Notice.Level.WARN, text, ""));
+        daemon.logNotice(new Notice(Notice.Level.WARN, text, ""));
     }
 }

@@ -57,7 +57,7 @@ public final class ClientChannel implements ConnectionSlot {
     }
 
     /** Cancels the sign-on timeout. */
-    void admit() {
+    void cancelSignOnTimeout() {
         signOnFinished.countDown();
     }
 

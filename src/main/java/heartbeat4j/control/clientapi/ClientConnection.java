@@ -89,7 +89,7 @@ public final class ClientConnection implements AutoCloseable {
 
     private void send(ClientMessage message) throws IOException {
         byte[] body =
-                message.body(Encoding.CLASSIC)
+                message.encode(Encoding.CLASSIC)
                         .orElseThrow(() -> new IOException("a parameter cannot be sent"));
         ByteBuffer frame = ClientFrames.frame(body);
         while (frame.hasRemaining()) {
@@ -114,7 +114,7 @@ public final class ClientConnection implements AutoCloseable {
         if (body.isEmpty()) {
             return Optional.empty();
         }
-        return switch (ClientMessage.read(body.get())) {
+        return switch (ClientMessage.decode(body.get())) {
             case Decoded.Accepted<ClientMessage>(ClientMessage message) -> Optional.of(message);
             case Decoded.Rejected<ClientMessage>(String decodeError) ->
                     throw new IOException(decodeError);

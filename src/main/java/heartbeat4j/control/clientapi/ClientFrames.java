@@ -35,7 +35,7 @@ final class ClientFrames {
      */
     static Optional<byte[]> read(ReadableByteChannel channel) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.nativeOrder());
-        if (!fill(channel, header)) {
+        if (!readFully(channel, header)) {
             if (header.position() == 0) {
                 return Optional.empty();
             }
@@ -49,13 +49,14 @@ final class ClientFrames {
             throw new ProtocolException("it announced a message of " + length + " bytes");
         }
         ByteBuffer body = ByteBuffer.allocate(length);
-        if (!fill(channel, body)) {
+        if (!readFully(channel, body)) {
             throw new ProtocolException("truncated frame");
         }
-        return Optional.of(withoutNul(body.array()));
+        return Optional.of(withoutTrailingNul(body.array()));
     }
 
-    private static boolean fill(ReadableByteChannel channel, ByteBuffer buffer) throws IOException {
+    private static boolean readFully(ReadableByteChannel channel, ByteBuffer buffer)
+            throws IOException {
         while (buffer.hasRemaining()) {
             if (channel.read(buffer) < 0) {
                 return false;
@@ -64,7 +65,7 @@ final class ClientFrames {
         return true;
     }
 
-    private static byte[] withoutNul(byte[] body) {
+    private static byte[] withoutTrailingNul(byte[] body) {
         int last = body.length - 1;
         return body[last] == 0 ? Arrays.copyOf(body, last) : body;
     }

@@ -31,14 +31,14 @@ public record ClientMessage(List<Field> fields) {
     }
 
     /** Accepts the classic and the netstring format, with or without the final NUL. */
-    static Decoded<ClientMessage> read(byte[] body) {
-        return PacketCodec.read(body)
-                .then(packet -> new Decoded.Accepted<>(new ClientMessage(packet.fields())));
+    static Decoded<ClientMessage> decode(byte[] body) {
+        return PacketCodec.decodeWithoutInflating(body)
+                .flatMap(packet -> new Decoded.Accepted<>(new ClientMessage(packet.fields())));
     }
 
     /** The body of a frame; empty if a field cannot be written in this encoding. */
-    Optional<byte[]> body(Encoding encoding) {
-        return switch (PacketCodec.write(fields, encoding)) {
+    Optional<byte[]> encode(Encoding encoding) {
+        return switch (PacketCodec.encodeUnsigned(fields, encoding)) {
             case Encoded.Body(byte[] bytes) -> Optional.of(bytes);
             case Encoded.Refused _ -> Optional.empty();
         };
@@ -66,14 +66,14 @@ public record ClientMessage(List<Field> fields) {
     }
 
     /** The name of the first field that is not text; the daemon forwards only text fields. */
-    Optional<String> binaryField() {
+    Optional<String> firstNonTextFieldName() {
         return fields.stream()
                 .filter(field -> !(field.value() instanceof Field.Text))
                 .map(Field::name)
                 .findFirst();
     }
 
-    List<Message.Text> texts() {
+    List<Message.Text> textFields() {
         List<Message.Text> texts = new ArrayList<>();
         for (Field field : fields) {
             if (field.value() instanceof Field.Text(String text)) {

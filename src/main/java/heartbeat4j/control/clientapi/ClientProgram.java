@@ -36,7 +36,7 @@ final class ClientProgram {
         return generation;
     }
 
-    void identify(String clientId, boolean hasName, boolean isQueryOnly) {
+    void setIdentity(String clientId, boolean hasName, boolean isQueryOnly) {
         id = clientId;
         named = hasName;
         queryOnly = isQueryOnly;
@@ -51,9 +51,9 @@ final class ClientProgram {
         return named;
     }
 
-    void admit() {
+    void markSignedOn() {
         signedOn = true;
-        channel.admit();
+        channel.cancelSignOnTimeout();
     }
 
     boolean isSignedOn() {
@@ -65,7 +65,7 @@ final class ClientProgram {
     }
 
     /** Whether it may subscribe to more than the default events. */
-    boolean mayMonitor() {
+    boolean maySubscribeToAllMessages() {
         return channel.credentials().uid() == 0 && !queryOnly;
     }
 

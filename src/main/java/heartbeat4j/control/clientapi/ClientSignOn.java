@@ -37,7 +37,7 @@ final class ClientSignOn {
         }
         boolean named = !id.equals(Long.toString(pid.getAsLong()));
         boolean queryOnly = !named && request.text(QUERY_ONLY).isPresent();
-        client.identify(id, named, queryOnly);
+        client.setIdentity(id, named, queryOnly);
         ClientCredentials credentials = client.channel().credentials();
         OptionalLong uid = parseNumber(request.text("uid"));
         OptionalLong gid = parseNumber(request.text("gid"));

@@ -78,8 +78,8 @@ public final class ClientSocket implements AutoCloseable {
     /** Connects a command that runs inside the daemon; it is authorized like any other client. */
     public ClientConnection.SignOn signOn(ClientCredentials program) throws IOException {
         InProcessChannel.Ends ends = InProcessChannel.open();
-        if (tryMakeRoom()) {
-            serve(ends.server(), program);
+        if (tryEnsureFreeSlot()) {
+            startClientThreads(ends.server(), program);
         } else {
             ends.server().close();
         }
@@ -87,19 +87,19 @@ public final class ClientSocket implements AutoCloseable {
     }
 
     private void onClientConnected(SocketChannel channel) throws IOException {
-        if (!tryMakeRoom()) {
+        if (!tryEnsureFreeSlot()) {
             channel.close();
             return;
         }
         try {
-            serve(channel, credentials.of(channel));
+            startClientThreads(channel, credentials.of(channel));
         } catch (IOException e) {
             channel.close();
             clientListener.warn("a client program was disconnected: " + IoErrorText.of(e));
         }
     }
 
-    private boolean tryMakeRoom() {
+    private boolean tryEnsureFreeSlot() {
         if (connections.size() < CLIENTS_MAX) {
             return true;
         }
@@ -113,7 +113,7 @@ public final class ClientSocket implements AutoCloseable {
         return evicted.isPresent();
     }
 
-    private void serve(ByteChannel channel, ClientCredentials program) {
+    private void startClientThreads(ByteChannel channel, ClientCredentials program) {
         ClientChannel clientChannel = new ClientChannel(channel, program);
         connections.add(clientChannel);
         Thread.ofPlatform().daemon().name("client write").start(clientChannel::writeLoop);
@@ -121,10 +121,13 @@ public final class ClientSocket implements AutoCloseable {
                 .daemon()
                 .name("client read")
                 .start(() -> readLoop(channel, clientChannel));
-        Thread.ofPlatform().daemon().name("client sign-on").start(() -> awaitSignOn(clientChannel));
+        Thread.ofPlatform()
+                .daemon()
+                .name("client sign-on")
+                .start(() -> enforceSignOnTimeout(clientChannel));
     }
 
-    private void awaitSignOn(ClientChannel clientChannel) {
+    private void enforceSignOnTimeout(ClientChannel clientChannel) {
         if (!clientChannel.awaitSignOn(signOnTimeout)) {
             clientChannel.abort();
         }
@@ -139,7 +142,7 @@ public final class ClientSocket implements AutoCloseable {
             Optional<byte[]> body = ClientFrames.read(channel);
             while (body.isPresent()) {
                 clientChannel.markActive();
-                switch (ClientMessage.read(body.get())) {
+                switch (ClientMessage.decode(body.get())) {
                     case Decoded.Accepted<ClientMessage>(ClientMessage message) -> {
                         deliveryPermit.acquire();
                         clientListener.onMessage(clientChannel, message, deliveryPermit::release);

@@ -130,11 +130,11 @@ public final class Fifo implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            offerClosed();
+            signalEndOfInput();
         }
     }
 
-    private void offerClosed() {
+    private void signalEndOfInput() {
         while (!chunks.offer(CLOSED)) {
             chunks.poll();
         }
@@ -152,7 +152,7 @@ public final class Fifo implements AutoCloseable {
                 } else if (!chunk.hasRemaining()) {
                     return;
                 } else {
-                    parse(chunk);
+                    parseChunk(chunk);
                 }
             }
         } catch (InterruptedException e) {
@@ -160,15 +160,17 @@ public final class Fifo implements AutoCloseable {
         }
     }
 
-    private void parse(ByteBuffer chunk) {
+    private void parseChunk(ByteBuffer chunk) {
         while (chunk.hasRemaining()) {
             lines.add(chunk);
             for (String line = lines.pollLine(); line != null; line = lines.pollLine()) {
-                parser.parseLine(line, this::dispatch);
+                parser.parseLine(line, this::deliverMessageOrError);
             }
             if (lines.hasOverflowed()) {
                 lines = newLineBuffer();
-                parser.discard("a line has more than " + LINE_BYTES_MAX + " bytes", this::dispatch);
+                parser.discard(
+                        "a line has more than " + LINE_BYTES_MAX + " bytes",
+                        this::deliverMessageOrError);
             }
         }
     }
@@ -176,12 +178,12 @@ public final class Fifo implements AutoCloseable {
     private void flushUnterminated() {
         String rest = lines.takePartialLine();
         if (!rest.isEmpty()) {
-            parser.parseLine(rest, this::dispatch);
+            parser.parseLine(rest, this::deliverMessageOrError);
         }
-        parser.flush().ifPresent(this::dispatch);
+        parser.flush().ifPresent(this::deliverMessageOrError);
     }
 
-    private void dispatch(FifoParser.Parsed parsed) {
+    private void deliverMessageOrError(FifoParser.Parsed parsed) {
         switch (parsed) {
             case FifoParser.Parsed.Taken(List<Message.Text> fields) -> messages.accept(fields);
             case FifoParser.Parsed.Discarded(String reason) -> errors.accept(reason);

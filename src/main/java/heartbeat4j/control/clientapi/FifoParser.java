@@ -102,7 +102,7 @@ final class FifoParser {
                 hasType
                         ? new Parsed.Taken(fields)
                         : new Parsed.Discarded("invalid message: it has no type (t=...)");
-        clear();
+        clearFields();
         messageEmitted = true;
         return parsed;
     }
@@ -113,12 +113,12 @@ final class FifoParser {
     }
 
     private void reset() {
-        clear();
+        clearFields();
         openMessages = 0;
         messageEmitted = false;
     }
 
-    private void clear() {
+    private void clearFields() {
         characters = 0;
         hasType = false;
         fields.clear();

@@ -44,16 +44,16 @@ public record PlanInput(
     }
 
     /** One line of JSON. */
-    public String write() {
+    public String toJson() {
         return Json.GSON.toJson(this);
     }
 
-    /** Empty unless {@link #write} of this version could have written the text. */
-    public static Optional<PlanInput> read(String json) {
+    /** Empty unless {@link #toJson} of this version could have written the text. */
+    public static Optional<PlanInput> fromJson(String json) {
         try {
             // Gson ignores unknown fields, and sets missing ones to null or zero.
             return Optional.ofNullable(Json.GSON.fromJson(json, PlanInput.class))
-                    .filter(it -> it.snapshot() != null && it.write().equals(json));
+                    .filter(it -> it.snapshot() != null && it.toJson().equals(json));
         } catch (RuntimeException _) {
             // Gson wraps the exception of a record's constructor in a plain RuntimeException.
             return Optional.empty();

@@ -50,10 +50,10 @@ public record AdminView(
     static AdminView of(AdminStatus status) {
         return new AdminView(
                 status.settings().stream().map(AdminView::of).toList(),
-                names(status.unconfirmed()),
-                names(status.ignoring()),
-                names(status.unmanaged()),
-                names(status.disabled()),
+                toStrings(status.unconfirmed()),
+                toStrings(status.ignoring()),
+                toStrings(status.unmanaged()),
+                toStrings(status.disabled()),
                 status.probing(),
                 status.transitions().stream().map(AdminView::of).toList(),
                 status.transitionsComplete());
@@ -76,12 +76,12 @@ public record AdminView(
                 OpenEnum.of(GroupStatus.of(transition.state())));
     }
 
-    private static List<String> names(List<?> values) {
+    private static List<String> toStrings(List<?> values) {
         return values.stream().map(Object::toString).toList();
     }
 
     /** The state of that group on that node, unless it is the wanted one. */
-    public Optional<OpenEnum<GroupStatus>> transition(String group, String node) {
+    public Optional<OpenEnum<GroupStatus>> transitionState(String group, String node) {
         return transitions.stream()
                 .filter(it -> it.group().equals(group) && it.node().equals(node))
                 .map(Transition::state)

@@ -82,10 +82,10 @@ final class ConditionJson {
                 waits,
                 diagnoses,
                 readObstacles(json),
-                findings(json, status));
+                readFindings(json, status));
     }
 
-    private static List<Finding> findings(JsonObject condition, JsonObject status) {
+    private static List<Finding> readFindings(JsonObject condition, JsonObject status) {
         List<Finding> findings = new ArrayList<>();
         if (condition.has("findings")) {
             for (JsonElement element : condition.getAsJsonArray("findings")) {

@@ -31,34 +31,35 @@ final class FindingProblems {
     /** The problems that the findings add to those with a known cause. */
     static List<StatusProblem> of(List<Finding> findings, List<StatusProblem> causes) {
         return findings.stream()
-                .flatMap(it -> problem(it).stream())
-                .filter(it -> causes.stream().noneMatch(cause -> explains(cause, it)))
+                .flatMap(it -> toProblem(it).stream())
+                .filter(it -> causes.stream().noneMatch(cause -> isCauseOf(cause, it)))
                 .toList();
     }
 
-    private static Optional<StatusProblem> problem(Finding finding) {
+    private static Optional<StatusProblem> toProblem(Finding finding) {
         return switch (finding.kind()) {
             case TRANSITION, PARTIAL, RESTARTED -> Optional.empty();
-            case NOT_RUNNING -> problem(finding, Code.GROUP_NOT_RUNNING, CRITICAL);
-            case INCOMPLETE -> problem(finding, Code.GROUP_INCOMPLETE, CRITICAL);
-            case MULTIPLE_ACTIVE -> problem(finding, Code.GROUP_MULTIPLE_OWNERS, CRITICAL);
-            case STRAY -> problem(finding, Code.STRAY_RESOURCE, CRITICAL);
-            case NOT_STOPPED -> problem(finding, Code.GROUP_NOT_STOPPED, WARNING);
-            case STANDBY_FAILED -> problem(finding, Code.STANDBY_FAILED, WARNING);
-            case NO_STANDBY -> problem(finding, Code.NO_STANDBY, WARNING);
-            case UNMANAGED -> problem(finding, Code.GROUP_UNMANAGED, WARNING);
-            case CONFIGURATION_DIFFERS -> problem(finding, Code.CONFIGURATION_DIFFERS, WARNING);
-            case RELOAD_INCOMPLETE -> problem(finding, Code.RELOAD_INCOMPLETE, WARNING);
-            case PEER_WARNING -> problem(finding, Code.PEER_PROBLEM, WARNING);
-            case PEER_CRITICAL -> problem(finding, Code.PEER_PROBLEM, CRITICAL);
+            case NOT_RUNNING -> toProblem(finding, Code.GROUP_NOT_RUNNING, CRITICAL);
+            case INCOMPLETE -> toProblem(finding, Code.GROUP_INCOMPLETE, CRITICAL);
+            case MULTIPLE_ACTIVE -> toProblem(finding, Code.GROUP_MULTIPLE_OWNERS, CRITICAL);
+            case STRAY -> toProblem(finding, Code.STRAY_RESOURCE, CRITICAL);
+            case NOT_STOPPED -> toProblem(finding, Code.GROUP_NOT_STOPPED, WARNING);
+            case STANDBY_FAILED -> toProblem(finding, Code.STANDBY_FAILED, WARNING);
+            case NO_STANDBY -> toProblem(finding, Code.NO_STANDBY, WARNING);
+            case UNMANAGED -> toProblem(finding, Code.GROUP_UNMANAGED, WARNING);
+            case CONFIGURATION_DIFFERS -> toProblem(finding, Code.CONFIGURATION_DIFFERS, WARNING);
+            case RELOAD_INCOMPLETE -> toProblem(finding, Code.RELOAD_INCOMPLETE, WARNING);
+            case PEER_WARNING -> toProblem(finding, Code.PEER_PROBLEM, WARNING);
+            case PEER_CRITICAL -> toProblem(finding, Code.PEER_PROBLEM, CRITICAL);
         };
     }
 
-    private static Optional<StatusProblem> problem(Finding finding, Code code, Severity severity) {
+    private static Optional<StatusProblem> toProblem(
+            Finding finding, Code code, Severity severity) {
         return Optional.of(new StatusProblem(code, severity, finding.subject(), finding.text()));
     }
 
-    private static boolean explains(StatusProblem cause, StatusProblem effect) {
+    private static boolean isCauseOf(StatusProblem cause, StatusProblem effect) {
         if (cause.severity().compareTo(effect.severity()) < 0) {
             return false;
         }

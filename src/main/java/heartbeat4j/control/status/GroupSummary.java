@@ -48,7 +48,7 @@ public record GroupSummary(GroupView group, OpenEnum<GroupStatus> state, List<St
         if (document.admin().unmanaged().contains(group.name())) {
             return new GroupSummary(
                     group,
-                    document.isPartial(group) ? GroupStatus.PARTIAL : GroupStatus.MAINTENANCE,
+                    document.isPartlyRunning(group) ? GroupStatus.PARTIAL : GroupStatus.MAINTENANCE,
                     owners);
         }
         if (!owners.isEmpty()) {
@@ -61,7 +61,7 @@ public record GroupSummary(GroupView group, OpenEnum<GroupStatus> state, List<St
                                     owners.contains(document.self())
                                             ? group.state()
                                             : OpenEnum.of(GroupStatus.RUNNING));
-            boolean partial = state.is(GroupStatus.RUNNING) && document.isPartial(group);
+            boolean partial = state.is(GroupStatus.RUNNING) && document.isPartlyRunning(group);
             return new GroupSummary(
                     group, partial ? OpenEnum.of(GroupStatus.PARTIAL) : state, owners);
         }

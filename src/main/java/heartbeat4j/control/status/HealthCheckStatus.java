@@ -51,18 +51,18 @@ public record HealthCheckStatus(
         return new HealthCheckStatus(
                 check.name().text(),
                 view.good(),
-                millis(view.since()),
+                toMillis(view.since()),
                 view.streak(),
                 check.fall(),
                 check.rise(),
                 check.weight(),
                 check.groups().stream().map(GroupName::text).toList(),
                 view.detail(),
-                millis(view.resultAge()),
+                toMillis(view.resultAge()),
                 nextMillis);
     }
 
-    private static OptionalLong millis(Optional<Duration> duration) {
+    private static OptionalLong toMillis(Optional<Duration> duration) {
         return duration.stream().mapToLong(it -> it.toMillis()).findFirst();
     }
 

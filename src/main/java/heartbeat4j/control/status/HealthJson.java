@@ -61,7 +61,7 @@ final class HealthJson {
         return json;
     }
 
-    static NotifyStatus readNotified(JsonObject json) {
+    static NotifyStatus readNotifyStatus(JsonObject json) {
         return new NotifyStatus(
                 json.get("group").getAsString(),
                 json.get("role").getAsString(),

@@ -421,17 +421,17 @@ public record StatusDocument(
     }
 
     /** Finds a node by name, ignoring case as Heartbeat does. */
-    public Optional<Node> node(String name) {
+    public Optional<Node> findNode(String name) {
         return nodes.stream().filter(node -> node.name().equalsIgnoreCase(name)).findFirst();
     }
 
     /** Whether that node has been declared dead. */
     public boolean isDead(String name) {
-        return node(name).filter(node -> node.state().is(NodeStatus.DEAD)).isPresent();
+        return findNode(name).filter(node -> node.state().is(NodeStatus.DEAD)).isPresent();
     }
 
     /** Finds a group by its name, or by a resource, address or script unique to it. */
-    public Optional<GroupView> group(String name) {
+    public Optional<GroupView> findGroup(String name) {
         List<Group> lines = groups.stream().map(StatusDocument::toGroup).toList();
         List<Group> found = GroupFinder.findMatches(lines, name);
         return found.size() == 1
@@ -470,12 +470,12 @@ public record StatusDocument(
                     .toList();
         }
         return nodes.stream()
-                .filter(node -> !node.isPingNode() && isHolding(node, group))
+                .filter(node -> !node.isPingNode() && isHoldingGroup(node, group))
                 .map(Node::name)
                 .toList();
     }
 
-    private boolean isHolding(Node node, GroupView group) {
+    private boolean isHoldingGroup(Node node, GroupView group) {
         if (node.self()) {
             return group.state().is(GroupStatus.RUNNING);
         }
@@ -493,7 +493,7 @@ public record StatusDocument(
     }
 
     /** The running scripts and the failure counts, which inform but are no problems. */
-    public List<String> notes() {
+    public List<String> transitionAndRestartNotes() {
         return Stream.of(Finding.Kind.TRANSITION, Finding.Kind.RESTARTED)
                 .flatMap(it -> findings(it).stream())
                 .map(Finding::text)
@@ -510,7 +510,7 @@ public record StatusDocument(
     }
 
     /** The text of the group's first finding of that kind. */
-    public Optional<String> finding(Finding.Kind kind, GroupView group) {
+    public Optional<String> firstFindingText(Finding.Kind kind, GroupView group) {
         for (Finding finding : condition.findings()) {
             if (finding.kind() == kind && finding.subject().equals(group.name())) {
                 return Optional.of(finding.text());
@@ -520,13 +520,13 @@ public record StatusDocument(
     }
 
     /** The script for which a start or stop of the group waits, with its node and age. */
-    public Optional<String> activity(GroupView group) {
-        return finding(Finding.Kind.TRANSITION, group);
+    public Optional<String> describeRunningScript(GroupView group) {
+        return firstFindingText(Finding.Kind.TRANSITION, group);
     }
 
     /** Whether the group's owner is known to run only some of its resources. */
-    public boolean isPartial(GroupView group) {
-        return finding(Finding.Kind.PARTIAL, group).isPresent();
+    public boolean isPartlyRunning(GroupView group) {
+        return firstFindingText(Finding.Kind.PARTIAL, group).isPresent();
     }
 
     /** The most recent decisions, newest first. */

@@ -295,7 +295,7 @@ public final class StatusJson {
                 json.has("fences") ? readList(json, "fences", FenceJson::read) : List.of(),
                 json.has("checks") ? readList(json, "checks", HealthJson::readCheck) : List.of(),
                 json.has("notified")
-                        ? readList(json, "notified", HealthJson::readNotified)
+                        ? readList(json, "notified", HealthJson::readNotifyStatus)
                         : List.of(),
                 Optional.ofNullable(json.getAsJsonObject("admin"))
                         .map(AdminJson::read)

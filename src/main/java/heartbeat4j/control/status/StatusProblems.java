@@ -82,13 +82,13 @@ public record StatusProblems(List<StatusProblem> list) {
         // A dead standby node is not a problem of the group. Its effect, that no node can take the
         // group over, is listed instead.
         return withFindings(
-                list.stream().filter(it -> affects(it, document, group)).toList(),
+                list.stream().filter(it -> affectsGroup(it, document, group)).toList(),
                 document.findings(Finding.Kind.NO_STANDBY).stream()
                         .filter(it -> it.subject().equals(group.name()))
                         .toList());
     }
 
-    private static boolean affects(
+    private static boolean affectsGroup(
             StatusProblem problem, StatusDocument document, GroupView group) {
         String subject = problem.subject();
         return switch (problem.code().subjectType()) {

@@ -34,20 +34,20 @@ final class AddressContext {
         this.addressPolicy = addressPolicy;
     }
 
-    Optional<Vip> vip(Resource resource) {
-        return vip(resource.text());
+    Optional<Vip> parseVip(Resource resource) {
+        return parseVip(resource.text());
     }
 
     /** Each resource is parsed once. */
-    Optional<Vip> vip(String resource) {
-        return parsed.computeIfAbsent(resource, text -> host.vip(Resource.parse(text)));
+    Optional<Vip> parseVip(String resource) {
+        return parsed.computeIfAbsent(resource, text -> host.parseVip(Resource.parse(text)));
     }
 
-    AddressEntry entry(Vip vip, GroupName group) {
+    AddressEntry getOrCreateEntry(Vip vip, GroupName group) {
         return entries.computeIfAbsent(vip.id(), _ -> new AddressEntry(vip, group));
     }
 
-    Optional<AddressEntry> find(Vip vip) {
+    Optional<AddressEntry> findEntry(Vip vip) {
         return Optional.ofNullable(entries.get(vip.id()));
     }
 
@@ -56,7 +56,7 @@ final class AddressContext {
     }
 
     /** Empty for a group that a reload has removed. */
-    List<Resource> resources(GroupName name) {
+    List<Resource> resourcesOf(GroupName name) {
         for (Group group : policy.groups()) {
             if (group.name().equals(name)) {
                 return group.resources();
@@ -65,18 +65,18 @@ final class AddressContext {
         return List.of();
     }
 
-    List<Vip> vips(GroupName group) {
+    List<Vip> vipsOf(GroupName group) {
         List<Vip> vips = new ArrayList<>();
-        for (Resource resource : resources(group)) {
-            vip(resource).ifPresent(vips::add);
+        for (Resource resource : resourcesOf(group)) {
+            parseVip(resource).ifPresent(vips::add);
         }
         return vips;
     }
 
     /** The addresses that a start of the group may still have to add. */
     List<Vip> vipsToAdd(GroupName group) {
-        List<Vip> vips = vips(group);
-        vips.removeIf(vip -> find(vip).filter(AddressEntry::isManaged).isPresent());
+        List<Vip> vips = vipsOf(group);
+        vips.removeIf(vip -> findEntry(vip).filter(AddressEntry::isLeaseManaged).isPresent());
         return vips;
     }
 
@@ -88,12 +88,12 @@ final class AddressContext {
         emit(new AddressAction.Log(new Notice(level, line, "")));
     }
 
-    void report(Event event) {
+    void reportToNode(Event event) {
         reports.add(event);
     }
 
     /** Reports come last, so that the node's reaction cannot overtake an earlier command. */
-    List<AddressAction> drain() {
+    List<AddressAction> drainActions() {
         for (Event event : reports) {
             actions.add(new AddressAction.Report(event));
         }

@@ -38,24 +38,24 @@ final class AddressEntry {
         this.group = group;
     }
 
-    boolean is(State other) {
+    boolean isInState(State other) {
         return state == other;
     }
 
-    void enter(State next) {
+    void transitionTo(State next) {
         renewalConfirmed &= next == state;
         state = next;
     }
 
     /** A step of a start. An address that is already held stays so, and is renewed meanwhile. */
-    void advance(State next) {
+    void transitionUnlessHeld(State next) {
         if (state != State.HELD) {
-            enter(next);
+            transitionTo(next);
         }
     }
 
     /** Whether the daemon renews the address and detects its loss. */
-    boolean isManaged() {
+    boolean isLeaseManaged() {
         return supportsLease && (state == State.ADDING || state == State.HELD);
     }
 }

@@ -42,8 +42,8 @@ import java.util.function.Function;
  * HELD --expired, deleted or dropped--> ABSENT --found configured--> HELD
  * </pre>
  *
- * <p>Give it input, then perform what {@link #drain} returns. Call {@link #evaluate} after each
- * step of the node, and have the node take a step at {@link #wakeAt}. It outlives the node's
+ * <p>Give it input, then perform what {@link #drainActions} returns. Call {@link #evaluate} after
+ * each step of the node, and have the node take a step at {@link #wakeAt}. It outlives the node's
  * generations, as the addresses do.
  */
 public final class AddressMachine {
@@ -110,24 +110,25 @@ public final class AddressMachine {
     }
 
     /** Each job is answered by exactly one {@link Event.ScriptFinished}. */
-    public void request(Moment now, RunScript job) {
-        Optional<Vip> vip = context.vip(job.resource());
+    public void submitJob(Moment now, RunScript job) {
+        Optional<Vip> vip = context.parseVip(job.resource());
         if (job.verb() == Verb.START) {
-            unavailable.unblock(job.group());
-            enqueue(job).sentinel = vip.isPresent() ? Optional.empty() : findSentinel(now, job);
+            unavailable.clearStartBlocker(job.group());
+            enqueueStart(job).sentinel =
+                    vip.isPresent() ? Optional.empty() : findAddressToProbeFirst(now, job);
         } else if (vip.isEmpty() || job.purpose() == RunScript.Purpose.STRAY_CHECK) {
             // A query would adopt a stray address, and renew its lease.
             context.emit(new AddressAction.Run(job));
         } else if (job.verb() == Verb.STOP) {
             unavailable.onAddressStopping(vip.get());
-            remove(job, vip.get());
+            queueRemoval(job, vip.get());
         } else {
-            execute(queries, job);
+            addToBatch(queries, job);
         }
     }
 
-    private PendingStart enqueue(RunScript job) {
-        advance(job, State.PROBING);
+    private PendingStart enqueueStart(RunScript job) {
+        advanceAddressState(job, State.PROBING);
         PendingStart start = pendingStarts.computeIfAbsent(job.group(), _ -> new PendingStart());
         start.jobs.add(job);
         return start;
@@ -138,14 +139,14 @@ public final class AddressMachine {
      * started. A silent peer may still run the group, and the probe reveals that before a disk is
      * mounted here.
      */
-    private Optional<Vip> findSentinel(Moment now, RunScript job) {
+    private Optional<Vip> findAddressToProbeFirst(Moment now, RunScript job) {
         if (context.addressPolicy.anyFamily() || !conflicts.isAnyPeerSilent(now)) {
             return Optional.empty();
         }
         // Not only the first resource: that one may be running already, as a shared service.
         boolean leftOfAddresses =
-                context.resources(job.group()).stream()
-                        .takeWhile(it -> context.vip(it).isEmpty())
+                context.resourcesOf(job.group()).stream()
+                        .takeWhile(it -> context.parseVip(it).isEmpty())
                         .anyMatch(job.resource()::equals);
         return leftOfAddresses
                 ? context.vipsToAdd(job.group()).stream().findFirst()
@@ -153,7 +154,7 @@ public final class AddressMachine {
     }
 
     /** Fails a start that still waits; any other job is aborted by the shell. */
-    public void abort(JobId id) {
+    public void abortJob(JobId id) {
         for (PendingStart start : pendingStarts.values()) {
             Optional<RunScript> waiting =
                     start.jobs.stream().filter(it -> it.job().equals(id)).findFirst();
@@ -169,7 +170,7 @@ public final class AddressMachine {
 
     /** These groups may have to be started at that moment. */
     public void expectTakeover(List<GroupName> groups, Moment at) {
-        groups.forEach(group -> probes.prefetch(group, at));
+        groups.forEach(group -> probes.schedulePrefetch(group, at));
     }
 
     /** A live peer is stopping these groups for this node. */
@@ -180,29 +181,31 @@ public final class AddressMachine {
     /** A reload may have moved an address into this group. */
     public void onGroupHeld(Group line) {
         for (Resource resource : line.resources()) {
-            context.vip(resource).flatMap(context::find).ifPresent(it -> it.group = line.name());
+            context.parseVip(resource)
+                    .flatMap(context::findEntry)
+                    .ifPresent(it -> it.group = line.name());
         }
     }
 
     public void onGroupReleased(GroupName group) {
-        conflicts.reset(group);
+        conflicts.resetReleaseWait(group);
         unavailable.onGroupReleased(group);
     }
 
     /** Records a sent heartbeat, with the lease that may be granted after it. */
     public void onHeartbeatSent(Moment now, OptionalInt lease) {
         leases.onHeartbeatSent(now, lease);
-        unavailable.poll(now);
+        unavailable.sendRetryProbes(now);
     }
 
     /** Removes all leased addresses immediately, because peers have taken over. */
-    public void dropAll() {
-        leases.dropAll();
+    public void removeLeasedAddresses() {
+        leases.removeLeasedAddresses();
     }
 
     /** Extends the leases before the daemon exits for a planned restart. */
-    public void leaveRunning(Moment until) {
-        leases.extend(until);
+    public void extendLeasesForRestart(Moment until) {
+        leases.extendLeases(until);
     }
 
     // ---- input from the shell ----
@@ -214,16 +217,16 @@ public final class AddressMachine {
                     unavailable.onProbed(it);
             case AddressEvent.Probed it -> {
                 probes.onProbed(it);
-                wakeStarts(now);
+                schedulePendingStarts(now);
             }
-            case AddressEvent.StatusHookEnded _ -> wakeStarts(now);
+            case AddressEvent.StatusHookEnded _ -> schedulePendingStarts(now);
             case AddressEvent.Renewed it -> leases.onRenewed(now, it);
-            case AddressEvent.Removed it -> leases.onRemoved(now, it.vips(), it.from());
-            case AddressEvent.Adopted it -> leases.onAdopted(it);
+            case AddressEvent.Removed it -> leases.onAddressesRemoved(now, it.vips(), it.from());
+            case AddressEvent.Adopted it -> leases.onAddressesAdopted(it);
         }
     }
 
-    private void wakeStarts(Moment at) {
+    private void schedulePendingStarts(Moment at) {
         if (!pendingStarts.isEmpty()) {
             wake = Moment.earlier(wake, at);
         }
@@ -236,13 +239,15 @@ public final class AddressMachine {
             finished.add(end);
             return;
         }
-        AddressEntry entry = context.entry(context.vip(job.resource()).orElseThrow(), job.group());
+        AddressEntry entry =
+                context.getOrCreateEntry(
+                        context.parseVip(job.resource()).orElseThrow(), job.group());
         switch (job.verb()) {
             case START -> onAddEnded(now, job, entry, end.result());
             case STATUS -> onQueryEnded(job, entry, end.result());
             case STOP -> {
-                if (entry.is(State.REMOVING)) {
-                    entry.enter(State.ABSENT);
+                if (entry.isInState(State.REMOVING)) {
+                    entry.transitionTo(State.ABSENT);
                 }
                 finished.add(end);
             }
@@ -253,31 +258,31 @@ public final class AddressMachine {
         boolean late = entry.supportsLease && !result.timedOut() && result.exitCode() == TOO_LATE;
         entry.lateAdds = late ? entry.lateAdds + 1 : 0;
         if (late && entry.lateAdds < LATE_ADDS_MAX) {
-            enqueue(job).notBefore = now.plus(LATE_ADD_PAUSE);
-            wakeStarts(now.plus(LATE_ADD_PAUSE));
+            enqueueStart(job).notBefore = now.plus(LATE_ADD_PAUSE);
+            schedulePendingStarts(now.plus(LATE_ADD_PAUSE));
         } else if (result.succeeded()) {
-            entry.enter(State.HELD);
+            entry.transitionTo(State.HELD);
             unavailable.onAddressPresent(entry.vip);
-            finish(job, result);
+            finishJob(job, result);
         } else {
             entry.lateAdds = 0;
-            entry.enter(State.ABSENT);
-            if (!trySkip(now, job, result)) {
-                finish(job, result);
+            entry.transitionTo(State.ABSENT);
+            if (!trySkipAddress(now, job, result)) {
+                finishJob(job, result);
             }
         }
     }
 
     private void onQueryEnded(RunScript job, AddressEntry entry, ScriptResult result) {
         if (result.output().strip().equals(RUNNING.output())) {
-            if (!entry.isManaged()) {
+            if (!entry.isLeaseManaged()) {
                 entry.group = job.group();
                 entry.supportsLease = context.host.supportsLease(entry.vip);
             }
-            entry.enter(State.HELD);
+            entry.transitionTo(State.HELD);
             unavailable.onAddressPresent(entry.vip);
         }
-        finish(job, unavailable.isAbsenceTolerated(entry.vip) ? RUNNING : result);
+        finishJob(job, unavailable.isAbsenceTolerated(entry.vip) ? RUNNING : result);
     }
 
     // ---- decisions ----
@@ -290,7 +295,7 @@ public final class AddressMachine {
                     .entrySet()
                     .removeIf(it -> tryResolveStart(now, it.getKey(), it.getValue()));
         }
-        probes.flush(now);
+        probes.sendDueProbes(now);
         wake = Moment.earlier(wake, probes.wakeAt());
         flushJobs();
         if (groupsChanged) {
@@ -301,24 +306,24 @@ public final class AddressMachine {
 
     /** Returns false while the start has to wait. */
     private boolean tryResolveStart(Moment now, GroupName group, PendingStart start) {
-        if (start.jobs.isEmpty() || !context.cluster.wants(group)) {
+        if (start.jobs.isEmpty() || !context.cluster.wantsGroup(group)) {
             start.jobs.forEach(this::cancelStart);
             return true;
         }
-        if (context.cluster.isOnHold(group) || waitsForHook(now, group, start)) {
+        if (context.cluster.isStartOnHold(group) || deferUntilStatusHookEnds(now, group, start)) {
             return false;
         }
         if (!now.hasReached(start.notBefore)) {
-            wakeStarts(start.notBefore);
+            schedulePendingStarts(start.notBefore);
             return false;
         }
         List<Vip> vips = new ArrayList<>();
         for (RunScript job : start.jobs) {
-            advance(job, State.PROBING);
+            advanceAddressState(job, State.PROBING);
             vipToProbe(start, job).ifPresent(vips::add);
         }
         Optional<Map<String, AddressVerdict>> verdicts = collectVerdicts(now, group, vips);
-        if (verdicts.isEmpty() || waitsForLease(start, verdicts.get().values())) {
+        if (verdicts.isEmpty() || deferUntilLeaseExpiry(start, verdicts.get().values())) {
             return false;
         }
         dispatchStarts(now, start, verdicts.get());
@@ -327,23 +332,23 @@ public final class AddressMachine {
 
     private void cancelStart(RunScript job) {
         String outcome =
-                context.vip(job.resource())
+                context.parseVip(job.resource())
                         .map("address %s was not acquired"::formatted)
                         .orElse(job.resource() + " was not started");
         String reason = outcome + ": its group was released meanwhile";
         context.log(INFO, reason);
-        refuse(job, reason);
+        refuseStart(job, reason);
     }
 
     /** Operators use rc.d/status to power a dead node off, so nothing starts before it ends. */
-    private boolean waitsForHook(Moment now, GroupName group, PendingStart start) {
+    private boolean deferUntilStatusHookEnds(Moment now, GroupName group, PendingStart start) {
         Optional<Moment> limit =
                 context.host.statusHookStartedAt().map(it -> it.plus(STATUS_HOOK_MAX));
         boolean waits = limit.isPresent() && !now.hasReached(limit.get());
         if (waits) {
-            wakeStarts(limit.get());
+            schedulePendingStarts(limit.get());
             if (!start.heldByHook) {
-                probes.prefetch(group, now);
+                probes.schedulePrefetch(group, now);
             }
         } else if (limit.isPresent() && start.heldByHook) {
             context.log(
@@ -357,7 +362,7 @@ public final class AddressMachine {
     }
 
     private Optional<Vip> vipToProbe(PendingStart start, RunScript job) {
-        return start.sentinel.isPresent() ? start.sentinel : context.vip(job.resource());
+        return start.sentinel.isPresent() ? start.sentinel : context.parseVip(job.resource());
     }
 
     /** By {@link Vip#id()}; empty while a probe is under way. */
@@ -381,7 +386,8 @@ public final class AddressMachine {
             return Optional.of(verdicts);
         }
         Optional<List<ProbeResult>> results =
-                probes.take(now, group, toProbe, context.addressPolicy.probe().orElseThrow());
+                probes.takeResultsOrProbe(
+                        now, group, toProbe, context.addressPolicy.probe().orElseThrow());
         if (results.isEmpty()) {
             return Optional.empty();
         }
@@ -392,7 +398,7 @@ public final class AddressMachine {
         return Optional.of(verdicts);
     }
 
-    private boolean waitsForLease(PendingStart start, Collection<AddressVerdict> verdicts) {
+    private boolean deferUntilLeaseExpiry(PendingStart start, Collection<AddressVerdict> verdicts) {
         boolean waits = false;
         for (AddressVerdict verdict : verdicts) {
             if (verdict instanceof AddressVerdict.Wait(Moment until)) {
@@ -401,8 +407,8 @@ public final class AddressMachine {
             }
         }
         if (waits) {
-            start.jobs.forEach(job -> advance(job, State.WAITING));
-            wakeStarts(start.notBefore);
+            start.jobs.forEach(job -> advanceAddressState(job, State.WAITING));
+            schedulePendingStarts(start.notBefore);
         }
         return waits;
     }
@@ -416,31 +422,31 @@ public final class AddressMachine {
             AddressVerdict verdict =
                     vip.isPresent() ? verdicts.get(vip.get().id()) : AddressVerdict.FREE;
             if (refused.isPresent()) {
-                refuse(job, "it depends on " + refused.get());
+                refuseStart(job, "it depends on " + refused.get());
             } else if (verdict instanceof AddressVerdict.Take(Optional<Notice> notice)) {
                 notice.ifPresent(it -> context.emit(new AddressAction.Log(it)));
                 start.sentinel.ifPresent(_ -> probes.allowShortProbe(now, job.group()));
-                start(job);
+                launchStart(job);
             } else if (verdict instanceof AddressVerdict.Refuse it
-                    && !trySkip(now, job, failure(it.reason()))) {
-                unavailable.block(job.group(), vip.orElseThrow(), it.retry());
-                refuse(job, it.reason());
+                    && !trySkipAddress(now, job, failedResult(it.reason()))) {
+                unavailable.recordStartBlocker(job.group(), vip.orElseThrow(), it.retry());
+                refuseStart(job, it.reason());
                 refused = Optional.of(job.resource());
             }
         }
     }
 
-    private void start(RunScript job) {
-        Optional<Vip> vip = context.vip(job.resource());
+    private void launchStart(RunScript job) {
+        Optional<Vip> vip = context.parseVip(job.resource());
         if (vip.isEmpty()) {
             context.emit(new AddressAction.Run(job));
             return;
         }
-        AddressEntry entry = context.entry(vip.get(), job.group());
+        AddressEntry entry = context.getOrCreateEntry(vip.get(), job.group());
         entry.group = job.group();
         entry.supportsLease = context.host.supportsLease(entry.vip);
-        entry.advance(State.ADDING);
-        execute(leases.grant(entry) ? leasedAdds : permanentAdds, job);
+        entry.transitionUnlessHeld(State.ADDING);
+        addToBatch(leases.tryGrantLease(entry) ? leasedAdds : permanentAdds, job);
     }
 
     /**
@@ -448,41 +454,44 @@ public final class AddressMachine {
      * address is then removed under the id of the start job, so the result of the removal is
      * reported as the result of the start.
      */
-    private boolean trySkip(Moment now, RunScript job, ScriptResult result) {
-        Optional<Vip> vip = context.vip(job.resource());
-        if (vip.isEmpty() || !unavailable.trySkip(now, job.group(), vip.get(), result)) {
+    private boolean trySkipAddress(Moment now, RunScript job, ScriptResult result) {
+        Optional<Vip> vip = context.parseVip(job.resource());
+        if (vip.isEmpty() || !unavailable.trySkipAddress(now, job.group(), vip.get(), result)) {
             return false;
         }
-        remove(
+        queueRemoval(
                 new RunScript(job.job(), job.group(), job.resource(), Verb.STOP, job.limit()),
                 vip.get());
         return true;
     }
 
-    private void remove(RunScript job, Vip vip) {
-        context.entry(vip, job.group()).enter(State.REMOVING);
-        execute(removals, job);
+    private void queueRemoval(RunScript job, Vip vip) {
+        context.getOrCreateEntry(vip, job.group()).transitionTo(State.REMOVING);
+        addToBatch(removals, job);
     }
 
-    private void refuse(RunScript job, String reason) {
-        advance(job, State.ABSENT);
-        finished.add(new Event.ScriptFinished(job.job(), failure(reason), /* refused= */ true));
+    private void refuseStart(RunScript job, String reason) {
+        advanceAddressState(job, State.ABSENT);
+        finished.add(
+                new Event.ScriptFinished(job.job(), failedResult(reason), /* refused= */ true));
     }
 
-    private static ScriptResult failure(String reason) {
+    private static ScriptResult failedResult(String reason) {
         return new ScriptResult(1, /* timedOut= */ false, "", reason);
     }
 
-    private void advance(RunScript job, State next) {
-        context.vip(job.resource()).ifPresent(it -> context.entry(it, job.group()).advance(next));
+    private void advanceAddressState(RunScript job, State next) {
+        context.parseVip(job.resource())
+                .ifPresent(
+                        it -> context.getOrCreateEntry(it, job.group()).transitionUnlessHeld(next));
     }
 
-    private void execute(List<RunScript> batch, RunScript job) {
+    private void addToBatch(List<RunScript> batch, RunScript job) {
         executing.put(job.job(), job);
         batch.add(job);
     }
 
-    private void finish(RunScript job, ScriptResult result) {
+    private void finishJob(RunScript job, ScriptResult result) {
         finished.add(new Event.ScriptFinished(job.job(), result));
     }
 
@@ -496,13 +505,13 @@ public final class AddressMachine {
         for (Status.GroupView group : context.cluster.groups()) {
             boolean running = group.state() == Status.GroupState.RUNNING;
             if (running) {
-                conflicts.reset(group.name());
+                conflicts.resetReleaseWait(group.name());
             } else if (group.state() != Status.GroupState.STARTING) {
                 continue;
             }
             List<Vip> list = running && group.claimed() ? active : unchanged;
             for (Status.ResourceView resource : group.resources()) {
-                context.vip(resource.text())
+                context.parseVip(resource.text())
                         .filter(vip -> unavailable.skipReason(vip).isEmpty())
                         .ifPresent(list::add);
             }
@@ -513,32 +522,33 @@ public final class AddressMachine {
     // ---- output ----
 
     /** Returns the pending actions, in order. */
-    public List<AddressAction> drain() {
+    public List<AddressAction> drainActions() {
         flushJobs();
         if (!finished.isEmpty()) {
-            context.report(new Event.ScriptsFinished(finished));
+            context.reportToNode(new Event.ScriptsFinished(finished));
             finished.clear();
             groupsChanged = true;
         }
-        return context.drain();
+        return context.drainActions();
     }
 
     private void flushJobs() {
-        flush(removals, AddressAction.Remove::new);
-        flush(
+        flushBatch(removals, AddressAction.Remove::new);
+        flushBatch(
                 leasedAdds,
                 jobs ->
                         new AddressAction.Add(
                                 jobs, /* leased= */ true, context.addressPolicy.takeOnConflict()));
-        flush(
+        flushBatch(
                 permanentAdds,
                 jobs ->
                         new AddressAction.Add(
                                 jobs, /* leased= */ false, context.addressPolicy.takeOnConflict()));
-        flush(queries, AddressAction.Query::new);
+        flushBatch(queries, AddressAction.Query::new);
     }
 
-    private void flush(List<RunScript> batch, Function<List<RunScript>, AddressAction> action) {
+    private void flushBatch(
+            List<RunScript> batch, Function<List<RunScript>, AddressAction> action) {
         if (!batch.isEmpty()) {
             context.emit(action.apply(List.copyOf(batch)));
             batch.clear();
@@ -556,12 +566,12 @@ public final class AddressMachine {
 
     /** Empty before the first job of that address. */
     public Optional<AddressStatus> status(Vip vip) {
-        return context.find(vip)
+        return context.findEntry(vip)
                 .map(
                         it ->
                                 new AddressStatus(
-                                        it.isManaged(),
-                                        leases.seconds(),
+                                        it.isLeaseManaged(),
+                                        leases.leaseSeconds(),
                                         it.renewedAt,
                                         it.losses,
                                         it.renewalError,

@@ -11,10 +11,10 @@ public interface ClusterView {
     List<Peer> peers();
 
     /** False once this node has given the group up. */
-    boolean wants(GroupName group);
+    boolean wantsGroup(GroupName group);
 
     /** The group may start nothing more for now, as while a live peer is still stopping it. */
-    boolean isOnHold(GroupName group);
+    boolean isStartOnHold(GroupName group);
 
     List<Status.GroupView> groups();
 }

@@ -41,7 +41,7 @@ final class ConflictRules {
     }
 
     /** The group's start is over; the next one waits again. */
-    void reset(GroupName group) {
+    void resetReleaseWait(GroupName group) {
         waitingSince.remove(group);
     }
 
@@ -55,10 +55,10 @@ final class ConflictRules {
             case ProbeResult.NoInterface(String reason) ->
                     refuseWithoutInterface(vip, reason, "an interface is available");
             case ProbeResult.Failed(String reason) ->
-                    evaluateUnverified(
+                    evaluateInconclusiveProbe(
                             now, "cannot probe for address %s: %s".formatted(vip, reason));
             case ProbeResult.Proxied(String mac, String on) ->
-                    evaluateUnverified(
+                    evaluateInconclusiveProbe(
                             now,
                             "address %s: the reply from %s on %s comes from a proxy, not a host"
                                     .formatted(vip, mac, on));
@@ -75,13 +75,13 @@ final class ConflictRules {
     }
 
     /** Without evidence from the network, only the expiry of every silent peer's lease counts. */
-    private AddressVerdict evaluateUnverified(Moment now, String line) {
+    private AddressVerdict evaluateInconclusiveProbe(Moment now, String line) {
         Moment expiry = Moment.LONG_AGO;
         for (Peer peer : context.cluster.peers()) {
             expiry = Moment.later(expiry, leaseExpiry(now, peer));
         }
         if (now.hasReached(expiry)) {
-            return take(INFO, line);
+            return takeWithNotice(INFO, line);
         }
         context.log(INFO, line + "; waiting for the lease of a silent peer to expire");
         return new AddressVerdict.Wait(expiry);
@@ -101,11 +101,12 @@ final class ConflictRules {
         Optional<Peer> suspect = findSuspectPeer(it);
         if (suspect.isEmpty()) {
             return probing && !isWaitOver(it, Moment.LONG_AGO)
-                    ? await(it, Moment.LONG_AGO, it.describe("being probed", mac) + " too")
+                    ? deferUntilReleased(
+                            it, Moment.LONG_AGO, it.describe("being probed", mac) + " too")
                     : evaluateOtherHostConflict(it);
         }
         String host = mac + ", possibly " + suspect.get().name();
-        if (probing || suspect.get().isKnown()) {
+        if (probing || suspect.get().wasSeenByAnyGeneration()) {
             return evaluatePeerConflict(it, suspect.get(), host + ", which is dead,");
         }
         // A peer that never sent a heartbeat may be serving clients behind a firewall.
@@ -122,7 +123,7 @@ final class ConflictRules {
     private Optional<Peer> findSuspectPeer(Case it) {
         boolean macHidden = it.conflict().evidence() == ProbeResult.Evidence.PING;
         return context.cluster.peers().stream()
-                .filter(peer -> isSilent(it.now(), peer) && !peer.hasDeparted())
+                .filter(peer -> isSilent(it.now(), peer) && !peer.hasShutDownCleanly())
                 .filter(peer -> macHidden || peer.endpoints().macs().isEmpty())
                 .max(Comparator.comparing(peer -> leaseExpiry(it.now(), peer)));
     }
@@ -131,7 +132,7 @@ final class ConflictRules {
         Moment expiry = leaseExpiry(it.now(), peer);
         String used = it.describe("still used", host);
         if (!isWaitOver(it, expiry)) {
-            return await(it, expiry, used);
+            return deferUntilReleased(it, expiry, used);
         }
         // Only a running daemon keeps an address beyond its lease.
         boolean renewed = !expiry.equals(Moment.LONG_AGO) && context.host.supportsLease(it.vip());
@@ -142,7 +143,7 @@ final class ConflictRules {
                             + " probably running, check the heartbeat links");
         }
         double waited = it.now().since(waitingSince.get(it.group())).toMillis() / 1000.0;
-        return take(
+        return takeWithNotice(
                 WARN,
                 "acquiring address %s although %s still answers for it on %s after %.1f s"
                         .formatted(it.vip(), host, it.conflict().on(), waited));
@@ -151,7 +152,8 @@ final class ConflictRules {
     private AddressVerdict evaluateOtherHostConflict(Case it) {
         String used = it.describe("used", it.conflict().mac());
         return context.addressPolicy.takeOnConflict()
-                ? take(WARN, used + "; acquiring it anyway (ha.cf: address_conflict take)")
+                ? takeWithNotice(
+                        WARN, used + "; acquiring it anyway (ha.cf: address_conflict take)")
                 : new AddressVerdict.Refuse(
                         used + "; not acquiring it", AddressVerdict.Retry.LIKE_ANY_FAILED_START);
     }
@@ -161,7 +163,7 @@ final class ConflictRules {
         return since != null && it.now().hasReached(Moment.later(since.plus(WAIT_MIN), expiry));
     }
 
-    private AddressVerdict await(Case it, Moment expiry, String line) {
+    private AddressVerdict deferUntilReleased(Case it, Moment expiry, String line) {
         Moment now = it.now();
         if (waitingSince.putIfAbsent(it.group(), now) == null) {
             long millis = Moment.later(now.plus(WAIT_MIN), expiry).since(now).toMillis();
@@ -175,7 +177,7 @@ final class ConflictRules {
                 now.plus(Durations.divide(context.addressPolicy.probe().orElseThrow(), 4)));
     }
 
-    private static AddressVerdict take(Notice.Level level, String line) {
+    private static AddressVerdict takeWithNotice(Notice.Level level, String line) {
         return new AddressVerdict.Take(Optional.of(new Notice(level, line, "")));
     }
 
@@ -187,7 +189,7 @@ final class ConflictRules {
 
     /** Long ago for a peer that is not silent, has shut down cleanly, or has no lease. */
     private Moment leaseExpiry(Moment now, Peer peer) {
-        return isSilent(now, peer) && !peer.hasDeparted()
+        return isSilent(now, peer) && !peer.hasShutDownCleanly()
                 ? peer.addressExpiryDelay()
                         .map(peer.lastHeartbeatAt()::plus)
                         .orElse(Moment.LONG_AGO)

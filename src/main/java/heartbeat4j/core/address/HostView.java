@@ -8,7 +8,7 @@ import java.util.Optional;
 /** Read-only facts about the local host; no method changes anything or waits for the network. */
 public interface HostView {
     /** Empty for a resource that is not a valid address. */
-    Optional<Vip> vip(Resource resource);
+    Optional<Vip> parseVip(Resource resource);
 
     /** Whether the script of this address can give it a lifetime. */
     boolean supportsLease(Vip vip);

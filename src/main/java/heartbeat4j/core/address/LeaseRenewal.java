@@ -35,15 +35,15 @@ final class LeaseRenewal {
         this.context = context;
     }
 
-    OptionalInt seconds() {
+    OptionalInt leaseSeconds() {
         return seconds;
     }
 
-    void onAdopted(AddressEvent.Adopted event) {
+    void onAddressesAdopted(AddressEvent.Adopted event) {
         for (Vip vip : event.vips()) {
-            AddressEntry entry = context.entry(vip, event.group());
+            AddressEntry entry = context.getOrCreateEntry(vip, event.group());
             entry.supportsLease = true;
-            entry.enter(State.HELD);
+            entry.transitionTo(State.HELD);
         }
         if (event.expiring()) {
             // If the first heartbeat carries no lease, that is a change and makes them permanent.
@@ -52,7 +52,7 @@ final class LeaseRenewal {
     }
 
     /** An address is about to be added; returns whether with a lifetime. */
-    boolean grant(AddressEntry entry) {
+    boolean tryGrantLease(AddressEntry entry) {
         entry.renewedAt = lastHeartbeat;
         if (entry.unrenewable) {
             // Better a permanent address than one that expires every few seconds.
@@ -70,7 +70,7 @@ final class LeaseRenewal {
         seconds = lease;
         lastHeartbeat = Optional.of(now);
         if (changed || (lease.isPresent() && isRenewalDue(now, lease.getAsInt()))) {
-            renew(now);
+            requestRenewal(now);
         }
     }
 
@@ -82,20 +82,20 @@ final class LeaseRenewal {
             return true;
         }
         for (AddressEntry entry : context.entries()) {
-            if (entry.isManaged() && !entry.renewalConfirmed) {
+            if (entry.isLeaseManaged() && !entry.renewalConfirmed) {
                 return !lastRequest.plus(RETRY).hasReached(nextHeartbeat);
             }
         }
         return false;
     }
 
-    private void renew(Moment now) {
+    private void requestRenewal(Moment now) {
         List<Vip> held = new ArrayList<>();
         List<Vip> adding = new ArrayList<>();
         for (AddressEntry entry : context.entries()) {
-            if (entry.isManaged()) {
+            if (entry.isLeaseManaged()) {
                 entry.renewalConfirmed = false;
-                (entry.is(State.HELD) ? held : adding).add(entry.vip);
+                (entry.isInState(State.HELD) ? held : adding).add(entry.vip);
             }
         }
         if (!held.isEmpty() || !adding.isEmpty()) {
@@ -106,28 +106,28 @@ final class LeaseRenewal {
 
     void onRenewed(Moment now, AddressEvent.Renewed event) {
         for (Vip vip : event.renewed()) {
-            context.find(vip).ifPresent(entry -> confirm(entry, event.at()));
+            context.findEntry(vip).ifPresent(entry -> confirmRenewal(entry, event.at()));
         }
         for (AddressEntry entry : context.entries()) {
             String error = event.refused().get(entry.vip.id());
-            if (error != null && entry.isManaged()) {
+            if (error != null && entry.isLeaseManaged()) {
                 entry.renewalError = Optional.of(error);
             }
         }
-        onRemoved(now, event.missing(), "its interface");
+        onAddressesRemoved(now, event.missing(), "its interface");
     }
 
-    private static void confirm(AddressEntry entry, Moment at) {
+    private static void confirmRenewal(AddressEntry entry, Moment at) {
         entry.renewalConfirmed = true;
         entry.renewedAt = Optional.of(at);
         entry.renewalError = Optional.empty();
         entry.unrenewable = false;
     }
 
-    void onRemoved(Moment now, List<Vip> vips, String from) {
+    void onAddressesRemoved(Moment now, List<Vip> vips, String from) {
         for (Vip vip : vips) {
-            context.find(vip)
-                    .filter(entry -> entry.isManaged() && entry.is(State.HELD))
+            context.findEntry(vip)
+                    .filter(entry -> entry.isLeaseManaged() && entry.isInState(State.HELD))
                     .ifPresent(entry -> reportLoss(now, entry, from));
         }
     }
@@ -137,10 +137,11 @@ final class LeaseRenewal {
         // The kernel counts whole seconds, and the first lifetime may be one second shorter.
         boolean expired = seconds.isPresent() && age >= Math.max(1, seconds.getAsInt() - 1);
         String cause = expired ? expiryReason(entry) : "another program removed it from " + from;
-        entry.enter(State.ABSENT);
+        entry.transitionTo(State.ABSENT);
         entry.unrenewable = entry.renewalError.isPresent();
         entry.losses++;
-        context.report(new Event.AddressLost(entry.group, entry.vip.address(), cause, expired));
+        context.reportToNode(
+                new Event.AddressLost(entry.group, entry.vip.address(), cause, expired));
     }
 
     private String expiryReason(AddressEntry entry) {
@@ -151,20 +152,20 @@ final class LeaseRenewal {
 
     List<Vip> managedVips() {
         return context.entries().stream()
-                .filter(AddressEntry::isManaged)
+                .filter(AddressEntry::isLeaseManaged)
                 .map(it -> it.vip)
                 .toList();
     }
 
-    void dropAll() {
+    void removeLeasedAddresses() {
         List<Vip> vips = managedVips();
         if (seconds.isPresent() && !vips.isEmpty()) {
-            vips.forEach(vip -> context.find(vip).orElseThrow().enter(State.ABSENT));
+            vips.forEach(vip -> context.findEntry(vip).orElseThrow().transitionTo(State.ABSENT));
             context.emit(new AddressAction.Drop(vips));
         }
     }
 
-    void extend(Moment until) {
+    void extendLeases(Moment until) {
         List<Vip> vips = managedVips();
         if (!vips.isEmpty() && !(context.policy.lease() instanceof AddressLease.Off)) {
             context.emit(new AddressAction.Extend(vips, until));

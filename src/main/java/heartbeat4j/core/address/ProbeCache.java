@@ -45,7 +45,7 @@ final class ProbeCache {
     /**
      * Schedules a probe of the group's addresses so that the results are ready at {@code neededAt}.
      */
-    void prefetch(GroupName group, Moment neededAt) {
+    void schedulePrefetch(GroupName group, Moment neededAt) {
         if (context.addressPolicy.probe().isPresent() && !context.vipsToAdd(group).isEmpty()) {
             prefetchAt.put(
                     group,
@@ -64,7 +64,8 @@ final class ProbeCache {
      * Consumes a valid result for each address, or returns empty and has them probed, along with
      * the rest of their group. If one lacks a result all are probed, so they expire together.
      */
-    Optional<List<ProbeResult>> take(Moment now, GroupName group, List<Vip> vips, Duration time) {
+    Optional<List<ProbeResult>> takeResultsOrProbe(
+            Moment now, GroupName group, List<Vip> vips, Duration time) {
         List<ProbeResult> found = new ArrayList<>();
         for (Vip vip : vips) {
             if (inFlight.contains(vip.id())) {
@@ -78,7 +79,7 @@ final class ProbeCache {
         if (found.size() == vips.size()) {
             return Optional.of(found);
         }
-        enqueue(
+        enqueueProbes(
                 now,
                 group,
                 Stream.concat(vips.stream(), context.vipsToAdd(group).stream()).toList(),
@@ -91,7 +92,7 @@ final class ProbeCache {
         return cached != null && !now.hasReached(cached.expires());
     }
 
-    private void enqueue(Moment now, GroupName group, List<Vip> vips, Duration full) {
+    private void enqueueProbes(Moment now, GroupName group, List<Vip> vips, Duration full) {
         Moment until = shortUntil.remove(group);
         Duration time = until == null || now.hasReached(until) ? full : SHORT_PROBE;
         for (Vip vip : vips) {
@@ -102,8 +103,8 @@ final class ProbeCache {
     }
 
     /** Emits the probes of this step. */
-    void flush(Moment now) {
-        emit(AddressAction.Purpose.START);
+    void sendDueProbes(Moment now) {
+        emitProbeBatches(AddressAction.Purpose.START);
         if (now.hasReached(wakeAt())) {
             prefetchAt.forEach(
                     (group, at) ->
@@ -112,17 +113,17 @@ final class ProbeCache {
                                     .filter(_ -> now.hasReached(at))
                                     .ifPresent(
                                             time ->
-                                                    enqueue(
+                                                    enqueueProbes(
                                                             now,
                                                             group,
                                                             context.vipsToAdd(group),
                                                             time)));
             prefetchAt.values().removeIf(now::hasReached);
-            emit(AddressAction.Purpose.PREFETCH);
+            emitProbeBatches(AddressAction.Purpose.PREFETCH);
         }
     }
 
-    private void emit(AddressAction.Purpose purpose) {
+    private void emitProbeBatches(AddressAction.Purpose purpose) {
         if (batches.isEmpty()) {
             return;
         }

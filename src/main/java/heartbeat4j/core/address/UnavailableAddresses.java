@@ -55,22 +55,22 @@ final class UnavailableAddresses {
     }
 
     /** The group's start has failed because of this address. */
-    void block(GroupName group, Vip vip, AddressVerdict.Retry retry) {
+    void recordStartBlocker(GroupName group, Vip vip, AddressVerdict.Retry retry) {
         if (retry != AddressVerdict.Retry.LIKE_ANY_FAILED_START) {
             blockers.put(group, new Blocker(vip, retry == AddressVerdict.Retry.WHEN_UNUSED));
         }
     }
 
-    void unblock(GroupName group) {
+    void clearStartBlocker(GroupName group) {
         blockers.remove(group);
     }
 
     /** The start of this address has failed; returns whether its group continues without it. */
-    boolean trySkip(Moment now, GroupName group, Vip vip, ScriptResult result) {
+    boolean trySkipAddress(Moment now, GroupName group, Vip vip, ScriptResult result) {
         if (!context.addressPolicy.anyFamily()
                 || result.timedOut()
-                || !context.cluster.wants(group)
-                || context.vips(group).stream()
+                || !context.cluster.wantsGroup(group)
+                || context.vipsOf(group).stream()
                         .noneMatch(
                                 it ->
                                         it.isIpv6() != vip.isIpv6()
@@ -119,7 +119,7 @@ final class UnavailableAddresses {
     }
 
     /** Called with each heartbeat. */
-    void poll(Moment now) {
+    void sendRetryProbes(Moment now) {
         if (probesInFlight > 0 || (blockers.isEmpty() && skipped.isEmpty())) {
             return;
         }
@@ -127,7 +127,7 @@ final class UnavailableAddresses {
         List<Vip> withoutInterface = new ArrayList<>();
         blockers.forEach(
                 (group, it) -> {
-                    if (context.cluster.wants(group)
+                    if (context.cluster.wantsGroup(group)
                             && context.host.interfaceDownReason(it.vip()).isEmpty()) {
                         (it.inUse() ? inUse : withoutInterface).add(it.vip());
                     }
@@ -166,14 +166,14 @@ final class UnavailableAddresses {
                                         ? "no other host answers for its address %s any more"
                                                 .formatted(vip)
                                         : "an interface is now available for its address " + vip;
-                        context.report(new Event.StartUnblocked(group, reason));
+                        context.reportToNode(new Event.StartUnblocked(group, reason));
                     }
                 });
         Skipped it = skipped.get(vip.id());
         if (it != null && (result.hasFoundNoHost() || result instanceof ProbeResult.Failed)) {
             it.available = true;
             String cause = "the group started without it, and it can now be added";
-            context.report(
+            context.reportToNode(
                     new Event.AddressLost(it.group, vip.address(), cause, /* expired= */ false));
         }
     }

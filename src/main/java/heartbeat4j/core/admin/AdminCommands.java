@@ -33,31 +33,31 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
      * @param heartbeat3 the other node is, or was last, addressed in Heartbeat 3's protocol
      */
     public Answer run(Moment now, Administer command, boolean heartbeat3) {
-        Optional<SettingKey> key = resolveKey(now, command);
+        Optional<SettingKey> key = resolveSettingKey(now, command);
         if (key.isEmpty()) {
             return new Answer(/* accepted= */ false, describeUnknownTarget(command));
         }
         Optional<String> refusal =
-                command.on() ? refusal(now, key.get(), heartbeat3) : Optional.empty();
+                command.on() ? switchOnRefusal(now, key.get(), heartbeat3) : Optional.empty();
         if (refusal.isPresent()) {
             return new Answer(/* accepted= */ false, refusal.get());
         }
-        Optional<Group> line = scopes().targets().group(key.get());
+        Optional<Group> line = settingScopes().targets().findGroup(key.get());
         AdminSetting setting =
                 newSetting(key.get(), command)
-                        .withResources(admin.resourcesInUse(key.get()))
+                        .withResources(admin.resourcesStillCovered(key.get()))
                         .withMoreResources(
-                                line.map(it -> scopes().resources(command.kind(), it))
+                                line.map(it -> settingScopes().resourcesInScope(command.kind(), it))
                                         .orElseGet(TreeSet::new));
         if (command.on()) {
-            admin.set(now, setting);
+            admin.applyLocalSetting(now, setting);
         } else {
-            end(now, setting, line, command);
+            endSetting(now, setting, line, command);
         }
-        return new Answer(/* accepted= */ true, admin.describe(key.get(), command.on()));
+        return new Answer(/* accepted= */ true, admin.describeSetting(key.get(), command.on()));
     }
 
-    /** {@link Administration#set} assigns the version. */
+    /** {@link Administration#applyLocalSetting} assigns the version. */
     private AdminSetting newSetting(SettingKey key, Administer command) {
         return new AdminSetting(
                 key,
@@ -74,7 +74,8 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
      * Ends the setting. After a reload, settings of other lines may cover resources of this line
      * too; they are reduced to their remaining lines, or ended.
      */
-    private void end(Moment now, AdminSetting off, Optional<Group> line, Administer command) {
+    private void endSetting(
+            Moment now, AdminSetting off, Optional<Group> line, Administer command) {
         List<AdminSetting> active = activeSettings(now, command.kind());
         List<AdminSetting> covering =
                 active.stream()
@@ -83,15 +84,19 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
         // A remainder may replace one of these, so the line's own setting takes over the probes.
         List<String> covered = covering.stream().flatMap(it -> it.resources().stream()).toList();
         // Store "off" even if it is already off here: a node that is down may have it on.
-        admin.set(now, off.withMoreResources(covered));
+        admin.applyLocalSetting(now, off.withMoreResources(covered));
         List<AdminSetting> remainders =
                 covering.stream()
-                        .flatMap(it -> scopes().remainder(it, line.orElseThrow()).stream())
+                        .flatMap(
+                                it ->
+                                        settingScopes()
+                                                .settingWithoutLine(it, line.orElseThrow())
+                                                .stream())
                         .toList();
         Set<SettingKey> replaced = new TreeSet<>(List.of(off.key()));
         for (AdminSetting remainder : remainders) {
             boolean replaces = covering.stream().anyMatch(it -> it.key().equals(remainder.key()));
-            admin.set(
+            admin.applyLocalSetting(
                     now,
                     replaced.add(remainder.key()) && replaces
                             ? remainder
@@ -102,18 +107,18 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
             boolean orphan =
                     sameFiles
                             && other.key().isForGroup()
-                            && scopes().targets().lines(other).isEmpty();
+                            && settingScopes().targets().linesCoveredBy(other).isEmpty();
             if ((orphan || covering.contains(other)) && !replaced.contains(other.key())) {
-                admin.set(now, newSetting(other.key(), command));
+                admin.applyLocalSetting(now, newSetting(other.key(), command));
             }
         }
     }
 
     /** Maintenance that was set for a line which shares a resource with this one continues. */
     private boolean isEndedWithLine(AdminSetting setting, Group line) {
-        List<Group> unit = scopes().linesInScope(setting.key().kind(), line);
-        Optional<Group> named = scopes().targets().group(setting.key());
-        return scopes().targets().lines(setting).stream().anyMatch(unit::contains)
+        List<Group> unit = settingScopes().linesInScope(setting.key().kind(), line);
+        Optional<Group> named = settingScopes().targets().findGroup(setting.key());
+        return settingScopes().targets().linesCoveredBy(setting).stream().anyMatch(unit::contains)
                 && named.filter(it -> unit.contains(it) && !it.equals(line)).isEmpty();
     }
 
@@ -129,18 +134,18 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
             }
         }
         List<String> present =
-                admin.store()
+                admin.settingStore()
                         .findActive(remainder.key())
                         .map(AdminSetting::resources)
                         .orElse(List.of());
-        return remainder.withLeft(left).withMoreResources(present);
+        return remainder.withTimeLeft(left).withMoreResources(present);
     }
 
-    private SettingScopes scopes() {
-        return admin.scopes();
+    private SettingScopes settingScopes() {
+        return admin.settingScopes();
     }
 
-    private Optional<SettingKey> resolveKey(Moment now, Administer command) {
+    private Optional<SettingKey> resolveSettingKey(Moment now, Administer command) {
         String name = command.target();
         if (command.kind() == Kind.STANDBY) {
             Optional<NodeName> node =
@@ -160,7 +165,8 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
         return found.size() == 1
                 ? Optional.of(
                         new SettingKey(
-                                command.kind(), scopes().targets().target(found.getFirst().name())))
+                                command.kind(),
+                                settingScopes().targets().targetOf(found.getFirst().name())))
                 : findOrphanedKey(now, command);
     }
 
@@ -172,7 +178,7 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
     }
 
     private List<AdminSetting> activeSettings(Moment now, Kind kind) {
-        return admin.store().activeSettings(now).stream()
+        return admin.settingStore().activeSettings(now).stream()
                 .filter(it -> it.key().kind() == kind)
                 .toList();
     }
@@ -183,10 +189,10 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
         }
         return command.target().isEmpty()
                 ? "no group specified"
-                : GroupFinder.errorMessage(policy.groups(), command.target());
+                : GroupFinder.noUniqueMatchMessage(policy.groups(), command.target());
     }
 
-    private Optional<String> refusal(Moment now, SettingKey key, boolean heartbeat3) {
+    private Optional<String> switchOnRefusal(Moment now, SettingKey key, boolean heartbeat3) {
         List<NodeName> unsupportedPeers = heartbeat3 ? policy.peers() : admin.unsupportedPeers();
         if (!unsupportedPeers.isEmpty()) {
             return Optional.of(
@@ -194,8 +200,8 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
                                     .formatted(unsupportedPeers.getFirst())
                             + " command; upgrade that node first");
         }
-        boolean full = admin.store().activeSettings(now).size() >= SettingStore.ON_MAX;
-        return full && !admin.store().isOn(key)
+        boolean full = admin.settingStore().activeSettings(now).size() >= SettingStore.ON_MAX;
+        return full && !admin.settingStore().isOn(key)
                 ? Optional.of(
                         "the limit of %d active settings is reached; end one first"
                                 .formatted(SettingStore.ON_MAX))

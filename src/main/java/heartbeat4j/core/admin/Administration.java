@@ -87,16 +87,20 @@ public final class Administration {
     public void restore(Moment now, AdminState stored) {
         stored.unprobed().forEach(maintenance::switchOff);
         stored.settings().forEach(it -> store.merge(now, it));
-        store.merge(stored.history());
+        store.mergeHistory(stored.history());
         if (stored.history().equals(SettingHistory.NONE) && !stored.settings().isEmpty()) {
             // Release 4.1.0 does not record whose commands its settings have overridden.
             long newest = store.history().highestVersion();
-            policy.nodes().forEach(it -> store.merge(SettingHistory.NONE.withSeen(it, newest)));
+            policy.nodes()
+                    .forEach(
+                            it ->
+                                    store.mergeHistory(
+                                            SettingHistory.NONE.withSeenVersion(it, newest)));
         }
         knownResources = new TreeSet<>(stored.known());
         store.activeSettings(now).stream()
                 .filter(it -> it.key().kind() == Kind.MAINTENANCE)
-                .forEach(it -> maintenance.switchOn(id(it)));
+                .forEach(it -> maintenance.switchOn(targetId(it)));
     }
 
     public void setPolicy(Moment now, Policy changed) {
@@ -104,41 +108,43 @@ public final class Administration {
         scopes = new SettingScopes(new GroupTargets(changed.groups()), store);
         maintenance.setScopes(scopes);
         reloaded = true;
-        extendSettings(now);
+        addNewResourcesToSettings(now);
     }
 
     /** Extends the settings by the resources that this node's haresources adds to them. */
-    private void extendSettings(Moment now) {
+    private void addNewResourcesToSettings(Moment now) {
         List<AdminSetting> active = store.activeSettings(now);
         boolean disabled = active.stream().anyMatch(it -> it.key().kind() == Kind.DISABLED);
-        Set<String> current = disabled ? scopes.targets().checksums() : new TreeSet<>();
+        Set<String> current = disabled ? scopes.targets().allResourceChecksums() : new TreeSet<>();
         for (AdminSetting setting : active) {
             Set<String> joining =
                     scopes.resourcesToAdd(
                             setting, knownResources.isEmpty() ? current : knownResources);
-            merge(now, setting.withMoreResources(joining));
+            mergeSetting(now, setting.withMoreResources(joining));
         }
         knownResources = current;
     }
 
     /** Applies a command given on this node, and gives it the next version. */
-    void set(Moment now, AdminSetting command) {
-        merge(now, command.withVersion(store.nextVersion(command.setAt()), policy.self()));
+    void applyLocalSetting(Moment now, AdminSetting command) {
+        mergeSetting(
+                now,
+                command.withVersionAndIssuer(store.nextVersion(command.setAt()), policy.self()));
     }
 
     /** The resources of the setting with that key, while it is on or its probes are missing. */
-    List<String> resourcesInUse(SettingKey key) {
+    List<String> resourcesStillCovered(SettingKey key) {
         return store.find(key)
-                .filter(it -> it.on() || inputs.unprobedAnywhere().contains(id(it)))
+                .filter(it -> it.on() || inputs.unprobedAnywhere().contains(targetId(it)))
                 .map(AdminSetting::resources)
                 .orElse(List.of());
     }
 
     /** Merges the settings from a peer's newest heartbeat. */
-    public void receive(Moment now, AdminReport report) {
+    public void mergePeerSettings(Moment now, AdminReport report) {
         if (!report.settings().isEmpty()) {
-            store.expireOutdated(report.settings()).forEach(it -> merge(now, it));
-            store.merge(report.history());
+            store.withOutdatedSwitchedOff(report.settings()).forEach(it -> mergeSetting(now, it));
+            store.mergeHistory(report.history());
             unsent |= !corrected.containsAll(outdatedPeerSettings());
         }
     }
@@ -147,15 +153,15 @@ public final class Administration {
     private List<AdminSetting> outdatedPeerSettings() {
         return peers.stream()
                 .filter(Peer::isAlive)
-                .flatMap(peer -> peer.admin().stream())
+                .flatMap(peer -> peer.adminReport().stream())
                 .flatMap(report -> report.settings().stream())
                 .filter(store::isOutdated)
-                .map(it -> it.withLeft(Optional.empty()))
+                .map(it -> it.withTimeLeft(Optional.empty()))
                 .distinct()
                 .toList();
     }
 
-    private void merge(Moment now, AdminSetting setting) {
+    private void mergeSetting(Moment now, AdminSetting setting) {
         SettingKey key = setting.key();
         Optional<AdminSetting> before = store.findActive(key);
         boolean timed = store.hasExpiry(key);
@@ -165,9 +171,9 @@ public final class Administration {
         Optional<AdminSetting> after = store.findActive(key);
         if (key.kind() == Kind.MAINTENANCE) {
             if (after.isPresent()) {
-                maintenance.switchOn(id(setting));
+                maintenance.switchOn(targetId(setting));
             } else {
-                maintenance.switchOff(id(setting));
+                maintenance.switchOff(targetId(setting));
             }
         }
         if (!before.map(AdminSetting::formatRow).equals(after.map(AdminSetting::formatRow))) {
@@ -176,7 +182,7 @@ public final class Administration {
                             .equals(Optional.of(setting.formatRow()));
             outbox.logDecision(
                     INFO,
-                    describe(key, setting.on()),
+                    describeSetting(key, setting.on()),
                     expired ? endReason(timed) : describeOrigin(setting));
         }
     }
@@ -196,7 +202,7 @@ public final class Administration {
     }
 
     /** As in "Node bob is in standby". */
-    String describe(SettingKey key, boolean on) {
+    String describeSetting(SettingKey key, boolean on) {
         String subject =
                 key.kind() == Kind.STANDBY
                         ? "Node " + key.target()
@@ -212,17 +218,17 @@ public final class Administration {
     /** The target as operators know it. */
     String targetName(SettingKey key) {
         return scopes.targets()
-                .group(key)
+                .findGroup(key)
                 .map(it -> it.name().text())
                 .orElse(GroupTargets.displayName(key.target()));
     }
 
-    SettingScopes scopes() {
+    SettingScopes settingScopes() {
         return scopes;
     }
 
-    private static String id(AdminSetting setting) {
-        return GroupTargets.id(setting.key().target());
+    private static String targetId(AdminSetting setting) {
+        return GroupTargets.targetId(setting.key().target());
     }
 
     /** All stored settings, including those that are off. */
@@ -230,7 +236,7 @@ public final class Administration {
         return store.allSettings(now);
     }
 
-    SettingStore store() {
+    SettingStore settingStore() {
         return store;
     }
 
@@ -242,22 +248,22 @@ public final class Administration {
      */
     public Restrictions evaluate(Moment now, Predicate<Peer> gone, boolean leaving) {
         if (now.hasReached(store.wakeAt())) {
-            store.expiredSettings(now).forEach(it -> merge(now, it));
+            store.expiredSettings(now).forEach(it -> mergeSetting(now, it));
         }
-        if (!isIdle()) {
+        if (!canSkipEvaluation()) {
             if (inputs.revision() != store.revision()) {
-                extendSettings(now);
-                maintenance.widenForgottenToCluster();
+                addNewResourcesToSettings(now);
+                maintenance.probeAllIfSettingDropped();
             }
             List<PeerReport> reports = peerReports(now, gone);
             if (leaving) {
                 maintenance.restartProbes();
             } else {
-                maintenance.advanceAll(reports);
+                maintenance.advanceProbeStages(reports);
             }
-            stepAt = maintenance.canAdvance(reports) ? now : Moment.NEVER;
-            awaitedNodes = maintenance.awaitedNodes(policy.self(), reports);
-            update(now, maintenance.unprobedTargets(reports));
+            stepAt = maintenance.canAdvanceProbeStage(reports) ? now : Moment.NEVER;
+            awaitedNodes = maintenance.nodesYetToProbe(policy.self(), reports);
+            updateRestrictionsAndPersist(now, maintenance.unprobedTargets(reports));
         }
         return restrictions;
     }
@@ -268,52 +274,52 @@ public final class Administration {
     }
 
     /** Stops the disabled resources of lines that also have enabled ones. */
-    public void limitLines(Restrictions applied) {
-        resources.setFirstDisabled(applied.firstDisabled());
+    public void applyDisabledResources(Restrictions applied) {
+        resources.setFirstDisabledResources(applied.firstDisabled());
     }
 
     /**
      * Whether nothing has changed and no maintenance is active or ending, so that evaluation can be
      * skipped. This is true in nearly every step.
      */
-    private boolean isIdle() {
+    private boolean canSkipEvaluation() {
         for (Peer peer : peers) {
-            if (peer.admin().filter(AdminReport::hasUnprobedTargets).isPresent()) {
+            if (peer.adminReport().filter(AdminReport::hasUnprobedTargets).isPresent()) {
                 return false;
             }
         }
         return !reloaded
-                && maintenance.isIdle()
+                && maintenance.hasNoTargets()
                 && inputs.unprobedAnywhere().isEmpty()
                 && inputs.revision() == store.revision();
     }
 
     private List<PeerReport> peerReports(Moment now, Predicate<Peer> gone) {
-        Duration oneWayTimeout = policy.timing().keepalives(Peer.RECONNECT_BEATS);
+        Duration oneWayTimeout = policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS);
         List<PeerReport> reports = new ArrayList<>();
         for (Peer peer : peers) {
-            if (peer.admin().isPresent() && !gone.test(peer)) {
+            if (peer.adminReport().isPresent() && !gone.test(peer)) {
                 boolean behind =
                         hasDifferentSettings(peer)
                                 && peer.isAlive()
-                                && !peer.isOneWayFor(now, oneWayTimeout);
-                reports.add(new PeerReport(peer.name(), peer.admin().get(), behind));
+                                && !peer.hasOneWayLinkFor(now, oneWayTimeout);
+                reports.add(new PeerReport(peer.name(), peer.adminReport().get(), behind));
             }
         }
         return reports;
     }
 
     private boolean hasDifferentSettings(Peer peer) {
-        return peer.admin().filter(it -> !store.matches(it)).isPresent();
+        return peer.adminReport().filter(it -> !store.hasSameSettingsAs(it)).isPresent();
     }
 
-    private void update(Moment now, SortedSet<String> unprobed) {
+    private void updateRestrictionsAndPersist(Moment now, SortedSet<String> unprobed) {
         Inputs before = inputs;
         inputs =
                 new Inputs(
                         store.revision(),
-                        maintenance.unprobedOwned(),
-                        maintenance.unprobedOthers(),
+                        maintenance.targetsAwaitingOwnerProbe(),
+                        maintenance.targetsAwaitingNonOwnerProbe(),
                         unprobed);
         if (inputs.equals(before) && !reloaded) {
             return;
@@ -326,7 +332,7 @@ public final class Administration {
                                 before.unprobedOthers,
                                 unprobed));
         if (changed || (reloaded && !knownResources.isEmpty())) {
-            outbox.addBeforeEnd(
+            outbox.addBeforeExitOrRejoin(
                     new Action.StoreAdminState(
                             new AdminState(
                                     store.allSettings(now),
@@ -355,10 +361,14 @@ public final class Administration {
             if (key.kind() == Kind.STANDBY && NodeName.isValid(key.target())) {
                 standby.add(NodeName.of(key.target()));
             } else if (key.kind() == Kind.DISABLED) {
-                for (Group line : scopes.targets().lines(setting)) {
-                    scopes.firstDisabled(setting, line)
+                for (Group line : scopes.targets().linesCoveredBy(setting)) {
+                    scopes.firstDisabledResource(setting, line)
                             .ifPresentOrElse(
-                                    it -> firstDisabled.merge(line.name(), it, leftmost(line)),
+                                    it ->
+                                            firstDisabled.merge(
+                                                    line.name(),
+                                                    it,
+                                                    leftmostResourceSelector(line)),
                                     () -> disabled.add(line.name()));
                 }
             }
@@ -376,7 +386,7 @@ public final class Administration {
                 store.isOn(new SettingKey(Kind.MAINTENANCE, AdminSetting.CLUSTER)));
     }
 
-    private static BinaryOperator<Resource> leftmost(Group line) {
+    private static BinaryOperator<Resource> leftmostResourceSelector(Group line) {
         return BinaryOperator.minBy(Comparator.comparingInt(line.resources()::indexOf));
     }
 
@@ -385,7 +395,7 @@ public final class Administration {
     }
 
     /** What ending maintenance waits for. */
-    public Optional<Wait> currentWait() {
+    public Optional<Wait> maintenanceEndWait() {
         if (awaitedNodes.isEmpty()) {
             return Optional.empty();
         }
@@ -403,36 +413,36 @@ public final class Administration {
     }
 
     /** The report for a heartbeat that is being sent now. */
-    public AdminReport report(Moment now) {
+    public AdminReport takeHeartbeatReport(Moment now) {
         unsent = false;
         SortedMap<String, GroupState> transitions = new TreeMap<>();
-        resources.transitions().entrySet().stream()
+        resources.groupsInTransition().entrySet().stream()
                 .sorted(Comparator.comparing(it -> it.getValue() == GroupState.STOPPED))
                 .limit(AdminReport.TRANSITIONS_MAX)
-                .forEach(it -> transitions.put(id(it.getKey()), it.getValue()));
-        boolean confirmed = unconfirmedPeers().isEmpty();
+                .forEach(it -> transitions.put(targetId(it.getKey()), it.getValue()));
+        boolean confirmed = peersWithOtherSettings().isEmpty();
         corrected = confirmed ? List.of() : outdatedPeerSettings();
         return new AdminReport(
                 store.digest(),
                 store.detailsDigest(),
                 confirmed ? List.of() : store.settingsToAdvertise(now, corrected),
                 confirmed ? SettingHistory.NONE : store.history(),
-                maintenance.unprobedOwned(),
-                maintenance.unprobedOthers(),
+                maintenance.targetsAwaitingOwnerProbe(),
+                maintenance.targetsAwaitingNonOwnerProbe(),
                 transitions);
     }
 
-    private String id(GroupName group) {
-        return GroupTargets.id(scopes.targets().target(group));
+    private String targetId(GroupName group) {
+        return GroupTargets.targetId(scopes.targets().targetOf(group));
     }
 
-    private List<NodeName> unconfirmedPeers() {
+    private List<NodeName> peersWithOtherSettings() {
         return livePeersMatching(this::hasDifferentSettings);
     }
 
     /** Live peers whose version has no administrative settings. */
     List<NodeName> unsupportedPeers() {
-        return livePeersMatching(it -> it.admin().isEmpty());
+        return livePeersMatching(it -> it.adminReport().isEmpty());
     }
 
     private List<NodeName> livePeersMatching(Predicate<Peer> filter) {
@@ -445,25 +455,25 @@ public final class Administration {
     public AdminStatus status(Moment now) {
         List<AdminStatus.Transition> transitions = new ArrayList<>();
         resources
-                .transitions()
+                .groupsInTransition()
                 .forEach(
                         (group, state) ->
                                 transitions.add(
                                         new AdminStatus.Transition(group, policy.self(), state)));
         boolean complete = true;
         for (Peer peer : peers) {
-            if (peer.isAlive() && !peer.isShuttingDown() && peer.admin().isPresent()) {
-                SortedMap<String, GroupState> reported = peer.admin().get().transitions();
+            if (peer.isAlive() && !peer.isShuttingDown() && peer.adminReport().isPresent()) {
+                SortedMap<String, GroupState> reported = peer.adminReport().get().transitions();
                 complete &=
                         reported.size() < AdminReport.TRANSITIONS_MAX
                                 || reported.containsValue(GroupState.STOPPED);
                 reported.forEach(
-                        (id, state) -> transition(id, peer, state).ifPresent(transitions::add));
+                        (id, state) -> peerTransition(id, peer, state).ifPresent(transitions::add));
             }
         }
         return new AdminStatus(
-                views(now),
-                unconfirmedPeers(),
+                activeSettingViews(now),
+                peersWithOtherSettings(),
                 unsupportedPeers(),
                 List.copyOf(restrictions.unmanaged()),
                 List.copyOf(restrictions.disabled()),
@@ -472,17 +482,19 @@ public final class Administration {
                 complete);
     }
 
-    private Optional<AdminStatus.Transition> transition(String id, Peer peer, GroupState state) {
+    private Optional<AdminStatus.Transition> peerTransition(
+            String id, Peer peer, GroupState state) {
         return scopes.targets()
-                .group(id)
+                .findGroup(id)
                 .map(it -> new AdminStatus.Transition(it.name(), peer.name(), state));
     }
 
     /** A setting whose resources are now in several lines is listed for each of them. */
-    private List<AdminStatus.Setting> views(Moment now) {
+    private List<AdminStatus.Setting> activeSettingViews(Moment now) {
         Map<List<String>, AdminStatus.Setting> views = new LinkedHashMap<>();
         for (AdminSetting it : store.activeSettings(now)) {
-            List<String> names = scopes.parts(it).stream().map(line -> line.name().text()).toList();
+            List<String> names =
+                    scopes.independentLines(it).stream().map(line -> line.name().text()).toList();
             for (String name : names.isEmpty() ? List.of(targetName(it.key())) : names) {
                 views.putIfAbsent(
                         List.of(it.key().kind().word(), name),

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 
 /** Maps the targets and resources of settings to the lines of one haresources file. */
 final class GroupTargets {
-    static final String CLUSTER_ID = id(AdminSetting.CLUSTER);
+    static final String CLUSTER_ID = targetId(AdminSetting.CLUSTER);
 
     private final List<Group> groups;
 
@@ -44,7 +44,7 @@ final class GroupTargets {
     }
 
     /** See {@link AdminSetting.SettingKey#target}. */
-    String target(GroupName group) {
+    String targetOf(GroupName group) {
         if (targets.isEmpty()) {
             Map<String, Integer> uses = new TreeMap<>();
             groups.forEach(it -> uses.merge(firstResourceKey(it), 1, Integer::sum));
@@ -60,7 +60,7 @@ final class GroupTargets {
     }
 
     /** The target of a line that would begin with this resource. */
-    static String target(Resource resource) {
+    static String targetOf(Resource resource) {
         return ControlCharacters.asciiToQuestionMarks(resource.key().what());
     }
 
@@ -73,37 +73,39 @@ final class GroupTargets {
         return target.replaceAll("^=|::$", "");
     }
 
-    static String id(String target) {
+    static String targetId(String target) {
         return ConfigChecksums.checksum(target);
     }
 
-    Optional<Group> group(String id) {
+    Optional<Group> findGroup(String id) {
         if (byId.isEmpty()) {
-            groups.forEach(it -> byId.put(id(target(it.name())), it));
+            groups.forEach(it -> byId.put(targetId(targetOf(it.name())), it));
         }
         return Optional.ofNullable(byId.get(id));
     }
 
     /** The line that a setting's target names; never one for the cluster or a node. */
-    Optional<Group> group(AdminSetting.SettingKey key) {
-        return key.isForGroup() ? group(id(key.target())) : Optional.empty();
+    Optional<Group> findGroup(AdminSetting.SettingKey key) {
+        return key.isForGroup() ? findGroup(targetId(key.target())) : Optional.empty();
     }
 
     /** See {@link AdminSetting#resources}. */
-    String checksum(Resource resource) {
-        return checksums.computeIfAbsent(resource, it -> id(ResourceIdentity.of(it).name()));
+    String resourceChecksum(Resource resource) {
+        return checksums.computeIfAbsent(resource, it -> targetId(ResourceIdentity.of(it).name()));
     }
 
     /** The checksums of all resources in the file. */
-    Set<String> checksums() {
-        return byResource().keySet();
+    Set<String> allResourceChecksums() {
+        return linesByResource().keySet();
     }
 
-    private Map<String, Set<Group>> byResource() {
+    private Map<String, Set<Group>> linesByResource() {
         if (byResource.isEmpty()) {
             for (Group line : groups) {
                 for (Resource it : line.resources()) {
-                    byResource.computeIfAbsent(checksum(it), _ -> new LinkedHashSet<>()).add(line);
+                    byResource
+                            .computeIfAbsent(resourceChecksum(it), _ -> new LinkedHashSet<>())
+                            .add(line);
                 }
             }
         }
@@ -117,9 +119,9 @@ final class GroupTargets {
     SortedSet<String> trackedResources(Kind kind, Group line) {
         SortedSet<String> tracked = new TreeSet<>();
         for (Resource resource : line.resources()) {
-            Set<Group> users = byResource().get(checksum(resource));
+            Set<Group> users = linesByResource().get(resourceChecksum(resource));
             boolean oneNode =
-                    users.stream().allMatch(it -> it.preferred().equals(line.preferred()));
+                    users.stream().allMatch(it -> it.preferredNode().equals(line.preferredNode()));
             boolean exclusive =
                     switch (ResourceIdentity.of(resource).kind()) {
                         case ADDRESS -> true;
@@ -127,26 +129,30 @@ final class GroupTargets {
                         case STATELESS -> false;
                     };
             if (exclusive && (kind == Kind.MAINTENANCE || users.size() == 1)) {
-                tracked.add(checksum(resource));
+                tracked.add(resourceChecksum(resource));
             }
         }
         return tracked;
     }
 
     /** The line of the setting's target first, then the lines that name one of its resources. */
-    List<Group> lines(AdminSetting setting) {
+    List<Group> linesCoveredBy(AdminSetting setting) {
         Set<Group> lines = new LinkedHashSet<>();
-        group(setting.key()).ifPresent(lines::add);
+        findGroup(setting.key()).ifPresent(lines::add);
         setting.resources()
-                .forEach(it -> lines.addAll(byResource().getOrDefault(it, Collections.emptySet())));
+                .forEach(
+                        it ->
+                                lines.addAll(
+                                        linesByResource()
+                                                .getOrDefault(it, Collections.emptySet())));
         return List.copyOf(lines);
     }
 
     /** These lines, and those whose scripts would touch their resources, directly or in a chain. */
-    List<Group> withSharingLines(Collection<Group> lines) {
+    List<Group> withLinesSharingResources(Collection<Group> lines) {
         if (byExclusiveKey.isEmpty()) {
             for (Group line : groups) {
-                for (String key : ResourceIdentity.exclusiveKeys(line)) {
+                for (String key : ResourceIdentity.colocationKeys(line)) {
                     byExclusiveKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(line);
                 }
             }
@@ -154,7 +160,7 @@ final class GroupTargets {
         Set<Group> found = new LinkedHashSet<>(lines);
         List<Group> all = new ArrayList<>(found);
         for (int i = 0; i < all.size(); i++) {
-            for (String key : ResourceIdentity.exclusiveKeys(all.get(i))) {
+            for (String key : ResourceIdentity.colocationKeys(all.get(i))) {
                 byExclusiveKey.get(key).stream().filter(found::add).forEach(all::add);
             }
         }

@@ -32,7 +32,7 @@ final class Maintenance {
         AWAITING_OWNERS,
         PROBING_OTHERS;
 
-        boolean hasUnprobedOwned() {
+        boolean isOwnerProbePending() {
             return compareTo(AWAITING_OWNERS) < 0;
         }
     }
@@ -82,14 +82,14 @@ final class Maintenance {
         resources.cancelProbes();
     }
 
-    boolean isIdle() {
+    boolean hasNoTargets() {
         return stages.isEmpty();
     }
 
     /**
      * The resources of a setting that is no longer stored are unknown, so all groups are probed.
      */
-    void widenForgottenToCluster() {
+    void probeAllIfSettingDropped() {
         if (stages.keySet()
                 .removeIf(
                         id ->
@@ -100,28 +100,33 @@ final class Maintenance {
         }
     }
 
-    void advanceAll(List<PeerReport> peers) {
+    void advanceProbeStages(List<PeerReport> peers) {
         for (String id : List.copyOf(stages.keySet())) {
             if (stages.get(id) != Stage.ON) {
-                advance(id, peers);
+                advanceProbeStage(id, peers);
             }
         }
     }
 
-    private void advance(String id, List<PeerReport> peers) {
+    private void advanceProbeStage(String id, List<PeerReport> peers) {
         SortedSet<GroupName> groups = scopes.affectedGroups(List.of(id));
-        groups.removeAll(scopes.affectedGroups(ids(it -> it == Stage.ON)));
+        groups.removeAll(scopes.affectedGroups(targetIdsInStage(it -> it == Stage.ON)));
         if (stages.get(id) == Stage.ENDED && resources.isInitialProbeDone()) {
             groups.stream()
-                    .filter(it -> resources.holds(it) || resources.isReceiving(it))
-                    .forEach(resources::probe);
+                    .filter(
+                            it ->
+                                    resources.mayHoldResourcesOf(it)
+                                            || resources.hasIncomingResources(it))
+                    .forEach(resources::requestProbe);
             stages.put(id, Stage.PROBING_OWNED);
         }
         if (stages.get(id) == Stage.PROBING_OWNED && areProbed(groups)) {
             // Not further in this step: an owner first releases what it no longer runs.
             stages.put(id, Stage.AWAITING_OWNERS);
-        } else if (stages.get(id) == Stage.AWAITING_OWNERS && !awaitsOwners(id, peers)) {
-            groups.stream().filter(it -> !resources.holds(it)).forEach(resources::probe);
+        } else if (stages.get(id) == Stage.AWAITING_OWNERS && !awaitsOwnerProbes(id, peers)) {
+            groups.stream()
+                    .filter(it -> !resources.mayHoldResourcesOf(it))
+                    .forEach(resources::requestProbe);
             stages.put(id, Stage.PROBING_OTHERS);
         }
         if (stages.get(id) == Stage.PROBING_OTHERS && areProbed(groups)) {
@@ -133,23 +138,23 @@ final class Maintenance {
         return groups.stream().noneMatch(resources::isProbing);
     }
 
-    private static boolean awaitsOwners(String id, List<PeerReport> peers) {
+    private static boolean awaitsOwnerProbes(String id, List<PeerReport> peers) {
         return peers.stream()
                 .anyMatch(it -> it.behind() || it.report().unprobedOwned().contains(id));
     }
 
     /** Whether another step would advance a stage, whatever its event. */
-    boolean canAdvance(List<PeerReport> peers) {
-        return ids(it -> it == Stage.AWAITING_OWNERS).stream()
-                .anyMatch(id -> !awaitsOwners(id, peers));
+    boolean canAdvanceProbeStage(List<PeerReport> peers) {
+        return targetIdsInStage(it -> it == Stage.AWAITING_OWNERS).stream()
+                .anyMatch(id -> !awaitsOwnerProbes(id, peers));
     }
 
-    List<String> unprobedOwned() {
-        return ids(Stage::hasUnprobedOwned);
+    List<String> targetsAwaitingOwnerProbe() {
+        return targetIdsInStage(Stage::isOwnerProbePending);
     }
 
-    List<String> unprobedOthers() {
-        return ids(it -> !it.hasUnprobedOwned());
+    List<String> targetsAwaitingNonOwnerProbe() {
+        return targetIdsInStage(it -> !it.isOwnerProbePending());
     }
 
     List<String> unprobedTargets() {
@@ -167,8 +172,8 @@ final class Maintenance {
     }
 
     /** The nodes whose probes are missing for targets that are no longer in maintenance. */
-    SortedSet<NodeName> awaitedNodes(NodeName self, List<PeerReport> peers) {
-        Set<String> on = new TreeSet<>(ids(it -> it == Stage.ON));
+    SortedSet<NodeName> nodesYetToProbe(NodeName self, List<PeerReport> peers) {
+        Set<String> on = new TreeSet<>(targetIdsInStage(it -> it == Stage.ON));
         boolean ending = on.size() < stages.size();
         SortedSet<NodeName> nodes = new TreeSet<>();
         for (PeerReport peer : peers) {
@@ -184,7 +189,7 @@ final class Maintenance {
         return nodes;
     }
 
-    private List<String> ids(Predicate<Stage> filter) {
+    private List<String> targetIdsInStage(Predicate<Stage> filter) {
         return stages.entrySet().stream()
                 .filter(it -> filter.test(it.getValue()))
                 .map(Map.Entry::getKey)

@@ -31,14 +31,14 @@ record SettingScopes(GroupTargets targets, SettingStore store) {
     SortedSet<GroupName> affectedGroups(Collection<String> ids) {
         List<Group> lines = new ArrayList<>();
         for (String id : ids) {
-            targets.group(id).ifPresent(lines::add);
-            store.findMaintenance(id).ifPresent(it -> lines.addAll(targets.lines(it)));
+            targets.findGroup(id).ifPresent(lines::add);
+            store.findMaintenance(id).ifPresent(it -> lines.addAll(targets.linesCoveredBy(it)));
         }
         SortedSet<GroupName> names = new TreeSet<>();
         if (ids.contains(GroupTargets.CLUSTER_ID)) {
             targets.groups().forEach(it -> names.add(it.name()));
         } else if (!lines.isEmpty()) {
-            targets.withSharingLines(lines).forEach(it -> names.add(it.name()));
+            targets.withLinesSharingResources(lines).forEach(it -> names.add(it.name()));
         }
         return names;
     }
@@ -51,8 +51,8 @@ record SettingScopes(GroupTargets targets, SettingStore store) {
     SortedSet<String> resourcesToAdd(AdminSetting setting, Set<String> known) {
         Kind kind = setting.key().kind();
         SortedSet<String> joining = new TreeSet<>();
-        for (Group line : targets.lines(setting)) {
-            SortedSet<String> own = resources(kind, line);
+        for (Group line : targets.linesCoveredBy(setting)) {
+            SortedSet<String> own = resourcesInScope(kind, line);
             if (kind == Kind.MAINTENANCE
                     || setting.resources().isEmpty()
                     || own.stream()
@@ -65,7 +65,7 @@ record SettingScopes(GroupTargets targets, SettingStore store) {
     }
 
     /** The resources that a command for this line refers to. */
-    SortedSet<String> resources(Kind kind, Group line) {
+    SortedSet<String> resourcesInScope(Kind kind, Group line) {
         SortedSet<String> resources = new TreeSet<>();
         linesInScope(kind, line)
                 .forEach(it -> resources.addAll(targets.trackedResources(kind, it)));
@@ -74,14 +74,16 @@ record SettingScopes(GroupTargets targets, SettingStore store) {
 
     /** The lines that a command for this line refers to. */
     List<Group> linesInScope(Kind kind, Group line) {
-        return kind == Kind.MAINTENANCE ? targets.withSharingLines(List.of(line)) : List.of(line);
+        return kind == Kind.MAINTENANCE
+                ? targets.withLinesSharingResources(List.of(line))
+                : List.of(line);
     }
 
     /** One line for each part of the setting that an operator can end separately. */
-    List<Group> parts(AdminSetting setting) {
+    List<Group> independentLines(AdminSetting setting) {
         List<Group> parts = new ArrayList<>();
         Set<GroupName> included = new TreeSet<>();
-        for (Group line : targets.lines(setting)) {
+        for (Group line : targets.linesCoveredBy(setting)) {
             if (!included.contains(line.name())) {
                 parts.add(line);
                 linesInScope(setting.key().kind(), line).forEach(it -> included.add(it.name()));
@@ -94,12 +96,12 @@ record SettingScopes(GroupTargets targets, SettingStore store) {
      * Where one of the setting's lines ends: at its first disabled resource. Empty if the setting
      * covers the whole line, as it does if only shared or stateless resources would be left.
      */
-    Optional<Resource> firstDisabled(AdminSetting setting, Group line) {
+    Optional<Resource> firstDisabledResource(AdminSetting setting, Group line) {
         if (setting.key().kind() != Kind.DISABLED
-                || targets.group(setting.key()).equals(Optional.of(line))) {
+                || targets.findGroup(setting.key()).equals(Optional.of(line))) {
             return Optional.empty();
         }
-        List<String> sums = line.resources().stream().map(targets::checksum).toList();
+        List<String> sums = line.resources().stream().map(targets::resourceChecksum).toList();
         int at = 0;
         while (!setting.resources().contains(sums.get(at))) {
             at++;
@@ -114,20 +116,21 @@ record SettingScopes(GroupTargets targets, SettingStore store) {
      * What is left of a setting when it is ended for one line: the other lines with its resources,
      * under the target of the first.
      */
-    Optional<AdminSetting> remainder(AdminSetting setting, Group ended) {
+    Optional<AdminSetting> settingWithoutLine(AdminSetting setting, Group ended) {
         Kind kind = setting.key().kind();
         List<Group> unit = linesInScope(kind, ended);
         Set<String> rest = new TreeSet<>(setting.resources());
-        unit.forEach(line -> line.resources().forEach(it -> rest.remove(targets.checksum(it))));
+        unit.forEach(
+                line -> line.resources().forEach(it -> rest.remove(targets.resourceChecksum(it))));
         AdminSetting reduced = setting.withResources(rest);
-        return targets.lines(reduced).stream()
+        return targets.linesCoveredBy(reduced).stream()
                 .filter(line -> !unit.contains(line))
                 .findFirst()
                 .map(
                         line ->
-                                firstDisabled(reduced, line)
-                                        .map(GroupTargets::target)
-                                        .orElseGet(() -> targets.target(line.name())))
+                                firstDisabledResource(reduced, line)
+                                        .map(GroupTargets::targetOf)
+                                        .orElseGet(() -> targets.targetOf(line.name())))
                 .map(target -> reduced.withKey(new AdminSetting.SettingKey(kind, target)));
     }
 }

@@ -55,7 +55,7 @@ final class SettingStore {
     }
 
     /** Whether the sender has the same settings, as far as its release can report them. */
-    boolean matches(AdminReport report) {
+    boolean hasSameSettingsAs(AdminReport report) {
         return report.digest().equals(digest)
                 && (report.detailsDigest().isEmpty()
                         || report.detailsDigest().equals(detailsDigest));
@@ -103,7 +103,7 @@ final class SettingStore {
      * A peer's settings as they must be merged: one that has ended here, and has been dropped
      * since, is switched off.
      */
-    List<AdminSetting> expireOutdated(List<AdminSetting> received) {
+    List<AdminSetting> withOutdatedSwitchedOff(List<AdminSetting> received) {
         return received.stream().map(it -> isOutdated(it) ? it.asExpired() : it).toList();
     }
 
@@ -112,7 +112,7 @@ final class SettingStore {
      * that end.
      */
     boolean isOutdated(AdminSetting setting) {
-        if (!setting.on() || !history.includes(setting)) {
+        if (!setting.on() || !history.coversAsForgotten(setting)) {
             return false;
         }
         // At a rename, release 4.1.0 copies a setting to another key and keeps its version.
@@ -131,7 +131,7 @@ final class SettingStore {
     }
 
     /** Call after merging all the settings that came with that history. */
-    void merge(SettingHistory other) {
+    void mergeHistory(SettingHistory other) {
         SettingHistory merged = history.merge(other);
         if (!merged.equals(history)) {
             history = merged;
@@ -148,11 +148,11 @@ final class SettingStore {
         }
         entries.put(setting.key(), merged);
         SettingHistory before = history;
-        history = history.withSeen(setting.node(), setting.version());
-        for (AdminSetting dropped : keepNewest(it -> !it.on(), OFF_MAX)) {
-            history = history.withForgotten(dropped.version());
+        history = history.withSeenVersion(setting.node(), setting.version());
+        for (AdminSetting dropped : evictAllButNewest(it -> !it.on(), OFF_MAX)) {
+            history = history.withForgottenUpTo(dropped.version());
         }
-        keepNewest(AdminSetting::on, AdminReport.ENTRIES_MAX - OFF_MAX);
+        evictAllButNewest(AdminSetting::on, AdminReport.ENTRIES_MAX - OFF_MAX);
         boolean stored = known != null || entries.containsKey(setting.key());
         if (stored || !history.equals(before)) {
             onChanged();
@@ -162,7 +162,7 @@ final class SettingStore {
 
     private static Entry mergeEntry(Moment now, Entry known, AdminSetting setting) {
         Moment end = setting.left().filter(_ -> setting.on()).map(now::plus).orElse(Moment.NEVER);
-        Entry offered = new Entry(setting.withLeft(Optional.empty()), end);
+        Entry offered = new Entry(setting.withTimeLeft(Optional.empty()), end);
         int age = known == null ? 1 : AdminSetting.BY_AGE.compare(setting, known.setting());
         Entry newer = age > 0 ? offered : known;
         AdminSetting winner = newer.setting();
@@ -178,7 +178,7 @@ final class SettingStore {
     }
 
     /** Removes all but the newest of the selected settings, and returns the removed ones. */
-    private List<AdminSetting> keepNewest(Predicate<AdminSetting> selected, int count) {
+    private List<AdminSetting> evictAllButNewest(Predicate<AdminSetting> selected, int count) {
         List<AdminSetting> dropped =
                 entries.values().stream()
                         .map(Entry::setting)
@@ -197,7 +197,7 @@ final class SettingStore {
         maintenanceKeys.clear();
         entries.keySet().stream()
                 .filter(it -> it.kind() == Kind.MAINTENANCE)
-                .forEach(it -> maintenanceKeys.put(GroupTargets.id(it.target()), it));
+                .forEach(it -> maintenanceKeys.put(GroupTargets.targetId(it.target()), it));
         List<AdminSetting> all = entries.values().stream().map(Entry::setting).toList();
         digest = checksum(all.stream().map(AdminSetting::formatRow));
         Stream<String> resources = all.stream().map(it -> truncateResources(it).formatResources());
@@ -243,7 +243,7 @@ final class SettingStore {
     /** All settings, each with its remaining time. */
     List<AdminSetting> allSettings(Moment now) {
         return entries.values().stream()
-                .map(it -> it.setting().withLeft(timeLeft(now, it)))
+                .map(it -> it.setting().withTimeLeft(timeLeft(now, it)))
                 .toList();
     }
 

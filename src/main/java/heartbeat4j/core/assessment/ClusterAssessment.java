@@ -63,7 +63,7 @@ public final class ClusterAssessment {
         this.ownership = ownership;
         this.admin = context.condition().admin();
         this.consistency = context.consistency();
-        this.services = context.resources().services();
+        this.services = context.resources().localServices();
         this.localReporter = new LocalReporter(services, context.condition(), ownership, pings);
         this.policy = policy;
         this.layout = ReportLayout.of(policy);
@@ -73,19 +73,19 @@ public final class ClusterAssessment {
         ReportLayout before = layout;
         policy = changed;
         layout = ReportLayout.of(changed);
-        regroupFrom(before);
+        migrateDifferenceTimes(before);
     }
 
-    private void regroupFrom(ReportLayout before) {
+    private void migrateDifferenceTimes(ReportLayout before) {
         if (!before.groups().equals(layout.groups())) {
-            differences.regroup(before.groups(), layout.groups());
+            differences.migrateToNewGroups(before.groups(), layout.groups());
         }
     }
 
     /** The age of an outage carries over to the next generation of this process. */
     public void continueFrom(ClusterAssessment previous) {
         differences = previous.differences;
-        regroupFrom(previous.layout);
+        migrateDifferenceTimes(previous.layout);
         localReporter.continueFrom(previous.localReporter);
     }
 
@@ -96,13 +96,15 @@ public final class ClusterAssessment {
     /** Called after every step. It needs no timer, because each heartbeat causes a step. */
     public void sampleIfDue(Moment now) {
         // A silent node sends no heartbeats, so this may be its last step for a long time.
-        if (!now.hasReached(nextSample) && !ownership.isSilent() && !hasPeerAppeared()) {
+        if (!now.hasReached(nextSample)
+                && !ownership.areHeartbeatsSuspended()
+                && !hasPeerAppeared()) {
             return;
         }
         nextSample = now.plus(SAMPLE_INTERVAL);
-        localReporter.sample(now);
+        localReporter.trackIncompleteReload(now);
         if (ownership.hasJoined() && !ownership.isLeaving() && !outbox.isProcessEnding()) {
-            services.checkForStrays(now, admin.currentRestrictions().unmanaged());
+            services.launchDueStrayCheck(now, admin.currentRestrictions().unmanaged());
         }
         sampleDifferences(now);
         sampledPeers.clear();
@@ -116,14 +118,14 @@ public final class ClusterAssessment {
     private void sampleDifferences(Moment now) {
         boolean sameLines =
                 peersInContact().stream()
-                        .flatMap(it -> it.services().stream())
+                        .flatMap(it -> it.serviceReport().stream())
                         .allMatch(layout::matches);
         if (!sameLines) {
             differences.recordChangedLines();
         }
         Map<NodeName, ServiceReport> reports = collectReports(now);
         boolean allAgree = sameLines && reports.keySet().containsAll(policy.nodes());
-        differences.sample(now, assessGroups(reports), this::wasAbsent, allAgree);
+        differences.recordSample(now, assessGroups(reports), this::wasAbsentAtLastSample, allAgree);
     }
 
     private boolean hasPeerAppeared() {
@@ -135,13 +137,13 @@ public final class ClusterAssessment {
         return false;
     }
 
-    private boolean wasAbsent(NodeName node) {
+    private boolean wasAbsentAtLastSample(NodeName node) {
         return !node.equals(policy.self()) && !Peer.ACTIVE.equals(sampledPeers.get(node));
     }
 
     /** This node's report, for a heartbeat. */
-    public ServiceReport report(Moment now) {
-        return localReporter.report(now, policy, layout, differences);
+    public ServiceReport localServiceReport(Moment now) {
+        return localReporter.buildReport(now, policy, layout, differences);
     }
 
     public List<Finding> findings(Moment now) {
@@ -149,7 +151,7 @@ public final class ClusterAssessment {
         List<Finding> findings = new ArrayList<>();
         List<GroupAssessment> groups = assessGroups(reports);
         for (GroupAssessment group : groups) {
-            findings.addAll(group.findings(now, differences.since(group.name()), policy));
+            findings.addAll(group.findings(now, differences.differingSince(group.name()), policy));
             services.failureCounts(group.name())
                     .forEach(
                             (resource, count) ->
@@ -157,45 +159,49 @@ public final class ClusterAssessment {
         }
         for (Peer peer : peersInContact()) {
             ServiceReport report = reports.get(peer.name());
-            configurationDifference(peer, report).ifPresent(findings::add);
-            report.problem().ifPresent(it -> findings.add(peerProblem(peer.name(), it)));
+            configDifferenceFinding(peer, report).ifPresent(findings::add);
+            report.problem().ifPresent(it -> findings.add(peerProblemFinding(peer.name(), it)));
         }
-        incompleteReload(now, groups)
+        incompleteReloadReason(now, groups)
                 .map(text -> new Finding(Kind.RELOAD_INCOMPLETE, policy.self().text(), text))
                 .ifPresent(findings::add);
         return findings;
     }
 
-    private Optional<String> incompleteReload(Moment now, List<GroupAssessment> groups) {
+    private Optional<String> incompleteReloadReason(Moment now, List<GroupAssessment> groups) {
         if (localReporter.isReloadOverdue(now)) {
             return Optional.of(
                     "resources that were removed, reassigned or disabled still run here");
         }
-        if (!differences.isChangeOverdue(now)) {
+        if (!differences.isReloadOverdue(now)) {
             return Optional.empty();
         }
         // A group that is overdue itself has a finding of its own.
         return groups.stream()
-                .filter(it -> !it.isAsWanted())
+                .filter(it -> !it.isInTargetState())
                 .map(GroupAssessment::name)
-                .filter(it -> !GroupAssessment.isOverdue(now, differences.since(it)))
+                .filter(
+                        it ->
+                                !GroupAssessment.exceedsTransitionTime(
+                                        now, differences.differingSince(it)))
                 .findFirst()
                 .map("group %s does not yet run as the changed haresources requires"::formatted);
     }
 
     private Map<NodeName, ServiceReport> collectReports(Moment now) {
         Map<NodeName, ServiceReport> reports = new TreeMap<>();
-        reports.put(policy.self(), report(now));
+        reports.put(policy.self(), localServiceReport(now));
         List<Peer> withoutReport = new ArrayList<>();
         for (Peer peer : peersInContact()) {
-            peer.services()
+            peer.serviceReport()
                     .filter(layout::matches)
                     .ifPresentOrElse(
                             it -> reports.put(peer.name(), it), () -> withoutReport.add(peer));
         }
         if (!withoutReport.isEmpty()) {
             InferredReports inferred = new InferredReports(now, ownership, admin);
-            withoutReport.forEach(peer -> reports.put(peer.name(), inferred.of(peer, layout)));
+            withoutReport.forEach(
+                    peer -> reports.put(peer.name(), inferred.inferFor(peer, layout)));
         }
         return reports;
     }
@@ -205,7 +211,7 @@ public final class ClusterAssessment {
         List<Peer> peers = new ArrayList<>(membership.peers());
         peers.removeIf(
                 it ->
-                        ownership.isSilent()
+                        ownership.areHeartbeatsSuspended()
                                 || !it.isAlive()
                                 || it.isShuttingDown()
                                 || !ownership.isMember(it));
@@ -228,7 +234,7 @@ public final class ClusterAssessment {
                         .formatted(resource, policy.self(), count));
     }
 
-    private Optional<Finding> configurationDifference(Peer peer, ServiceReport report) {
+    private Optional<Finding> configDifferenceFinding(Peer peer, ServiceReport report) {
         List<String> parts = new ArrayList<>(consistency.differingFiles(peer));
         boolean bothRunGroups =
                 Collections.disjoint(
@@ -245,7 +251,7 @@ public final class ClusterAssessment {
         return Optional.of(new Finding(Kind.CONFIGURATION_DIFFERS, peer.name().text(), text));
     }
 
-    private static Finding peerProblem(NodeName peer, HostProblem problem) {
+    private static Finding peerProblemFinding(NodeName peer, HostProblem problem) {
         return new Finding(
                 problem.critical() ? Kind.PEER_CRITICAL : Kind.PEER_WARNING,
                 peer.text(),

@@ -36,7 +36,7 @@ final class DifferenceTimes {
      * @param wasAbsent whether a node was absent at the previous sample
      * @param allAgree every node is in contact and has this node's haresources
      */
-    void sample(
+    void recordSample(
             Moment now,
             List<GroupAssessment> groups,
             Predicate<NodeName> wasAbsent,
@@ -46,7 +46,7 @@ final class DifferenceTimes {
             if (group.hasSecondCopyOn(wasAbsent)) {
                 // It may have run twice for as long as that node was absent.
                 differing.put(group.name(), Moment.LONG_AGO);
-            } else if (!group.isAsWanted()) {
+            } else if (!group.isInTargetState()) {
                 differing.put(group.name(), groupsSince.getOrDefault(group.name(), now));
                 if (group.hasFailingResource()) {
                     failing.add(group.name());
@@ -64,11 +64,11 @@ final class DifferenceTimes {
     }
 
     /** An outage follows its resources into the lines that now contain them. */
-    void regroup(List<Group> before, List<Group> after) {
+    void migrateToNewGroups(List<Group> before, List<Group> after) {
         Map<ResourceKey, Moment> resourcesSince = new LinkedHashMap<>();
         for (Group line : before) {
             for (Resource resource : line.resources()) {
-                resourcesSince.merge(resource.key(), since(line.name()), Moment::earlier);
+                resourcesSince.merge(resource.key(), differingSince(line.name()), Moment::earlier);
             }
         }
         groupsSince = new TreeMap<>();
@@ -91,12 +91,13 @@ final class DifferenceTimes {
      * Whether only a passed check ends the group's outage. A service that crashes on every node
      * would otherwise count as recovered after each start.
      */
-    boolean needsConfirmation(Moment now, GroupName group) {
-        return failing.contains(group) && GroupAssessment.isOverdue(now, since(group));
+    boolean needsPassedCheckToRecover(Moment now, GroupName group) {
+        return failing.contains(group)
+                && GroupAssessment.exceedsTransitionTime(now, differingSince(group));
     }
 
     /** Never if the group was as wanted at the last sample. */
-    Moment since(GroupName group) {
+    Moment differingSince(GroupName group) {
         return groupsSince.getOrDefault(group, Moment.NEVER);
     }
 
@@ -104,7 +105,7 @@ final class DifferenceTimes {
      * Whether a change of haresources may have been pending for longer than a transition. It counts
      * from the first node that could have loaded it, not from the last.
      */
-    boolean isChangeOverdue(Moment now) {
-        return linesChanged && GroupAssessment.isOverdue(now, clusterSince);
+    boolean isReloadOverdue(Moment now) {
+        return linesChanged && GroupAssessment.exceedsTransitionTime(now, clusterSince);
     }
 }

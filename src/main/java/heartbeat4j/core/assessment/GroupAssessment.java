@@ -55,7 +55,7 @@ final class GroupAssessment {
         }
     }
 
-    static boolean isOverdue(Moment now, Moment since) {
+    static boolean exceedsTransitionTime(Moment now, Moment since) {
         return !since.equals(Moment.NEVER) && now.hasReached(since.plus(TRANSITION_MAX));
     }
 
@@ -68,10 +68,10 @@ final class GroupAssessment {
         return line.name();
     }
 
-    boolean isAsWanted() {
+    boolean isInTargetState() {
         return isDisabled(name(), restrictions)
                 ? activeNodes.isEmpty()
-                : isOnlyCopy(GroupCondition.RUNNING);
+                : hasSingleCopyIn(GroupCondition.RUNNING);
     }
 
     /** Whether it is active on several nodes, one of which matches. */
@@ -81,11 +81,11 @@ final class GroupAssessment {
 
     /** Whether a node reports that a resource has failed, or is in doubt, while the group runs. */
     boolean hasFailingResource() {
-        return !nodesWith(GroupCondition.UNCONFIRMED).isEmpty()
-                || !nodesWith(GroupCondition.PARTLY_FAILED).isEmpty();
+        return !nodesInCondition(GroupCondition.UNCONFIRMED).isEmpty()
+                || !nodesInCondition(GroupCondition.PARTLY_FAILED).isEmpty();
     }
 
-    private boolean isOnlyCopy(GroupCondition condition) {
+    private boolean hasSingleCopyIn(GroupCondition condition) {
         return activeNodes.size() == 1 && conditionOn(activeNodes.getFirst()) == condition;
     }
 
@@ -102,19 +102,19 @@ final class GroupAssessment {
         List<Finding> findings = new ArrayList<>();
         List<String> scripts = describeRunningScripts();
         scripts.forEach(it -> findings.add(new Finding(Kind.TRANSITION, name().text(), it)));
-        List<NodeName> partial = nodesWith(GroupCondition.PARTIAL);
-        partial.addAll(nodesWith(GroupCondition.PARTLY_FAILED));
-        if (!partial.isEmpty() && nodesWith(GroupCondition.RUNNING).isEmpty()) {
-            findings.add(finding(Kind.PARTIAL, describe(partial)));
+        List<NodeName> partial = nodesInCondition(GroupCondition.PARTIAL);
+        partial.addAll(nodesInCondition(GroupCondition.PARTLY_FAILED));
+        if (!partial.isEmpty() && nodesInCondition(GroupCondition.RUNNING).isEmpty()) {
+            findings.add(finding(Kind.PARTIAL, describeConditionsOn(partial)));
         }
-        List<NodeName> strays = nodesWith(GroupCondition.STRAY);
+        List<NodeName> strays = nodesInCondition(GroupCondition.STRAY);
         if (!strays.isEmpty()) {
-            findings.add(finding(Kind.STRAY, describe(strays)));
-        } else if (isOnlyCopy(GroupCondition.PARTLY_FAILED)
-                || (!isAsWanted()
-                        && isOverdue(now, since)
-                        && !isOnlyCopy(GroupCondition.IN_GRACE))) {
-            findings.add(lastingDifference(scripts));
+            findings.add(finding(Kind.STRAY, describeConditionsOn(strays)));
+        } else if (hasSingleCopyIn(GroupCondition.PARTLY_FAILED)
+                || (!isInTargetState()
+                        && exceedsTransitionTime(now, since)
+                        && !hasSingleCopyIn(GroupCondition.IN_GRACE))) {
+            findings.add(persistentDeviationFinding(scripts));
         }
         if (!isDisabled(name(), restrictions)) {
             redundancyFinding(policy).ifPresent(findings::add);
@@ -144,12 +144,12 @@ final class GroupAssessment {
         return texts;
     }
 
-    private Finding lastingDifference(List<String> scripts) {
+    private Finding persistentDeviationFinding(List<String> scripts) {
         if (activeNodes.isEmpty()) {
             return finding(Kind.NOT_RUNNING, "runs on no node that is in contact");
         }
         String state =
-                describe(activeNodes)
+                describeConditionsOn(activeNodes)
                         + (scripts.isEmpty() ? "" : ": " + String.join("; ", scripts));
         if (activeNodes.size() > 1) {
             return finding(Kind.MULTIPLE_ACTIVE, state);
@@ -165,15 +165,15 @@ final class GroupAssessment {
             return Optional.of(
                     finding(Kind.UNMANAGED, "is in maintenance, so it does not fail over"));
         }
-        List<NodeName> standbys = new ArrayList<>(policy.candidates(line));
+        List<NodeName> standbys = new ArrayList<>(policy.allowedOwners(line));
         standbys.removeAll(activeNodes);
-        List<NodeName> failed = nodesWith(GroupCondition.FAILED);
+        List<NodeName> failed = nodesInCondition(GroupCondition.FAILED);
         failed.retainAll(standbys);
         if (!failed.isEmpty()) {
-            return Optional.of(finding(Kind.STANDBY_FAILED, describe(failed)));
+            return Optional.of(finding(Kind.STANDBY_FAILED, describeConditionsOn(failed)));
         }
         // A cluster of one node is not meant to fail over.
-        if (standbys.isEmpty() || !isAsWanted()) {
+        if (standbys.isEmpty() || !isInTargetState()) {
             return Optional.empty();
         }
         if (policy.requiresMajority() && 2 * (reports.size() - 1) <= policy.nodes().size()) {
@@ -182,24 +182,24 @@ final class GroupAssessment {
                             Kind.NO_STANDBY,
                             "cannot fail over: the remaining nodes would have no quorum"));
         }
-        if (!Collections.disjoint(standbys, nodesWith(GroupCondition.READY))) {
+        if (!Collections.disjoint(standbys, nodesInCondition(GroupCondition.READY))) {
             return Optional.empty();
         }
         standbys.retainAll(reports.keySet());
         String reason =
                 standbys.isEmpty()
                         ? "no other node that may run it is in contact"
-                        : "it " + describe(standbys);
+                        : "it " + describeConditionsOn(standbys);
         return Optional.of(finding(Kind.NO_STANDBY, "has no node ready to take over: " + reason));
     }
 
-    private List<NodeName> nodesWith(GroupCondition condition) {
+    private List<NodeName> nodesInCondition(GroupCondition condition) {
         List<NodeName> nodes = new ArrayList<>(reports.keySet());
         nodes.removeIf(node -> conditionOn(node) != condition);
         return nodes;
     }
 
-    private String describe(List<NodeName> nodes) {
+    private String describeConditionsOn(List<NodeName> nodes) {
         return nodes.stream()
                 .map(node -> conditionOn(node).describe(node))
                 .collect(Collectors.joining(" and "));

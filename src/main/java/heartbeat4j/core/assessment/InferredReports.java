@@ -34,7 +34,7 @@ final class InferredReports {
         this.restrictions = admin.currentRestrictions();
     }
 
-    ServiceReport of(Peer peer, ReportLayout layout) {
+    ServiceReport inferFor(Peer peer, ReportLayout layout) {
         Map<GroupName, GroupState> states = new TreeMap<>();
         for (AdminStatus.Transition transition : transitions) {
             if (transition.node().equals(peer.name())) {
@@ -48,7 +48,7 @@ final class InferredReports {
                     owners.getOrDefault(name, List.of()).contains(peer.name())
                             && !GroupAssessment.isDisabled(name, restrictions);
             groups.add(
-                    condition(
+                    inferGroupCondition(
                             peer,
                             name,
                             states.getOrDefault(
@@ -56,28 +56,28 @@ final class InferredReports {
         }
         return new ServiceReport(
                 layout.linesChecksum(),
-                peer.services().map(ServiceReport::checks).orElse(layout.checksChecksum()),
+                peer.serviceReport().map(ServiceReport::checks).orElse(layout.checksChecksum()),
                 groups,
                 List.of(),
-                peer.services().flatMap(ServiceReport::problem));
+                peer.serviceReport().flatMap(ServiceReport::problem));
     }
 
-    private GroupCondition condition(Peer peer, GroupName group, GroupState state) {
+    private GroupCondition inferGroupCondition(Peer peer, GroupName group, GroupState state) {
         return switch (state) {
             case RUNNING -> GroupCondition.RUNNING;
             case STARTING -> GroupCondition.STARTING;
             case STOPPING -> GroupCondition.STOPPING;
             case BLOCKED -> GroupCondition.BLOCKED;
             case FAILED -> GroupCondition.FAILED;
-            case STOPPED, UNKNOWN -> readiness(peer, group);
+            case STOPPED, UNKNOWN -> takeoverReadiness(peer, group);
         };
     }
 
-    private GroupCondition readiness(Peer peer, GroupName group) {
+    private GroupCondition takeoverReadiness(Peer peer, GroupName group) {
         if (restrictions.standby().contains(peer.name())) {
             return GroupCondition.STANDBY;
         }
-        if (peer.health().penalty().of(group) == HealthPenalty.UNHEALTHY) {
+        if (peer.healthReport().penalty().penaltyFor(group) == HealthPenalty.UNHEALTHY) {
             return GroupCondition.UNHEALTHY;
         }
         return peer.state().equals(Peer.ACTIVE) ? GroupCondition.READY : GroupCondition.INELIGIBLE;

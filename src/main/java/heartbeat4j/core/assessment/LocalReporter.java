@@ -50,7 +50,7 @@ final class LocalReporter {
         host = previous.host;
     }
 
-    void sample(Moment now) {
+    void trackIncompleteReload(Moment now) {
         reloadIncompleteSince =
                 services.isReloadIncomplete()
                         ? Moment.earlier(reloadIncompleteSince, now)
@@ -59,29 +59,29 @@ final class LocalReporter {
 
     boolean isReloadOverdue(Moment now) {
         return services.isReloadIncomplete()
-                && GroupAssessment.isOverdue(now, reloadIncompleteSince);
+                && GroupAssessment.exceedsTransitionTime(now, reloadIncompleteSince);
     }
 
-    ServiceReport report(
+    ServiceReport buildReport(
             Moment now, Policy policy, ReportLayout layout, DifferenceTimes differences) {
-        HealthPenalty penalty = condition.checks().directPenalty();
-        GroupCondition readiness = readiness(now, policy);
+        HealthPenalty penalty = condition.checks().penaltyWithoutColocation();
+        GroupCondition readiness = takeoverReadiness(now, policy);
         List<GroupCondition> groups = new ArrayList<>();
         List<ServiceReport.Script> scripts = new ArrayList<>();
         for (Group line : layout.groups()) {
-            Optional<RunningScript> script = services.transitionScript(line.name());
+            Optional<RunningScript> script = services.runningTransitionScript(line.name());
             if (script.isPresent()) {
-                scripts.add(describe(now, groups.size(), line, script.get()));
+                scripts.add(toScriptEntry(now, groups.size(), line, script.get()));
             }
-            GroupCondition state = services.condition(now, line);
+            GroupCondition state = services.groupCondition(now, line);
             if (state == GroupCondition.RUNNING
-                    && differences.needsConfirmation(now, line.name())
-                    && services.awaitsFirstSuccess(line.name())) {
+                    && differences.needsPassedCheckToRecover(now, line.name())
+                    && services.awaitsFirstPassedCheck(line.name())) {
                 state = GroupCondition.UNCONFIRMED;
             }
             groups.add(
                     state == GroupCondition.READY
-                            ? readinessFor(line.name(), readiness, penalty)
+                            ? takeoverReadinessFor(line.name(), readiness, penalty)
                             : state);
         }
         scripts.sort(Comparator.comparingLong(it -> -it.ageSeconds()));
@@ -90,15 +90,15 @@ final class LocalReporter {
                 layout.checksChecksum(),
                 groups,
                 scripts.subList(0, Math.min(scripts.size(), ServiceReport.SCRIPTS_MAX)),
-                host.problem().or(() -> coreProblem(now, policy)));
+                host.problem().or(() -> findCheckOrResourceProblem(now, policy)));
     }
 
     /** Whether this node could take over any group. */
-    private GroupCondition readiness(Moment now, Policy policy) {
+    private GroupCondition takeoverReadiness(Moment now, Policy policy) {
         if (condition.admin().currentRestrictions().standby().contains(policy.self())) {
             return GroupCondition.STANDBY;
         }
-        Moment recently = new Moment(now.nanos() - policy.tiebreakWait().toNanos());
+        Moment recently = new Moment(now.nanos() - policy.enforcedVoteTimeout().toNanos());
         boolean reachesTiebreakers =
                 !policy.tiebreaker().isConfigured()
                         || condition.tiebreaker().countReachedSince(recently)
@@ -111,15 +111,15 @@ final class LocalReporter {
         return eligible ? GroupCondition.READY : GroupCondition.INELIGIBLE;
     }
 
-    private GroupCondition readinessFor(
+    private GroupCondition takeoverReadinessFor(
             GroupName group, GroupCondition ofNode, HealthPenalty penalty) {
-        if (penalty.of(group) == HealthPenalty.UNHEALTHY) {
+        if (penalty.penaltyFor(group) == HealthPenalty.UNHEALTHY) {
             return GroupCondition.UNHEALTHY;
         }
         return host.unprepared().contains(group) ? GroupCondition.UNPREPARED : ofNode;
     }
 
-    private static ServiceReport.Script describe(
+    private static ServiceReport.Script toScriptEntry(
             Moment now, int group, Group line, RunningScript script) {
         int index = 0;
         while (index < line.resources().size()
@@ -130,7 +130,7 @@ final class LocalReporter {
                 group, index, script.verb(), now.since(script.launchedAt()).toSeconds());
     }
 
-    private Optional<HostProblem> coreProblem(Moment now, Policy policy) {
+    private Optional<HostProblem> findCheckOrResourceProblem(Moment now, Policy policy) {
         // A witness has the same files, but usually not the services that the checks test.
         if (policy.quorum().witnesses().contains(policy.self())) {
             return Optional.empty();
@@ -141,7 +141,7 @@ final class LocalReporter {
         if (condition.checks().isAnyFailing()) {
             return Optional.of(HostProblem.CHECK_FAILING);
         }
-        if (services.hasUnknownResource()) {
+        if (services.hasUnknownResourceStatus()) {
             return Optional.of(HostProblem.RESOURCE_UNKNOWN);
         }
         return isReloadOverdue(now) ? Optional.of(HostProblem.RELOAD_INCOMPLETE) : Optional.empty();

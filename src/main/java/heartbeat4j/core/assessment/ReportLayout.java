@@ -27,9 +27,9 @@ record ReportLayout(List<Group> groups, String linesChecksum, String checksCheck
         for (Group line : policy.groups()) {
             texts.put(
                     line.name(),
-                    line.preferred()
+                    line.preferredNode()
                             + " "
-                            + line.resources().stream().map(ReportLayout::text).toList());
+                            + line.resources().stream().map(ReportLayout::canonicalText).toList());
         }
         List<Group> sorted =
                 policy.groups().stream()
@@ -37,8 +37,8 @@ record ReportLayout(List<Group> groups, String linesChecksum, String checksCheck
                         .toList();
         Stream<String> checks =
                 Stream.concat(
-                        policy.health().checks().stream().map(ReportLayout::text),
-                        policy.health().monitors().stream().map(ReportLayout::text));
+                        policy.health().checks().stream().map(ReportLayout::canonicalText),
+                        policy.health().monitors().stream().map(ReportLayout::canonicalText));
         return new ReportLayout(sorted, checksum(texts.values().stream()), checksum(checks));
     }
 
@@ -46,26 +46,27 @@ record ReportLayout(List<Group> groups, String linesChecksum, String checksCheck
         return ConfigChecksums.checksum(items.sorted().toList().toString());
     }
 
-    private static String text(Resource resource) {
+    private static String canonicalText(Resource resource) {
         return resource.key().what();
     }
 
-    private static String text(GroupName group) {
-        return text(Resource.parse(group.text()));
+    private static String canonicalText(GroupName group) {
+        return canonicalText(Resource.parse(group.text()));
     }
 
-    private static String text(Check check) {
-        List<String> groups = check.groups().stream().map(ReportLayout::text).sorted().toList();
+    private static String canonicalText(Check check) {
+        List<String> groups =
+                check.groups().stream().map(ReportLayout::canonicalText).sorted().toList();
         return "%s %d %d %d %s"
                 .formatted(
                         check.name(), check.fall(), check.rise(), check.weight().orElse(0), groups);
     }
 
-    private static String text(Monitor monitor) {
+    private static String canonicalText(Monitor monitor) {
         return "%s %s %s %s %d %d %d %s"
                 .formatted(
-                        text(monitor.group()),
-                        monitor.resource().map(ReportLayout::text).orElse("*"),
+                        canonicalText(monitor.group()),
+                        monitor.resource().map(ReportLayout::canonicalText).orElse("*"),
                         monitor.interval(),
                         monitor.timeout(),
                         monitor.fall(),

@@ -91,7 +91,7 @@ public final class Fence {
         reason = fenceReason;
         this.delayReason = delayReason;
         trigger = Trigger.SILENCE;
-        enter(new State.Due(from));
+        transitionTo(new State.Due(from));
     }
 
     /** Fences immediately, even if heartbeats arrive: the victim has requested it. */
@@ -109,7 +109,7 @@ public final class Fence {
     }
 
     /** Whether the next attempt is based only on the victim's silence. */
-    boolean isDueForSilence() {
+    boolean isScheduledDueToSilence() {
         return state instanceof State.Due && trigger == Trigger.SILENCE;
     }
 
@@ -124,11 +124,11 @@ public final class Fence {
 
     /** Cancels fencing and discards any confirmation. */
     public void cancel() {
-        enter(new State.Idle());
+        transitionTo(new State.Idle());
     }
 
     /** The only place where the state changes; aborts a running attempt. */
-    private void enter(State next) {
+    private void transitionTo(State next) {
         if (isRunning()) {
             attemptInFlight.ifPresent(attempt -> outbox.add(new Action.CancelFence(attempt)));
         }
@@ -139,8 +139,8 @@ public final class Fence {
     }
 
     /** Records an operator's confirmation that the node is off. */
-    public void confirm() {
-        enter(new State.Confirmed());
+    public void confirmByOperator() {
+        transitionTo(new State.Confirmed());
     }
 
     /** Applies the result of an attempt; returns false if the attempt was obsolete. */
@@ -154,7 +154,7 @@ public final class Fence {
         switch (result.verdict()) {
             case OK -> {
                 outbox.logDecision(INFO, "Fencing of node %s confirmed".formatted(victim), "");
-                enter(new State.Confirmed());
+                transitionTo(new State.Confirmed());
             }
             case BAD, BAD_HOST -> {
                 Duration retryDelay = retryDelayAfter(failures);
@@ -171,7 +171,7 @@ public final class Fence {
                         ("%s; next attempt in %s; takeover is blocked; if you are sure"
                                         + " that the node is off, run: ha fence-confirm %s")
                                 .formatted(result.reason(), Formats.seconds(retryDelay), victim));
-                enter(new State.Due(now.plus(retryDelay)));
+                transitionTo(new State.Due(now.plus(retryDelay)));
             }
         }
         return true;
@@ -195,7 +195,7 @@ public final class Fence {
         }
         FenceId attempt = ids.get();
 
-        enter(new State.Running(attempt));
+        transitionTo(new State.Running(attempt));
         outbox.add(new Action.Fence(attempt, victim, reason, device.limit()));
     }
 
@@ -220,7 +220,7 @@ public final class Fence {
     }
 
     /** The status of a pending fencing operation. */
-    public Optional<Status.Fence> view(Moment now, FenceDevice device) {
+    public Optional<Status.Fence> pendingStatus(Moment now, FenceDevice device) {
         if (!isPending()) {
             return Optional.empty();
         }
@@ -239,7 +239,7 @@ public final class Fence {
     }
 
     /** The wait after a stall, during which the victim's silence proves nothing. */
-    public Optional<Wait> stallWait(Moment now) {
+    public Optional<Wait> waitAfterLocalStall(Moment now) {
         return isPending() && !isRunning() && hasStalledRecently(now)
                 ? Optional.of(
                         Wait.until(

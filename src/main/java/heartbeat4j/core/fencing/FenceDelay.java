@@ -70,7 +70,7 @@ final class FenceDelay {
      * @param theirs the number that the peer has reported
      */
     Duration compute(FenceDevice device, OnlyPeer other, int ours, int theirs) {
-        int rank = rank(other, ours, theirs);
+        int rank = fencingOrderRank(other, ours, theirs);
         if (rank == 0 || device.delay().isZero()) {
             return Duration.ZERO;
         }
@@ -80,9 +80,10 @@ final class FenceDelay {
     /** With incomplete knowledge, both count from the latest time either could declare a death. */
     private Duration detectionLag(OnlyPeer other, int rank) {
         Duration deadtimeHere = other.peer().deadtime();
-        Duration deadtimeOnPeer = peerDeadtime(other);
+        Duration deadtimeOnPeer = deadtimeAppliedByPeer(other);
         return rank == 1
-                ? health.detectionLag(deadtimeHere, deadtimeOnPeer, other.peer().health().health())
+                ? health.detectionLag(
+                        deadtimeHere, deadtimeOnPeer, other.peer().healthReport().health())
                 : health.detectionLag(
                         deadtimeHere,
                         Durations.longer(deadtimeHere, deadtimeOnPeer),
@@ -90,16 +91,16 @@ final class FenceDelay {
     }
 
     /** The deadtime that the peer may apply to this node, before its local health extends it. */
-    private Duration peerDeadtime(OnlyPeer other) {
+    private Duration deadtimeAppliedByPeer(OnlyPeer other) {
         return other.hasAcknowledgedSince(shortenedAt)
                 ? advertisedDeadtime
                 : Durations.longer(advertisedDeadtime, earlierDeadtimeMax);
     }
 
-    private int rank(OnlyPeer other, int ours, int theirs) {
+    private int fencingOrderRank(OnlyPeer other, int ours, int theirs) {
         boolean reportsCurrent =
                 sameHaresources
-                        && other.hasReported()
+                        && other.hasReportedToThisGeneration()
                         && other.hasAcknowledgedSince(groupsChangedAt);
         if (!reportsCurrent) {
             return first ? 2 : 3;

@@ -60,7 +60,7 @@ public final class FenceLog {
     }
 
     /** Why the node cannot be fenced from here, if so. */
-    public static Optional<String> refusal(Policy policy, NodeName node) {
+    public static Optional<String> manualFenceRefusal(Policy policy, NodeName node) {
         if (node.equals(policy.self())) {
             return Optional.of("a node cannot fence itself; run the command on another node");
         }
@@ -88,25 +88,26 @@ public final class FenceLog {
         return now.hasReached(conclusiveAt)
                 ? "yes, if it may still be running resources"
                 : "not yet: this node stalled and must listen for another %s"
-                        .formatted(Formats.tenths(conclusiveAt.since(now)));
+                        .formatted(Formats.roundedDuration(conclusiveAt.since(now)));
     }
 
     /** Warns that a dead node may still be running, because no fence device is configured. */
-    public static void warnUnprotected(Transmitter transmitter, Outbox outbox, NodeName node) {
+    public static void reportMissingFenceDevice(
+            Transmitter transmitter, Outbox outbox, NodeName node) {
         outbox.log(WARN, "No STONITH device configured.");
         outbox.log(WARN, "Shared disks are not protected.");
-        reportResult(transmitter, outbox, node, "n_stnth");
+        broadcastResult(transmitter, outbox, node, "n_stnth");
     }
 
     /** Sends a fencing result to all nodes and to the local handlers. */
-    public static void reportResult(
+    public static void broadcastResult(
             Transmitter transmitter, Outbox outbox, NodeName node, String result) {
         Message sent = transmitter.sendToAll(new Body.FenceReport(node.text(), result));
         outbox.add(new Action.RunHandler("stonith", sent));
     }
 
     /** The refusal of {@code ha fence-confirm} when no fencing is pending. */
-    public static CommandResult notAwaitedRefusal(NodeName node) {
+    public static CommandResult noPendingFenceRefusal(NodeName node) {
         return CommandResult.refused(
                 "this node is not waiting for %s to be fenced".formatted(node));
     }

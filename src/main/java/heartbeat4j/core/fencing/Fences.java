@@ -102,7 +102,10 @@ public final class Fences {
             // Removing the device means that the operator wants to continue without fencing.
             fences.values().stream()
                     .filter(it -> it.isPending() && !reportingStopped)
-                    .forEach(it -> FenceLog.warnUnprotected(transmitter, outbox, it.victim()));
+                    .forEach(
+                            it ->
+                                    FenceLog.reportMissingFenceDevice(
+                                            transmitter, outbox, it.victim()));
             cancelAll();
         }
     }
@@ -113,10 +116,10 @@ public final class Fences {
             // The peer was fenced while it was alive, so its silence is expected.
             return;
         }
-        if (member.hasShutDown() || runsNothing(member)) {
-            FenceLog.reportResult(transmitter, outbox, member.name(), "unneeded");
+        if (member.hasShutDown() || isKnownToRunNothing(member)) {
+            FenceLog.broadcastResult(transmitter, outbox, member.name(), "unneeded");
         } else if (policy.fenceDevice().isEmpty()) {
-            FenceLog.warnUnprotected(transmitter, outbox, member.name());
+            FenceLog.reportMissingFenceDevice(transmitter, outbox, member.name());
         }
     }
 
@@ -154,7 +157,7 @@ public final class Fences {
     }
 
     /** Whether the peer is known to run nothing: it was fenced, or it reported so. */
-    public boolean runsNothing(PeerOwnershipState member) {
+    public boolean isKnownToRunNothing(PeerOwnershipState member) {
         return member.isConfirmedOff()
                 || (ownsAll && !hasFenceDelay() && !member.asOnlyPeer().mayHoldResources());
     }
@@ -166,7 +169,7 @@ public final class Fences {
      */
     public void evaluate(Moment now, boolean mayBeIsolated) {
         for (PeerOwnershipState member : electorate.peers()) {
-            applyOffReports(member);
+            applyPeerFenceReports(member);
             if (pairDelay.isPresent() && member.peer().isAlive()) {
                 pairDelay.get().setSameHaresources(electorate.hasSameHaresources());
             }
@@ -182,13 +185,13 @@ public final class Fences {
             reportToMemberChange(now, member);
             boolean responsible =
                     needed
-                            && !voting.admin().defersFencing()
+                            && !voting.adminRules().defersFencing()
                             && (mustFenceLocally(member)
                                     ? mayFence(now, policy.self())
-                                    : responsibleNode(now, member).equals(thisNode()));
+                                    : designatedFencer(now, member).equals(thisNode()));
             advanceFence(now, member, responsible, mayBeIsolated);
             if (pairDelay.isEmpty() && (fenceable || member.peer().fencingState().hasDevice())) {
-                storeGeneration(member);
+                persistPeerGeneration(member);
             }
         }
     }
@@ -199,16 +202,18 @@ public final class Fences {
         if (isKnownStopped(member)) {
             change.onMemberStopped(
                     member.name(),
-                    member.isConfirmedOff() ? member.offUpTo() : member.generation());
+                    member.isConfirmedOff()
+                            ? member.lastGenerationKnownOff()
+                            : member.newestKnownGeneration());
         } else if (member.isGone(now)
                 && !electorate.isReachableElsewhere(member)
-                && !voting.watchdog().awaitsOperator(member)) {
+                && !voting.watchdog().needsManualFenceConfirm(member)) {
             change.onMemberReleased(member.name());
         }
     }
 
     /** The first node in ha.cf that is ready and has quorum and a fence device. */
-    private Optional<NodeName> responsibleNode(Moment now, PeerOwnershipState victim) {
+    private Optional<NodeName> designatedFencer(Moment now, PeerOwnershipState victim) {
         return policy.nodes().stream()
                 .filter(node -> !node.equals(victim.name()) && mayFence(now, node))
                 // A node that does not receive the victim's request does not act on it.
@@ -227,21 +232,22 @@ public final class Fences {
             return false;
         }
         if (node.equals(policy.self())) {
-            return electorate.isWilling()
+            return electorate.isWillingToOwnGroups()
                     && electorate.hasQuorum(now)
                     && policy.fenceDevice().isPresent();
         }
         PeerOwnershipState member = electorate.findPeer(node).orElseThrow();
-        return member.isReady()
+        return member.isReadyToOwnGroups()
                 && member.peer().fencingState().hasDevice()
                 && !member.requestsFencing();
     }
 
-    private void storeGeneration(PeerOwnershipState member) {
-        Generation known = member.generation();
+    private void persistPeerGeneration(PeerOwnershipState member) {
+        Generation known = member.newestKnownGeneration();
         if (!known.equals(storedGenerations.getOrDefault(member.name(), Generation.UNKNOWN))) {
             storedGenerations.put(member.name(), known);
-            outbox.addBeforeEnd(new Action.StorePeerGenerations(new TreeMap<>(storedGenerations)));
+            outbox.addBeforeExitOrRejoin(
+                    new Action.StorePeerGenerations(new TreeMap<>(storedGenerations)));
         }
     }
 
@@ -255,7 +261,7 @@ public final class Fences {
                         || electorate.anyPeerMatches(
                                 each ->
                                         each != member
-                                                && each.isPresent()
+                                                && each.isLiveMember()
                                                 && each.peer().fencingState().hasDevice()));
     }
 
@@ -277,7 +283,7 @@ public final class Fences {
     }
 
     /** Accepts a peer's report that the node is off, for that generation and earlier ones. */
-    private void applyOffReports(PeerOwnershipState member) {
+    private void applyPeerFenceReports(PeerOwnershipState member) {
         if (electorate.hasRestartedElsewhere(member)) {
             member.onRestartedElsewhere();
             return;
@@ -288,12 +294,13 @@ public final class Fences {
             return;
         }
         Optional<Generation> known = generationReportedOff(member);
-        if (known.filter(generation -> !isNewer(member.generation(), generation)).isPresent()) {
+        if (known.filter(generation -> !isNewer(member.newestKnownGeneration(), generation))
+                .isPresent()) {
             member.confirmOff(known.get());
             outbox.logDecision(
                     INFO, "Node %s is off".formatted(member.name()), "another node has fenced it");
-            if (!member.peer().hasDeparted()) {
-                outbox.record(
+            if (!member.peer().hasShutDownCleanly()) {
+                outbox.recordStateChange(
                         new StateChange.FenceConfirmed(member.name(), /* byOperator= */ false));
             }
         }
@@ -341,7 +348,9 @@ public final class Fences {
     /** Whether the peer was fenced or has shut down, and no newer generation is known. */
     public boolean isKnownStopped(PeerOwnershipState member) {
         Generation generation =
-                member.isConfirmedOff() ? member.offUpTo() : member.peer().generation();
+                member.isConfirmedOff()
+                        ? member.lastGenerationKnownOff()
+                        : member.peer().generation();
         return (member.isConfirmedOff() || member.hasShutDown())
                 && !isNewer(newestGeneration(member), generation);
     }
@@ -352,7 +361,7 @@ public final class Fences {
                 electorate.peers().stream()
                         .flatMap(reporter -> reporter.fencingEntryFor(member.name()).stream())
                         .map(FencingState.Silent::generation);
-        return Stream.concat(Stream.of(member.generation()), reported)
+        return Stream.concat(Stream.of(member.newestKnownGeneration()), reported)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
     }
@@ -369,11 +378,12 @@ public final class Fences {
         Fence fence = fences.get(member.name());
         boolean pending = fence != null && fence.isPending();
         // A node that returns and asks to be fenced is fenced for that reason, without a delay.
-        if (responsible && (!pending || (member.requestsFencing() && fence.isDueForSilence()))) {
-            fence = fenceOf(member.name());
+        if (responsible
+                && (!pending || (member.requestsFencing() && fence.isScheduledDueToSilence()))) {
+            fence = getOrCreateFence(member.name());
             scheduleFence(now, member, fence);
             pending = true;
-        } else if (!responsible && pending && !shouldContinue(member, fence)) {
+        } else if (!responsible && pending && !shouldContinueAttempt(member, fence)) {
             outbox.logDecision(
                     INFO,
                     "Fencing of node %s cancelled".formatted(member.name()),
@@ -393,7 +403,7 @@ public final class Fences {
     }
 
     /** A manual or running attempt continues even if another node becomes responsible. */
-    private static boolean shouldContinue(PeerOwnershipState member, Fence fence) {
+    private static boolean shouldContinueAttempt(PeerOwnershipState member, Fence fence) {
         return fence.isManual() || (fence.isRunning() && !member.peer().isAlive());
     }
 
@@ -429,7 +439,7 @@ public final class Fences {
         return stallFreeSince.plus(member.peer().deadtime());
     }
 
-    private Fence fenceOf(NodeName node) {
+    private Fence getOrCreateFence(NodeName node) {
         return fences.computeIfAbsent(node, name -> new Fence(name, this::nextFenceId, outbox));
     }
 
@@ -448,9 +458,9 @@ public final class Fences {
     public void onAttemptEnded(Moment now, FenceId attempt, FenceResult result) {
         for (Fence fence : fences.values()) {
             if (fence.onAttemptEnded(now, attempt, result)) {
-                reportResult(fence.victim(), result.verdict());
+                broadcastResult(fence.victim(), result.verdict());
                 if (fence.isConfirmed()) {
-                    applyConfirmation(electorate.findPeer(fence.victim()).orElseThrow());
+                    markVictimOff(electorate.findPeer(fence.victim()).orElseThrow());
                 }
             }
         }
@@ -459,47 +469,47 @@ public final class Fences {
     /**
      * A generation that began during the attempt may have survived it, so its report stays valid.
      */
-    private void applyConfirmation(PeerOwnershipState victim) {
+    private void markVictimOff(PeerOwnershipState victim) {
         Generation fenced = fencedGenerations.get(victim.name());
         if (!isNewer(victim.peer().generation(), fenced)) {
             victim.confirmOff(fenced);
         }
     }
 
-    private void reportResult(NodeName node, FenceResult.Verdict verdict) {
+    private void broadcastResult(NodeName node, FenceResult.Verdict verdict) {
         if (!reportingStopped) {
-            FenceLog.reportResult(transmitter, outbox, node, verdict.word());
+            FenceLog.broadcastResult(transmitter, outbox, node, verdict.word());
         }
     }
 
     /** Applies an operator's confirmation that the node is off. */
-    public CommandResult confirm(NodeName node) {
+    public CommandResult confirmOffByOperator(NodeName node) {
         Optional<PeerOwnershipState> member =
                 electorate
                         .findPeer(node)
                         .filter(
                                 it ->
                                         it.awaitsFence()
-                                                || voting.watchdog().awaitsOperator(it)
+                                                || voting.watchdog().needsManualFenceConfirm(it)
                                                 || (it.peer().isDead() && isUnaccounted(it)));
         if (member.isEmpty()) {
-            return FenceLog.notAwaitedRefusal(node);
+            return FenceLog.noPendingFenceRefusal(node);
         }
         ManualConfirmation.log(outbox, node);
-        reportResult(node, FenceResult.Verdict.OK);
-        Optional.ofNullable(fences.get(node)).ifPresent(Fence::confirm);
+        broadcastResult(node, FenceResult.Verdict.OK);
+        Optional.ofNullable(fences.get(node)).ifPresent(Fence::confirmByOperator);
         member.get().confirmOff(newestGeneration(member.get()));
         return CommandResult.accepted();
     }
 
     /** Fences a node at an operator's request, even if it is alive. */
     public CommandResult requestByOperator(Moment now, NodeName node) {
-        Optional<String> refusal = FenceLog.refusal(policy, node);
+        Optional<String> refusal = FenceLog.manualFenceRefusal(policy, node);
         if (refusal.isPresent()) {
             return CommandResult.refused(refusal.get());
         }
         FenceLog.logOperatorRequest(outbox, node);
-        fenceOf(node).requestByOperator(now);
+        getOrCreateFence(node).requestByOperator(now);
         return CommandResult.accepted();
     }
 
@@ -509,7 +519,7 @@ public final class Fences {
         if (member.isConfirmedOff()) {
             return "no: it has been fenced and has sent no heartbeat since";
         }
-        if (member.peer().isDead() && pairDelay.isPresent() && runsNothing(member)) {
+        if (member.peer().isDead() && pairDelay.isPresent() && isKnownToRunNothing(member)) {
             return "no: it is known to run no resources";
         }
         if (member.peer().isDead() && electorate.isReachableElsewhere(member)) {
@@ -521,7 +531,7 @@ public final class Fences {
         if (deferralReason().isPresent()) {
             return "no: " + deferralReason().get();
         }
-        Optional<NodeName> fencer = responsibleNode(now, member);
+        Optional<NodeName> fencer = designatedFencer(now, member);
         if (!fencer.equals(thisNode())) {
             return fencer.map(other -> "no: %s is responsible for fencing it".formatted(other))
                     .orElse("no: no node with a fence device is ready");
@@ -533,10 +543,10 @@ public final class Fences {
     }
 
     /** The attempts that are delayed because this node has stalled. */
-    public List<Wait> waits(Moment now) {
+    public List<Wait> waitsAfterLocalStall(Moment now) {
         List<Wait> waits = new ArrayList<>();
         for (Fence fence : fences.values()) {
-            fence.stallWait(now).ifPresent(waits::add);
+            fence.waitAfterLocalStall(now).ifPresent(waits::add);
         }
         return waits;
     }
@@ -552,13 +562,15 @@ public final class Fences {
     // ---- queries ----
 
     /** The fencing state of the peers that await fencing, are fenced or have shut down. */
-    public List<FencingState.Silent> reportEntries() {
+    public List<FencingState.Silent> peerFencingStates() {
         List<FencingState.Silent> reportEntries = new ArrayList<>();
         for (PeerOwnershipState member : electorate.peers()) {
             boolean stopped = member.isConfirmedOff() || member.hasShutDown();
             if (stopped || member.awaitsFence()) {
                 Generation generation =
-                        member.isConfirmedOff() ? member.offUpTo() : member.generation();
+                        member.isConfirmedOff()
+                                ? member.lastGenerationKnownOff()
+                                : member.newestKnownGeneration();
                 reportEntries.add(new FencingState.Silent(member.name(), generation, stopped));
             }
         }
@@ -570,13 +582,15 @@ public final class Fences {
      * node. A peer that was restored from a backup must rejoin above them: otherwise a report that
      * such a generation is off would pass for the fencing of the present one.
      */
-    public List<OwnershipReport.Echo> usedGenerations() {
+    public List<OwnershipReport.Echo> reusedPeerGenerations() {
         List<OwnershipReport.Echo> used = new ArrayList<>();
         for (PeerOwnershipState member : electorate.peers()) {
-            if (pairDelay.isEmpty() && member.isPresent()) {
+            if (pairDelay.isEmpty() && member.isLiveMember()) {
                 Generation current = member.peer().generation();
-                if (isNewer(member.generation(), current)) {
-                    used.add(new OwnershipReport.Echo(member.name(), member.generation(), 0));
+                if (isNewer(member.newestKnownGeneration(), current)) {
+                    used.add(
+                            new OwnershipReport.Echo(
+                                    member.name(), member.newestKnownGeneration(), 0));
                 }
                 generationReportedOff(member)
                         .filter(off -> !isNewer(current, off))
@@ -591,13 +605,13 @@ public final class Fences {
     }
 
     /** The status of all pending fencing operations. */
-    public List<Status.Fence> view(Moment now) {
+    public List<Status.Fence> pendingFenceViews(Moment now) {
         List<Status.Fence> views = new ArrayList<>();
         for (PeerOwnershipState member : electorate.peers()) {
             Optional<Fence> fence = Optional.ofNullable(fences.get(member.name()));
             if (fence.filter(Fence::isPending).isPresent()) {
                 policy.fenceDevice()
-                        .flatMap(device -> fence.get().view(now, device))
+                        .flatMap(device -> fence.get().pendingStatus(now, device))
                         .ifPresent(views::add);
             } else if (member.awaitsFence()) {
                 views.add(awaitedFenceView(now, member));
@@ -607,7 +621,7 @@ public final class Fences {
     }
 
     private Status.Fence awaitedFenceView(Moment now, PeerOwnershipState member) {
-        Optional<NodeName> fencer = responsibleNode(now, member);
+        Optional<NodeName> fencer = designatedFencer(now, member);
         return new Status.Fence(
                 member.name(),
                 fencer.map(NodeName::text).orElse("nobody"),
@@ -623,6 +637,6 @@ public final class Fences {
 
     private Optional<String> deferralReason() {
         return Optional.of("the cluster is in maintenance")
-                .filter(_ -> voting.admin().defersFencing());
+                .filter(_ -> voting.adminRules().defersFencing());
     }
 }

@@ -27,15 +27,15 @@ final class HeldGroups {
     }
 
     /** Adds the groups that a previous daemon or generation left running. */
-    void inherit(List<Group> leftRunning) {
+    void addLeftRunning(List<Group> leftRunning) {
         leftRunning.forEach(group -> renewals.put(group.name(), Moment.LONG_AGO));
     }
 
     /** Adds every group that runs here. */
     void adoptRunning() {
         Moment oldest = holdsAny() ? oldestRenewal() : Moment.LONG_AGO;
-        resources.views().stream()
-                .filter(view -> resources.holds(view.name()))
+        resources.groupViews().stream()
+                .filter(view -> resources.mayHoldResourcesOf(view.name()))
                 .forEach(view -> renewals.putIfAbsent(view.name(), oldest));
     }
 
@@ -44,7 +44,7 @@ final class HeldGroups {
     }
 
     /** Adds the groups that this node has acquired, and removes those that have stopped. */
-    void update(Electorate electorate, Collection<ClaimState> claims) {
+    void syncWithClaims(Electorate electorate, Collection<ClaimState> claims) {
         boolean anyFound = claims.stream().anyMatch(each -> each.stance() == Stance.FOUND);
         if (renewals.keySet().stream().anyMatch(group -> anyFound || isStopped(group))) {
             // A reload may have moved running resources into a group of another name.
@@ -54,21 +54,21 @@ final class HeldGroups {
         for (ClaimState each : claims) {
             if (each.stance() == Stance.OWNING) {
                 for (Group group : each.bundle().groups()) {
-                    renewals.computeIfAbsent(group.name(), _ -> votedAt(electorate, each));
+                    renewals.computeIfAbsent(group.name(), _ -> majorityVotedAt(electorate, each));
                 }
             }
         }
     }
 
     private boolean isStopped(GroupName group) {
-        return resources.isReleased(group) && !resources.holds(group);
+        return resources.isReleased(group) && !resources.mayHoldResourcesOf(group);
     }
 
     /** Counts the votes again. */
-    void renew(Electorate electorate, Collection<ClaimState> claims) {
+    void updateRenewalTimes(Electorate electorate, Collection<ClaimState> claims) {
         for (ClaimState each : claims) {
             if (each.bundle().anyGroupMatches(renewals::containsKey)) {
-                Moment at = votedAt(electorate, each);
+                Moment at = majorityVotedAt(electorate, each);
                 for (Group group : each.bundle().groups()) {
                     renewals.computeIfPresent(group.name(), (_, old) -> Moment.later(old, at));
                 }
@@ -85,9 +85,10 @@ final class HeldGroups {
      * When the newest heartbeat was sent that a majority has answered with a vote for this node.
      * This node counts even before it has joined: it elects no other for a group that runs here.
      */
-    static Moment votedAt(Electorate electorate, ClaimState claim) {
+    static Moment majorityVotedAt(Electorate electorate, ClaimState claim) {
         return electorate
                 .majority()
-                .supportedAt(member -> member.hasVoted(claim.name(), electorate.self(), 0, 0));
+                .majoritySupportedAt(
+                        member -> member.hasVotedFor(claim.name(), electorate.self(), 0, 0));
     }
 }

@@ -45,41 +45,42 @@ final class PeerWatchdogs {
         this.outbox = outbox;
     }
 
-    void inherit(Duration storedWait) {
+    void restoreTakeoverWait(Duration storedWait) {
         inheritedWait = storedWait;
         lastStoredWait = storedWait;
     }
 
     /** The longest wait that the former daemon or generation had promised, or asked for. */
-    Duration inheritedWait() {
+    Duration inheritedTakeoverWait() {
         return inheritedWait;
     }
 
-    Duration storedWait() {
+    Duration storedTakeoverWait() {
         return lastStoredWait;
     }
 
     /** The wait for a peer that has sent no heartbeat: it may still rely on a forgotten vote. */
-    Duration initialWait(Policy policy) {
+    Duration initialTakeoverWait(Policy policy) {
         return policy.quorum().selfFence()
                 ? Durations.longer(inheritedWait, WatchdogTiming.of(policy.timing()).takeoverWait())
                 : inheritedWait;
     }
 
     /** Stores a changed wait before the heartbeat that promises it is sent. */
-    void update(Moment now, Policy policy, Electorate electorate, Duration ownWait) {
+    void updateStoredTakeoverWait(
+            Moment now, Policy policy, Electorate electorate, Duration ownWait) {
         Duration longest = ownWait;
         for (PeerOwnershipState member : electorate.peers()) {
             if (selfFenceState(member) != SelfFenceState.OFF) {
                 unconfigured.remove(member.name());
             } else if (policy.quorum().selfFence() && member.peer().hasBeenSeen()) {
-                recordUnconfigured(now, member);
+                recordPeerWithoutSelfFence(now, member);
             }
             member.ownershipReport().ifPresent(_ -> peersWithReport.add(member.name()));
             boolean promised =
                     selfFenceState(member) != SelfFenceState.OFF
                             || (policy.requiresMajority()
-                                    && outlastsOwnTimeout(now, electorate, member));
+                                    && hasLongerVoteTimeout(now, electorate, member));
             // A peer that has never reported has received no vote, so nothing was promised to it.
             if (promised && peersWithReport.contains(member.name())) {
                 longest = Durations.longer(longest, member.voteTimeout());
@@ -90,7 +91,7 @@ final class PeerWatchdogs {
         }
         if (!longest.equals(lastStoredWait)) {
             lastStoredWait = longest;
-            outbox.addBeforeEnd(new Action.StoreTakeoverWait(longest));
+            outbox.addBeforeExitOrRejoin(new Action.StoreTakeoverWait(longest));
         }
     }
 
@@ -99,14 +100,14 @@ final class PeerWatchdogs {
      * planned restart. That timeout must be stored, because the next daemon's startup wait relies
      * on it.
      */
-    private static boolean outlastsOwnTimeout(
+    private static boolean hasLongerVoteTimeout(
             Moment now, Electorate electorate, PeerOwnershipState member) {
         return member.peer().hasBeenSeen()
                 && !member.isGone(now)
                 && member.voteTimeout().compareTo(electorate.voteTimeout()) > 0;
     }
 
-    private void recordUnconfigured(Moment now, PeerOwnershipState member) {
+    private void recordPeerWithoutSelfFence(Moment now, PeerOwnershipState member) {
         Unconfigured known = unconfigured.get(member.name());
         if (known == null || known.incarnation() != member.incarnation()) {
             unconfigured.put(member.name(), new Unconfigured(member.incarnation(), now));
@@ -122,14 +123,16 @@ final class PeerWatchdogs {
         boolean ownerMayBeSilent = false;
         for (PeerOwnershipState member : electorate.peers()) {
             if (claim.mayBeOwnedBy(member.name())) {
-                if (isUnguarded(member)) {
+                if (isSilentWithoutWatchdog(member)) {
                     return Optional.of(
                             ("%s is silent and had no armed watchdog; once it is off, run"
                                             + " \"ha fence-confirm %s\" on this node")
                                     .formatted(member.name(), member.name()));
                 }
                 ownerMayBeSilent |=
-                        !member.isInContact() && !member.hasShutDown() && !member.isConfirmedOff();
+                        !member.hasTwoWayContact()
+                                && !member.hasShutDown()
+                                && !member.isConfirmedOff();
             }
         }
         return ownerMayBeSilent
@@ -146,7 +149,7 @@ final class PeerWatchdogs {
     }
 
     /** Whether the peer is silent, may run resources, and has no watchdog that will reset it. */
-    static boolean isUnguarded(PeerOwnershipState member) {
+    static boolean isSilentWithoutWatchdog(PeerOwnershipState member) {
         if (!member.peer().hasBeenSeen()
                 || !member.peer().isDead()
                 || member.hasShutDown()

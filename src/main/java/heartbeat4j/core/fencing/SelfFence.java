@@ -86,9 +86,9 @@ public final class SelfFence implements WatchdogGuard {
     }
 
     /** Takes over from the former daemon or generation; called before the rules are built. */
-    public void inherit(List<Group> leftRunning, Duration storedWait) {
-        heldGroups.inherit(leftRunning);
-        peerWatchdogs.inherit(storedWait);
+    public void restorePreviousState(List<Group> leftRunning, Duration storedWait) {
+        heldGroups.addLeftRunning(leftRunning);
+        peerWatchdogs.restoreTakeoverWait(storedWait);
     }
 
     public void setPolicy(Policy changed) {
@@ -144,14 +144,14 @@ public final class SelfFence implements WatchdogGuard {
     /** Feeds the device when that is due and permitted; called after the scripts were started. */
     public void evaluate(Moment now, Electorate electorate, Collection<ClaimState> claims) {
         if (active) {
-            heldGroups.update(electorate, claims);
-            advertise(now);
+            heldGroups.syncWithClaims(electorate, claims);
+            updateAdvertisedTiming(now);
             if (now.hasReached(nextFeedAt()) || !wanted.equals(applied)) {
-                heldGroups.renew(electorate, claims);
+                heldGroups.updateRenewalTimes(electorate, claims);
                 feedIfPermitted(now);
             }
         }
-        peerWatchdogs.update(now, policy, electorate, advertisedWait());
+        peerWatchdogs.updateStoredTakeoverWait(now, policy, electorate, advertisedTakeoverWait());
     }
 
     private WatchdogTiming wantedTiming() {
@@ -161,7 +161,7 @@ public final class SelfFence implements WatchdogGuard {
                 : timing;
     }
 
-    private void advertise(Moment now) {
+    private void updateAdvertisedTiming(Moment now) {
         WatchdogTiming timing = wantedTiming();
         boolean same =
                 wanted.filter(it -> it.timing().equals(timing) && it.enabled() == isEnabled())
@@ -182,7 +182,7 @@ public final class SelfFence implements WatchdogGuard {
         }
         if (heldGroups.holdsAny()
                 && applied.filter(it -> permitsFeed(it, now, renewedAt)).isEmpty()) {
-            withholdFeed(now);
+            withholdFeedOrReboot(now);
             return;
         }
         if (isFeedWithheld() && deviceTimeoutSeconds > 0) {
@@ -200,7 +200,7 @@ public final class SelfFence implements WatchdogGuard {
         }
         WatchdogTiming timing = applied.map(Advertised::timing).orElseGet(this::wantedTiming);
         fedAt = now;
-        outbox.addBeforeEnd(
+        outbox.addBeforeExitOrRejoin(
                 new Action.FeedWatchdog(
                         timing.timeoutSeconds(), renewedAt.plus(timing.feedWindow())));
     }
@@ -210,7 +210,7 @@ public final class SelfFence implements WatchdogGuard {
                 && !now.hasReached(renewedAt.plus(advertised.timing().feedWindow()));
     }
 
-    private void withholdFeed(Moment now) {
+    private void withholdFeedOrReboot(Moment now) {
         if (!isFeedWithheld()) {
             feedWithheldSince = now;
             if (deviceTimeoutSeconds > 0) {
@@ -224,7 +224,7 @@ public final class SelfFence implements WatchdogGuard {
             rebooting = true;
             String reason = "groups run without a majority, and the watchdog has failed";
             outbox.logDecision(CRIT, "Rebooting this node", reason);
-            outbox.addBeforeEnd(new Action.Reboot(reason));
+            outbox.addBeforeExitOrRejoin(new Action.Reboot(reason));
         }
     }
 
@@ -248,7 +248,7 @@ public final class SelfFence implements WatchdogGuard {
         applied = Optional.empty();
         deviceTimeoutSeconds = 0;
         fault = Optional.empty();
-        outbox.addBeforeEnd(new Action.EndSelfFence());
+        outbox.addBeforeExitOrRejoin(new Action.EndSelfFence());
     }
 
     private boolean isFeedWithheld() {
@@ -275,7 +275,7 @@ public final class SelfFence implements WatchdogGuard {
     }
 
     /** Groups may be running, so the device must stay armed if the daemon ends now. */
-    public boolean guardsGroups() {
+    public boolean mustStayArmed() {
         return active && heldGroups.holdsAny();
     }
 
@@ -308,12 +308,13 @@ public final class SelfFence implements WatchdogGuard {
      * Whether a majority reserves the group for this node until its watchdog would have reset it.
      */
     private boolean isCoveredByVotes(Moment now, Electorate electorate, ClaimState claim) {
-        return applied.filter(it -> permitsFeed(it, now, HeldGroups.votedAt(electorate, claim)))
+        return applied.filter(
+                        it -> permitsFeed(it, now, HeldGroups.majorityVotedAt(electorate, claim)))
                 .isPresent();
     }
 
     @Override
-    public boolean awaitsOwnVote(
+    public boolean mayKeepWithoutOwnVote(
             Moment now, Moment foundAt, Electorate electorate, ClaimState claim) {
         return isCoveredByVotes(now, electorate, claim)
                 && !now.hasReached(foundAt.plus(electorate.longestVoteTimeout()));
@@ -324,19 +325,19 @@ public final class SelfFence implements WatchdogGuard {
         if (member.isEmpty()) {
             return state() == SelfFenceState.UNARMED;
         }
-        return member.get().isInContact()
+        return member.get().hasTwoWayContact()
                 && member.get().peer().fencingState().selfFence() == SelfFenceState.UNARMED;
     }
 
     @Override
-    public boolean awaitsOperator(PeerOwnershipState member) {
-        return isEnabled() && PeerWatchdogs.isUnguarded(member);
+    public boolean needsManualFenceConfirm(PeerOwnershipState member) {
+        return isEnabled() && PeerWatchdogs.isSilentWithoutWatchdog(member);
     }
 
     // ---- planned restarts ----
 
     /** Extends the timeout by the time that a planned restart may take; zero cancels that. */
-    public void planRestart(Duration within) {
+    public void extendTimeoutForRestart(Duration within) {
         restartSeconds = Math.toIntExact(within.toSeconds());
     }
 
@@ -344,8 +345,8 @@ public final class SelfFence implements WatchdogGuard {
      * Whether the device's timeout is long enough for the next daemon to start and collect its
      * votes.
      */
-    public boolean coversRestart() {
-        return !guardsGroups()
+    public boolean isTimeoutEnoughForRestart() {
+        return !mustStayArmed()
                 || (isArmed()
                         && !isFeedWithheld()
                         && deviceTimeoutSeconds >= wantedTiming().timeoutSeconds());
@@ -361,7 +362,7 @@ public final class SelfFence implements WatchdogGuard {
     }
 
     @Override
-    public Duration advertisedWait() {
+    public Duration advertisedTakeoverWait() {
         if (!active) {
             return Duration.ZERO;
         }
@@ -374,17 +375,17 @@ public final class SelfFence implements WatchdogGuard {
         }
         // The device still runs with the timeout that the former daemon set.
         return deviceTimeoutSeconds == 0 && heldGroups.holdsAny()
-                ? Durations.longer(wait, peerWatchdogs.inheritedWait())
+                ? Durations.longer(wait, peerWatchdogs.inheritedTakeoverWait())
                 : wait;
     }
 
     @Override
-    public Duration initialWait() {
-        return peerWatchdogs.initialWait(policy);
+    public Duration initialTakeoverWait() {
+        return peerWatchdogs.initialTakeoverWait(policy);
     }
 
     /** The value of the last {@link Action.StoreTakeoverWait}. */
-    public Duration storedWait() {
-        return peerWatchdogs.storedWait();
+    public Duration storedTakeoverWait() {
+        return peerWatchdogs.storedTakeoverWait();
     }
 }

@@ -61,7 +61,7 @@ public final class Checks {
         }
 
         boolean isFailingFor(GroupName group) {
-            return isFailing() && check.concerns(group);
+            return isFailing() && check.appliesTo(group);
         }
     }
 
@@ -88,7 +88,7 @@ public final class Checks {
         CheckName name = result.check().name();
         builtInChecks.put(name, result.check());
         rebuildStates(now);
-        record(now, new Event.CheckFinished(name, result.good(), result.reason()));
+        recordResult(now, new Event.CheckFinished(name, result.good(), result.reason()));
         if (result.good()) {
             builtInChecks.remove(name);
             rebuildStates(now);
@@ -111,7 +111,7 @@ public final class Checks {
     }
 
     /** Records a result. The first sets the state; later changes need fall or rise in a row. */
-    public void record(Moment now, Event.CheckFinished result) {
+    public void recordResult(Moment now, Event.CheckFinished result) {
         CheckState state = states.get(result.name());
         if (state == null) {
             // A reload removed the check while it was running.
@@ -138,7 +138,8 @@ public final class Checks {
         if (first && result.good()) {
             return;
         }
-        outbox.record(new StateChange.CheckChanged(result.name(), result.good(), result.words()));
+        outbox.recordStateChange(
+                new StateChange.CheckChanged(result.name(), result.good(), result.words()));
         String times =
                 first
                         ? "on its first run"
@@ -156,7 +157,7 @@ public final class Checks {
      * Whether a check has no result yet, or has begun to fail. One node notices a cluster-wide
      * fault slightly before the others, so no group is moved to a node that is still undecided.
      */
-    public boolean isUndecided(Moment now) {
+    public boolean isAnyUndecided(Moment now) {
         for (CheckState state : states.values()) {
             boolean due =
                     state.passing.isEmpty()
@@ -178,9 +179,9 @@ public final class Checks {
     }
 
     /** Whether the group has virtual IPs and the checks of all their interfaces fail. */
-    boolean isUnreachable(GroupName group) {
+    boolean areAllInterfacesDown(GroupName group) {
         List<Check> groupChecks =
-                interfaceChecks.stream().filter(check -> check.concerns(group)).toList();
+                interfaceChecks.stream().filter(check -> check.appliesTo(group)).toList();
         return !groupChecks.isEmpty()
                 && groupChecks.stream().allMatch(check -> states.get(check.name()).isFailing());
     }
@@ -206,7 +207,7 @@ public final class Checks {
                 failed.addAll(link.groups());
             }
         }
-        return colocation.affectedBy(failed);
+        return colocation.failureCauseByGroup(failed);
     }
 
     /** This node's penalty from the checks and monitors that are failing now. */
@@ -217,7 +218,7 @@ public final class Checks {
     }
 
     /** The penalty without the failures that a group only shares with colocated groups. */
-    public HealthPenalty directPenalty() {
+    public HealthPenalty penaltyWithoutColocation() {
         return penalty(resources.monitorFailures().keySet());
     }
 
@@ -238,7 +239,10 @@ public final class Checks {
         }
         TreeMap<GroupName, Integer> named = new TreeMap<>();
         for (GroupName group : affectedGroups) {
-            int points = unhealthy.contains(group) ? HealthPenalty.UNHEALTHY : checkPenalty(group);
+            int points =
+                    unhealthy.contains(group)
+                            ? HealthPenalty.UNHEALTHY
+                            : failingChecksPenalty(group);
             if (points > defaultPenalty && named.size() < HealthPenalty.NAMED_MAX) {
                 named.put(group, points);
             }
@@ -246,7 +250,7 @@ public final class Checks {
         return new HealthPenalty(defaultPenalty, named);
     }
 
-    private int checkPenalty(GroupName group) {
+    private int failingChecksPenalty(GroupName group) {
         int points = 0;
         for (CheckState state : states.values()) {
             points = state.isFailingFor(group) ? addWeight(points, state.check) : points;
@@ -257,14 +261,14 @@ public final class Checks {
     private static int addWeight(int points, Check check) {
         return check.weight().isEmpty()
                 ? HealthPenalty.UNHEALTHY
-                : HealthPenalty.sum(points, check.weight().getAsInt());
+                : HealthPenalty.addWeight(points, check.weight().getAsInt());
     }
 
     /** For each group, why this node is currently unhealthy for it, as a clause. */
     public Function<GroupName, Optional<String>> unhealthyReasons() {
-        HealthPenalty penalty = directPenalty();
+        HealthPenalty penalty = penaltyWithoutColocation();
         return group ->
-                penalty.of(group) == HealthPenalty.UNHEALTHY
+                penalty.penaltyFor(group) == HealthPenalty.UNHEALTHY
                         ? Optional.of(describeFailures(group))
                         : Optional.empty();
     }
@@ -278,7 +282,7 @@ public final class Checks {
             }
         }
         resources.monitorFailure(group).ifPresent(reasons::add);
-        if (reasons.isEmpty() && colocation.includes(group)) {
+        if (reasons.isEmpty() && colocation.isColocated(group)) {
             GroupName cause = colocatedFailures(resources.monitorFailures().keySet()).get(group);
             if (cause != null) {
                 reasons.add("group %s has failed here".formatted(cause));

@@ -27,7 +27,7 @@ final class Colocation {
     }
 
     static Colocation of(Policy policy) {
-        if (policy.isPair()
+        if (policy.movesWholeResourceSets()
                 || policy.moves() == GroupMoves.ALONE
                 || GroupMoves.haveOnlyAddresses(policy.groups())) {
             return NONE;
@@ -36,7 +36,7 @@ final class Colocation {
         Map<List<NodeName>, List<GroupName>> byOrder = new LinkedHashMap<>();
         for (Group group : policy.groups()) {
             List<GroupName> set =
-                    byOrder.computeIfAbsent(policy.candidates(group), _ -> new ArrayList<>());
+                    byOrder.computeIfAbsent(policy.allowedOwners(group), _ -> new ArrayList<>());
             set.add(group.name());
             sets.put(group.name(), set);
         }
@@ -44,12 +44,12 @@ final class Colocation {
         return new Colocation(sets);
     }
 
-    boolean includes(GroupName group) {
+    boolean isColocated(GroupName group) {
         return sets.containsKey(group);
     }
 
     /** Maps each group in a set with a failure to the first failed group of that set. */
-    Map<GroupName, GroupName> affectedBy(Collection<GroupName> failed) {
+    Map<GroupName, GroupName> failureCauseByGroup(Collection<GroupName> failed) {
         Map<GroupName, GroupName> causes = new TreeMap<>();
         for (GroupName cause : failed) {
             if (!causes.containsKey(cause)) {

@@ -50,14 +50,14 @@ public final class ConfigChecksums {
         checksums.put("nodes", checksum(nodes.toString()));
         checksums.put("auto_failback", checksum(policy.failback().name()));
         if (policy.nodes().size() > 2) {
-            checksums.put("quorum", checksum(text(policy.quorum())));
+            checksums.put("quorum", checksum(canonicalText(policy.quorum())));
         } else {
             checksums.put("tiebreaker", checksum(policy.tiebreaker().toString()));
         }
         if (policy.moves() != GroupMoves.AS_HEARTBEAT) {
-            checksums.put(ConfigDigest.MOVES, checksum(policy.moves().advertised().name()));
+            checksums.put(ConfigDigest.MOVES, checksum(policy.moves().advertisedMode().name()));
         }
-        if (policy.nodes().size() > 2 && limitsSpreading(policy)) {
+        if (policy.nodes().size() > 2 && keepsGroupsColocated(policy)) {
             // Nodes spread groups only while all checksums match. This one stops an earlier release
             // that would spread every line, and is not reported there as a mismatch.
             checksums.put("colocation", checksum(policy.moves().name()));
@@ -82,15 +82,15 @@ public final class ConfigChecksums {
     }
 
     /** Peers of earlier releases hash exactly this text. */
-    private static String text(Quorum quorum) {
+    private static String canonicalText(Quorum quorum) {
         return "Quorum[required=%s, witnesses=%s]".formatted(quorum.required(), quorum.witnesses())
                 + (quorum.selfFence() ? " self_fence" : "");
     }
 
-    private static boolean limitsSpreading(Policy policy) {
+    private static boolean keepsGroupsColocated(Policy policy) {
         List<String> keys =
                 policy.groups().stream()
-                        .flatMap(line -> ResourceIdentity.exclusiveKeys(line).stream())
+                        .flatMap(line -> ResourceIdentity.colocationKeys(line).stream())
                         .toList();
         boolean shared = new TreeSet<>(keys).size() < keys.size();
         return policy.moves() == GroupMoves.LINKED

@@ -101,9 +101,9 @@ public final class ConfigConsistency {
 
     /** Applies a reload. A peer without checksums may still run resources that were its own. */
     public void setPolicy(Policy changed) {
-        Set<String> ownNow = localChecksums(changed);
+        Set<String> ownNow = localResourceChecksums(changed);
         formerlyForeign.retainAll(ownNow);
-        foreignChecksums(policy).stream()
+        foreignResourceChecksums(policy).stream()
                 .filter(checksum -> changed.nodes().size() <= 2 && ownNow.contains(checksum))
                 .forEach(formerlyForeign::add);
         sequenceAtReload = lastSequence;
@@ -127,12 +127,12 @@ public final class ConfigConsistency {
                                         line.name(), ConfigChecksums.lineChecksum(changed, line)));
     }
 
-    private SortedSet<String> localChecksums(Policy policy) {
-        return resourceChecksums(policy, group -> group.preferred().equals(policy.self()));
+    private SortedSet<String> localResourceChecksums(Policy policy) {
+        return resourceChecksums(policy, group -> group.preferredNode().equals(policy.self()));
     }
 
-    private SortedSet<String> foreignChecksums(Policy policy) {
-        return resourceChecksums(policy, group -> !group.preferred().equals(policy.self()));
+    private SortedSet<String> foreignResourceChecksums(Policy policy) {
+        return resourceChecksums(policy, group -> !group.preferredNode().equals(policy.self()));
     }
 
     private SortedSet<String> resourceChecksums(Policy policy, Predicate<Group> selected) {
@@ -168,7 +168,7 @@ public final class ConfigConsistency {
                 .or(
                         () ->
                                 status.ownership()
-                                        .flatMap(report -> report.echo(policy.self()))
+                                        .flatMap(report -> report.findEcho(policy.self()))
                                         .filter(echo -> echo.generation().equals(ownGeneration))
                                         .map(OwnershipReport.Echo::beat))
                 .orElse(0L);
@@ -242,18 +242,18 @@ public final class ConfigConsistency {
     }
 
     /** Whether any live peer advertises no checksums and has not restarted since the reload. */
-    boolean anyLacksChecksums() {
+    boolean anyPeerLacksChecksums() {
         return anyLivePeerMatches(this::lacksChecksums);
     }
 
     /** Whether a live peer reports that it may run the group. */
-    boolean mayRunOnPeer(GroupName group) {
+    boolean mayBeRunningOnPeer(GroupName group) {
         return anyLivePeerMatches(
                 peer ->
                         lastDigest(peer)
                                 .flatMap(PeerDigest::report)
-                                .flatMap(report -> report.entry(group))
-                                .filter(entry -> entry.stance().mayRun())
+                                .flatMap(report -> report.findEntry(group))
+                                .filter(entry -> entry.stance().mayBeRunning())
                                 .isPresent());
     }
 
@@ -263,7 +263,7 @@ public final class ConfigConsistency {
     }
 
     /** Whether all live peers have read the same haresources. */
-    public boolean isAgreed() {
+    public boolean isHaresourcesAgreed() {
         return !anyLivePeerMatches(peer -> hasDifferentHaresources(peer) || lacksChecksums(peer));
     }
 
@@ -277,7 +277,7 @@ public final class ConfigConsistency {
 
     /** Whether all nodes have read and applied the same haresources, so that no start must wait. */
     boolean isAppliedEverywhere() {
-        return isAgreed()
+        return isHaresourcesAgreed()
                 && !anyLivePeerMatches(
                         peer ->
                                 lastDigest(peer)
@@ -289,7 +289,7 @@ public final class ConfigConsistency {
      * Storage has a second checksum of its device alone, so that the same disk is recognised even
      * with different mount options.
      */
-    private List<String> checksums(Resource resource) {
+    private List<String> checksumsOf(Resource resource) {
         return checksumCache.computeIfAbsent(
                 resource.key().what(),
                 what -> {
@@ -308,7 +308,7 @@ public final class ConfigConsistency {
     /** Why the resource must not be started here now, as a clause. */
     Optional<String> startObstacle(Resource resource) {
         for (Peer peer : livePeers()) {
-            for (String checksum : checksums(resource)) {
+            for (String checksum : checksumsOf(resource)) {
                 Optional<String> reason = startObstacle(peer, checksum);
                 if (reason.isPresent()) {
                     return reason;
@@ -376,7 +376,11 @@ public final class ConfigConsistency {
     public List<Resource> resourcesAlsoActiveOn(Peer peer, List<Resource> resources) {
         Optional<Held> held = lastDigest(peer).flatMap(digest -> digest.files().held());
         return resources.stream()
-                .filter(it -> held.isPresent() && keeps(held.get(), it) && isExclusive(it))
+                .filter(
+                        it ->
+                                held.isPresent()
+                                        && runsAndWants(held.get(), it)
+                                        && isSingleNodeResource(it))
                 .toList();
     }
 
@@ -403,7 +407,7 @@ public final class ConfigConsistency {
     boolean isActiveOnPeer(Resource resource) {
         Predicate<Held> runs =
                 held ->
-                        checksums(resource).stream()
+                        checksumsOf(resource).stream()
                                 .anyMatch(checksum -> Held.mayContain(held.runs(), checksum));
         return anyLivePeerMatches(
                         peer ->
@@ -411,25 +415,25 @@ public final class ConfigConsistency {
                                         .flatMap(it -> it.files().held())
                                         .filter(runs)
                                         .isPresent())
-                && isExclusive(resource);
+                && isSingleNodeResource(resource);
     }
 
     /** A resource that is only being probed or stopped is not wanted. */
-    private boolean keeps(Held held, Resource resource) {
-        return checksums(resource).stream()
+    private boolean runsAndWants(Held held, Resource resource) {
+        return checksumsOf(resource).stream()
                 .anyMatch(
                         checksum ->
                                 held.runs().contains(checksum) && held.wants().contains(checksum));
     }
 
-    private boolean isExclusive(Resource resource) {
+    private boolean isSingleNodeResource(Resource resource) {
         return switch (ResourceIdentity.of(resource).kind()) {
             case ADDRESS -> true;
             case STATELESS -> false;
             case STORAGE, SERVICE ->
                     policy.groups().stream()
                                     .filter(line -> GroupLine.contains(line, resource))
-                                    .map(Group::preferred)
+                                    .map(Group::preferredNode)
                                     .distinct()
                                     .count()
                             <= 1;
@@ -438,16 +442,16 @@ public final class ConfigConsistency {
 
     // ---- this node's report ----
 
-    public ConfigDigest report(ResourceTable resources) {
-        if (resources.isChanging() || anyLivePeerMatches(this::hasDifferentHaresources)) {
-            return reportWithResources(resources);
+    public ConfigDigest buildHeartbeatDigest(ResourceTable resources) {
+        if (resources.isRegrouping() || anyLivePeerMatches(this::hasDifferentHaresources)) {
+            return buildDigestWithResources(resources);
         }
-        List<Resource> unconfirmed = resources.unconfirmedResources();
+        List<Resource> unconfirmed = resources.inheritedResources();
         return unconfirmed.isEmpty() ? plainDigest : buildDigest(unconfirmed, List.of());
     }
 
     /** The digest for a receiver that may know the resources under other group names. */
-    public ConfigDigest reportWithResources(ResourceTable resources) {
+    public ConfigDigest buildDigestWithResources(ResourceTable resources) {
         return buildDigest(resources.possiblyRunningResources(), resources.wantedResources());
     }
 
@@ -462,7 +466,7 @@ public final class ConfigConsistency {
 
     private SortedSet<String> resourceChecksums(List<Resource> resources) {
         SortedSet<String> checksums = new TreeSet<>();
-        resources.forEach(resource -> checksums.addAll(checksums(resource)));
+        resources.forEach(resource -> checksums.addAll(checksumsOf(resource)));
         return checksums;
     }
 
@@ -480,7 +484,7 @@ public final class ConfigConsistency {
 
     /** Logs each mismatch once, and logs when none is left. */
     public void logMismatches(Outbox outbox) {
-        List<String> current = differences();
+        List<String> current = describeMismatches();
         if (current.equals(loggedMismatches)) {
             return;
         }
@@ -494,7 +498,7 @@ public final class ConfigConsistency {
     }
 
     /** The mismatches with peers' files, one sentence each. */
-    public List<String> differences() {
+    public List<String> describeMismatches() {
         List<String> all = new ArrayList<>();
         for (Peer peer : livePeers()) {
             lastDigest(peer)
@@ -508,7 +512,7 @@ public final class ConfigConsistency {
     public List<String> differingFiles(Peer peer) {
         SortedMap<String, String> theirs =
                 lastDigest(peer).map(it -> it.files().sums()).orElse(checksums);
-        List<String> kinds = differingKinds(theirs);
+        List<String> kinds = differingChecksumKeys(theirs);
         List<String> files = new ArrayList<>();
         if (kinds.remove(ConfigDigest.GROUPS)) {
             files.add("haresources");
@@ -519,7 +523,7 @@ public final class ConfigConsistency {
         return files;
     }
 
-    private List<String> differingKinds(SortedMap<String, String> theirs) {
+    private List<String> differingChecksumKeys(SortedMap<String, String> theirs) {
         List<String> kinds = new ArrayList<>();
         theirs.keySet().stream().filter(kind -> checksumDiffers(theirs, kind)).forEach(kinds::add);
         if (ConfigChecksums.differInClusterSize(checksums, theirs)) {
@@ -534,7 +538,7 @@ public final class ConfigConsistency {
     }
 
     private void addDifferences(NodeName node, ConfigDigest files, List<String> all) {
-        List<String> kinds = differingKinds(files.sums());
+        List<String> kinds = differingChecksumKeys(files.sums());
         // The peer lists its lines only with its next heartbeat.
         if (kinds.remove(ConfigDigest.GROUPS) && files.held().isPresent()) {
             String lines = describeDifferingLines(files.held().get());

@@ -19,7 +19,7 @@ import java.util.Set;
 final class FailedStarts {
     private final Set<ResourceKey> failed = new LinkedHashSet<>();
 
-    void record(Action.RunScript call, ScriptResult result) {
+    void recordScriptResult(Action.RunScript call, ScriptResult result) {
         if (call.verb() == Verb.START && !result.succeeded()) {
             failed.add(call.resource().key());
         } else if (call.verb() == Verb.START
@@ -40,7 +40,7 @@ final class FailedStarts {
     }
 
     /** Forgets the resources that a reload has removed. */
-    void retain(List<Group> lines) {
+    void retainResourcesOf(List<Group> lines) {
         failed.removeIf(
                 key ->
                         lines.stream()

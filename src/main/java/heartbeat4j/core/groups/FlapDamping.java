@@ -36,7 +36,7 @@ public final class FlapDamping {
         penaltyAt = now;
         if (moves.size() >= limit.moves() || isSuppressed(now, limit)) {
             moveCount = moves.size();
-            suppressedUntil = now.plus(timeUntilReuse(limit));
+            suppressedUntil = now.plus(suppressionDuration(limit));
         }
     }
 
@@ -49,7 +49,7 @@ public final class FlapDamping {
         return penalty * StrictMath.pow(0.5, halfLives);
     }
 
-    private Duration timeUntilReuse(FlapLimit limit) {
+    private Duration suppressionDuration(FlapLimit limit) {
         double halfLives =
                 StrictMath.log(Math.max(penalty / REUSE_THRESHOLD, 1)) / StrictMath.log(2);
         return Duration.ofNanos((long) (limit.halfLife().toNanos() * halfLives));
@@ -64,7 +64,7 @@ public final class FlapDamping {
     }
 
     /** The explanation for operators; empty while the group is not held. */
-    public String describe(Moment now, FlapLimit limit) {
+    public String describeSuppression(Moment now, FlapLimit limit) {
         if (!isSuppressed(now, limit)) {
             return "";
         }

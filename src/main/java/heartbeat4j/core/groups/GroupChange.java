@@ -39,34 +39,35 @@ final class GroupChange {
     void setWantedLine(Group changed, List<Monitor> changedMonitors) {
         monitors = changedMonitors;
         if (!changed.equals(line.wanted())) {
-            runState.retryNow();
+            runState.makeRetryDue();
         }
         if (mayHoldResources() || scripts.isBusy()) {
             line.setWanted(changed);
         } else {
-            line.replace(changed);
+            line.replaceImmediately(changed);
         }
-        alignMonitors();
+        syncMonitorsWithLine();
     }
 
     /** Updates the monitors' indexes, which change when the group adopts its wanted line. */
-    void alignMonitors() {
+    void syncMonitorsWithLine() {
         resourceMonitors.setRules(line.current().resources(), monitors);
     }
 
     /** Adopts the wanted line if that is due; returns whether a resource has to be started. */
-    boolean beginAddition(Moment now) {
+    boolean beginAddingResources(Moment now) {
         List<Resource> before = line.current().resources();
-        boolean needsStart = line.beginAddition(now, scripts.states().unprovenResources());
+        boolean needsStart =
+                line.beginAddingResources(now, scripts.resourceStates().unknownNeverSeenRunning());
         if (!line.current().resources().equals(before)) {
-            alignMonitors();
+            syncMonitorsWithLine();
         }
         return needsStart;
     }
 
     /** Whether a resource may be running here; before the first probe, the marker decides. */
     boolean mayHoldResources() {
-        return runState.mayRun() || (leftRunning && runState.is(GroupState.UNKNOWN));
+        return runState.mayBeRunning() || (leftRunning && runState.is(GroupState.UNKNOWN));
     }
 
     /** Whether no operation is in progress, so that a resource may move to another group. */
@@ -79,62 +80,65 @@ final class GroupChange {
     }
 
     /** Whether the group is fully started, or is in a state other than running. */
-    boolean isStateCertain() {
-        return runState.isComplete() || !runState.is(GroupState.RUNNING);
+    boolean isCompleteOrNotRunning() {
+        return runState.areAllResourcesStarted() || !runState.is(GroupState.RUNNING);
     }
 
     /** Removes running resources that now belong to another group. */
-    void removeMoved(List<Resource> moved) {
-        drop(moved, List.of(), "its resources now belong to another group");
+    void removeMovedResources(List<Resource> moved) {
+        removeResources(moved, List.of(), "its resources now belong to another group");
     }
 
     /** Records which resources have stopped and which have failed to. */
-    void onPartStopped(List<Resource> stopped, List<Resource> stuck) {
-        drop(stopped, stuck, "none of its running resources remains in its haresources line");
+    void onPartialStopEnded(List<Resource> stopped, List<Resource> stuck) {
+        removeResources(
+                stopped, stuck, "none of its running resources remains in its haresources line");
     }
 
     /** Adopts a running resource from another group. */
-    void receive(Resource resource, GroupChange from) {
-        boolean onlyResource = !runState.mayRun();
-        scripts.states().assumeActive(resource);
+    void adoptFromOtherGroup(Resource resource, GroupChange from) {
+        boolean onlyResource = !runState.mayBeRunning();
+        scripts.resourceStates().assumeActive(resource);
         if (onlyResource) {
-            line.receiveAsOnlyMember(resource, from.line.current().order());
+            line.adoptAsOnlyResource(resource, from.line.current().order());
         } else {
-            line.receive(resource);
+            line.adoptResource(resource);
         }
-        boolean started = from.runState.isComplete() && !from.line.isUnstarted(resource);
-        runState.setComplete(started && (runState.isComplete() || onlyResource));
+        boolean started =
+                from.runState.areAllResourcesStarted() && !from.line.isUnstarted(resource);
+        runState.setAllResourcesStarted(
+                started && (runState.areAllResourcesStarted() || onlyResource));
         if (onlyResource) {
-            runState.enter(
+            runState.transitionTo(
                     GroupState.RUNNING, "its resources were already running here in another group");
         }
-        recordHeld();
+        recordGroupHeld();
     }
 
     /** Adopts a resource of the line that an operator has started, so that a stop includes it. */
-    void adopt(Resource resource) {
-        scripts.states().assumeActive(resource);
-        line.receive(resource);
-        runState.setComplete(false);
-        recordHeld();
+    void adoptManuallyStarted(Resource resource) {
+        scripts.resourceStates().assumeActive(resource);
+        line.adoptResource(resource);
+        runState.setAllResourcesStarted(false);
+        recordGroupHeld();
     }
 
-    private void drop(List<Resource> gone, List<Resource> stuck, String reasonIfEmpty) {
-        if (line.drop(gone, stuck)) {
-            recordHeld();
+    private void removeResources(List<Resource> gone, List<Resource> stuck, String reasonIfEmpty) {
+        if (line.removeResources(gone, stuck)) {
+            recordGroupHeld();
         } else {
-            runState.enter(GroupState.STOPPED, reasonIfEmpty);
-            alignWithLine();
+            runState.transitionTo(GroupState.STOPPED, reasonIfEmpty);
+            syncScriptsAndMonitors();
         }
     }
 
-    private void recordHeld() {
+    private void recordGroupHeld() {
         outbox.add(new Action.GroupHeld(line.current()));
-        alignWithLine();
+        syncScriptsAndMonitors();
     }
 
-    private void alignWithLine() {
-        scripts.retain(line.current().resources());
-        alignMonitors();
+    private void syncScriptsAndMonitors() {
+        scripts.retainResources(line.current().resources());
+        syncMonitorsWithLine();
     }
 }

@@ -27,22 +27,22 @@ record GroupInspection(
         Group group = line.current();
         return new Status.GroupView(
                 group.name(),
-                group.preferred(),
+                group.preferredNode(),
                 target == TargetState.WANTED
-                        || (target == TargetState.UNMANAGED && runState.mayRun()),
+                        || (target == TargetState.UNMANAGED && runState.mayBeRunning()),
                 runState.state(),
                 target == TargetState.ISOLATED
                         ? GroupRunner.ISOLATED_REASON
                         : monitors.unhealthyReason()
-                                .filter(_ -> runState.mayRun())
+                                .filter(_ -> runState.mayBeRunning())
                                 .orElse(runState.reason()),
                 Optional.empty(),
                 Optional.empty(),
-                scripts.views(group));
+                scripts.resourceViews(group));
     }
 
     /** The script for which a start or a stop is waiting. */
-    Optional<RunningScript> transitionScript() {
+    Optional<RunningScript> runningTransitionScript() {
         return runState.is(GroupState.STARTING) || runState.is(GroupState.STOPPING)
                 ? scripts.runningScript()
                 : Optional.empty();
@@ -62,14 +62,16 @@ record GroupInspection(
                             : GroupCondition.READY;
             case FAILED -> GroupCondition.FAILED;
             case BLOCKED -> GroupCondition.BLOCKED;
-            case STARTING -> isInGrace(now) ? GroupCondition.IN_GRACE : GroupCondition.STARTING;
-            case STOPPING -> isInGrace(now) ? GroupCondition.IN_GRACE : GroupCondition.STOPPING;
+            case STARTING ->
+                    isInStartGracePeriod(now) ? GroupCondition.IN_GRACE : GroupCondition.STARTING;
+            case STOPPING ->
+                    isInStartGracePeriod(now) ? GroupCondition.IN_GRACE : GroupCondition.STOPPING;
             case RUNNING -> runningCondition(wanted);
         };
     }
 
     /** The resources to the right of a slow one start late, so its grace also covers them. */
-    private boolean isInGrace(Moment now) {
+    private boolean isInStartGracePeriod(Moment now) {
         Optional<RunningScript> script = scripts.runningScript();
         if (script.isEmpty()) {
             return false;
@@ -83,7 +85,8 @@ record GroupInspection(
     private GroupCondition runningCondition(List<Resource> wanted) {
         // The comparison of the lists saves a quadratic search in nearly every call.
         boolean allStarted =
-                runState.isComplete() && line.startedResources(List.of()).equals(wanted);
+                runState.areAllResourcesStarted()
+                        && line.startedResources(List.of()).equals(wanted);
         if (!allStarted && !wanted.stream().allMatch(this::wasStarted)) {
             return GroupCondition.PARTIAL;
         }
@@ -94,15 +97,18 @@ record GroupInspection(
         if (lost) {
             return GroupCondition.PARTIAL;
         }
-        boolean confirmed = runState.isComplete() && scripts.states().unprovenResources().isEmpty();
-        return confirmed ? monitors.condition() : GroupCondition.UNCONFIRMED;
+        boolean confirmed =
+                runState.areAllResourcesStarted()
+                        && scripts.resourceStates().unknownNeverSeenRunning().isEmpty();
+        return confirmed ? monitors.groupCondition() : GroupCondition.UNCONFIRMED;
     }
 
     private boolean wasStarted(Resource wanted) {
         for (Resource resource : line.current().resources()) {
             if (resource.isSameAs(wanted)) {
                 return !line.isUnstarted(resource)
-                        && (runState.isComplete() || scripts.states().isPossiblyActive(resource));
+                        && (runState.areAllResourcesStarted()
+                                || scripts.resourceStates().isPossiblyActive(resource));
             }
         }
         return false;

@@ -59,16 +59,16 @@ final class GroupLine {
             // The group's nodes may change while it runs.
             current = new Group(current.name(), line.order(), current.resources());
         }
-        updateChanged();
+        updateChangedFlag();
     }
 
     /** Applies the line immediately; none of the group's resources runs here. */
-    void replace(Group line) {
+    void replaceImmediately(Group line) {
         recordWanted(line);
         current = line;
         added = List.of();
         unstarted.clear();
-        updateChanged();
+        updateChangedFlag();
     }
 
     private void recordWanted(Group line) {
@@ -79,7 +79,7 @@ final class GroupLine {
         wanted = line;
     }
 
-    private void updateChanged() {
+    private void updateChangedFlag() {
         List<Resource> currentResources = current.resources();
         List<Resource> wantedResources = wanted.resources();
         boolean same =
@@ -98,14 +98,14 @@ final class GroupLine {
     /** Whether a stop or start is pending, not counting retries after a failure. */
     boolean hasPendingChange() {
         return changed
-                && ((stopNotBefore.equals(Moment.LONG_AGO) && !surplusIndexes().isEmpty())
+                && ((stopNotBefore.equals(Moment.LONG_AGO) && !removedResourceIndexes().isEmpty())
                         || (startNotBefore.equals(Moment.LONG_AGO)
                                 && !missingResources().isEmpty()));
     }
 
     /** The indexes of the resources to stop now, right to left. */
     List<Integer> indexesToStop(Moment now) {
-        return changed && now.hasReached(stopNotBefore) ? surplusIndexes() : List.of();
+        return changed && now.hasReached(stopNotBefore) ? removedResourceIndexes() : List.of();
     }
 
     void retryStopAt(Moment from) {
@@ -116,21 +116,21 @@ final class GroupLine {
         startNotBefore = from;
     }
 
-    /** Makes the next {@link #beginAddition} start the resource as if it had been added. */
+    /** Makes the next {@link #beginAddingResources} start the resource as if it had been added. */
     void markUnstarted(Resource resource) {
         unstarted.add(resource);
-        updateChanged();
+        updateChangedFlag();
     }
 
     /**
-     * Defers the current additions to the next {@link #beginAddition}; returns false if there are
-     * none.
+     * Defers the current additions to the next {@link #beginAddingResources}; returns false if
+     * there are none.
      */
-    boolean postponeAddition() {
-        boolean wasAdding = isAdding();
+    boolean postponeAddingResources() {
+        boolean wasAdding = isAddingResources();
         unstarted.addAll(added);
         added = List.of();
-        updateChanged();
+        updateChangedFlag();
         return wasAdding;
     }
 
@@ -150,7 +150,7 @@ final class GroupLine {
 
     /** When a failed change is to be retried. */
     Moment wakeAt() {
-        Moment stop = changed && !surplusIndexes().isEmpty() ? stopNotBefore : Moment.NEVER;
+        Moment stop = changed && !removedResourceIndexes().isEmpty() ? stopNotBefore : Moment.NEVER;
         return changed && !missingResources().isEmpty()
                 ? Moment.earlier(stop, startNotBefore)
                 : stop;
@@ -170,7 +170,7 @@ final class GroupLine {
     }
 
     /** The indexes of the resources that the wanted line no longer has, right to left. */
-    private List<Integer> surplusIndexes() {
+    private List<Integer> removedResourceIndexes() {
         return indexesDownTo(0).stream()
                 .filter(i -> !contains(wanted, current.resources().get(i)))
                 .toList();
@@ -188,7 +188,7 @@ final class GroupLine {
      *
      * @param unproven members that may never have been started: nothing is added on top of them
      */
-    boolean beginAddition(Moment now, List<Resource> unproven) {
+    boolean beginAddingResources(Moment now, List<Resource> unproven) {
         if (!changed || !now.hasReached(startNotBefore)) {
             return false;
         }
@@ -209,26 +209,26 @@ final class GroupLine {
         // A resource that failed to stop stays in the line.
         current.resources().stream().filter(r -> !contains(wanted, r)).forEach(next::add);
         current = new Group(current.name(), current.order(), next);
-        updateChanged();
-        return isAdding();
+        updateChangedFlag();
+        return isAddingResources();
     }
 
     /** Whether resources are being added, so that only those are checked and started. */
-    boolean isAdding() {
+    boolean isAddingResources() {
         return !added.isEmpty();
     }
 
     /** Ends the addition: later checks and starts cover the whole line. */
-    void finishAddition() {
+    void finishAddingResources() {
         addressRemoved = false;
         added = List.of();
     }
 
     /** The next index to check, starting at the given one; the line's size if there is none. */
-    int nextIndex(int from) {
+    int nextIndexToCheck(int from) {
         int index = from;
         while (index < current.resources().size()
-                && isUnchanged(index)
+                && isUnaffectedByAddition(index)
                 && !followsReplacedAddress(index)) {
             index++;
         }
@@ -236,8 +236,8 @@ final class GroupLine {
     }
 
     /** Resources are being added to the running group, and this is not one of them. */
-    boolean isUnchanged(int index) {
-        return isAdding() && !added.contains(current.resources().get(index));
+    boolean isUnaffectedByAddition(int index) {
+        return isAddingResources() && !added.contains(current.resources().get(index));
     }
 
     private boolean followsReplacedAddress(int index) {
@@ -266,7 +266,7 @@ final class GroupLine {
      *
      * @param stuck the resources that failed to stop
      */
-    boolean drop(List<Resource> gone, List<Resource> stuck) {
+    boolean removeResources(List<Resource> gone, List<Resource> stuck) {
         List<Resource> rest = new ArrayList<>(current.resources());
         rest.removeAll(gone);
         addressRemoved |= gone.stream().anyMatch(GroupLine::isAddress);
@@ -275,29 +275,29 @@ final class GroupLine {
         unstarted.retainAll(rest);
         added = List.of();
         current = rest.isEmpty() ? wanted : new Group(current.name(), current.order(), rest);
-        updateChanged();
+        updateChangedFlag();
         return !rest.isEmpty();
     }
 
     /** Adopts a running resource from another line, as a further member. */
-    void receive(Resource resource) {
+    void adoptResource(Resource resource) {
         List<Resource> all = new ArrayList<>(current.resources());
         if (all.stream().noneMatch(resource::isSameAs)) {
             all.add(resource);
         }
-        applyReceived(all, current.order());
+        applyAdoptedResources(all, current.order());
     }
 
     /** Adopts a running resource from another line, with that line's nodes. */
-    void receiveAsOnlyMember(Resource resource, List<NodeName> order) {
-        applyReceived(List.of(resource), order);
+    void adoptAsOnlyResource(Resource resource, List<NodeName> order) {
+        applyAdoptedResources(List.of(resource), order);
     }
 
-    private void applyReceived(List<Resource> all, List<NodeName> order) {
+    private void applyAdoptedResources(List<Resource> all, List<NodeName> order) {
         // Changing the first address of a line renames the group. The old address is stopped with
         // the old group, so the resources that move here may have lost it.
         addressRemoved = true;
         current = new Group(current.name(), order, all);
-        updateChanged();
+        updateChangedFlag();
     }
 }

@@ -46,7 +46,7 @@ final class GroupProbe {
         begun = false;
     }
 
-    void end() {
+    void clearRequest() {
         requested = Optional.empty();
         begun = false;
     }
@@ -62,7 +62,7 @@ final class GroupProbe {
 
     /** Whether the request includes resources that this line lacks. */
     boolean hasResourcesBeyond(Group line) {
-        return withConfigured(line).resources().size() > line.resources().size();
+        return withConfiguredResources(line).resources().size() > line.resources().size();
     }
 
     /** Returns false if there is nothing to call. */
@@ -72,24 +72,25 @@ final class GroupProbe {
         inconclusive = false;
         results.clear();
         doubtful.clear();
-        return runNextStatus(withConfigured(line), 0, timeout);
+        return runNextStatus(withConfiguredResources(line), 0, timeout);
     }
 
-    private Group withConfigured(Group line) {
+    private Group withConfiguredResources(Group line) {
         List<Resource> all = new ArrayList<>(line.resources());
         configured.stream().filter(it -> !GroupLine.contains(line, it)).forEach(all::add);
         return new Group(line.name(), line.order(), all);
     }
 
     /** Records the call that has ended; returns false if it was the last. */
-    boolean advance(Group current, Duration timeout) {
-        Group line = withConfigured(current);
-        int index = scripts.results().firstKey();
-        ScriptResult result = scripts.results().get(index);
+    boolean recordResultAndProbeNext(Group current, Duration timeout) {
+        Group line = withConfiguredResources(current);
+        int index = scripts.lastBatchResults().firstKey();
+        ScriptResult result = scripts.lastBatchResults().get(index);
         Resource resource = line.resources().get(index);
-        boolean absent = scripts.status(index) == ResourceStatus.STOPPED || result.isSetupError();
+        boolean absent =
+                scripts.lastStatusAt(index) == ResourceStatus.STOPPED || result.isSetupError();
         if (GroupLine.contains(current, resource) || !absent) {
-            results.put(resource, scripts.status(index));
+            results.put(resource, scripts.lastStatusAt(index));
         }
         if (StatusText.reportsRunning(result)) {
             found = true;
@@ -138,7 +139,7 @@ final class GroupProbe {
     }
 
     /** The resources with an inconclusive status that count as active until a stop succeeds. */
-    List<Resource> doubtfulResources() {
+    List<Resource> inconclusiveResources() {
         return List.copyOf(doubtful);
     }
 
@@ -148,7 +149,7 @@ final class GroupProbe {
     }
 
     /** The leftmost resource that is known not to work. */
-    Optional<Resource> firstMissing() {
+    Optional<Resource> firstStoppedOrFailed() {
         return results.entrySet().stream()
                 .filter(
                         it ->

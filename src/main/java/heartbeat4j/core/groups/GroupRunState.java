@@ -49,8 +49,8 @@ final class GroupRunState {
     }
 
     /** Whether a resource of the group may be running here. */
-    boolean mayRun() {
-        return state.mayRun();
+    boolean mayBeRunning() {
+        return state.mayBeRunning();
     }
 
     /** Whether resources were started and not all of them have been stopped. */
@@ -58,7 +58,7 @@ final class GroupRunState {
         return knownToRun;
     }
 
-    void markStarted() {
+    void markKnownToRun() {
         knownToRun = true;
     }
 
@@ -66,7 +66,9 @@ final class GroupRunState {
     void logTransition(String prefix, String cause) {
         boolean ownerChange = cause.equals(OWNED) || cause.equals(RELEASED);
         outbox.logDecision(
-                Notice.Level.INFO, prefix + line.current().line(), ownerChange ? "" : cause);
+                Notice.Level.INFO,
+                prefix + line.current().toHaresourcesLine(),
+                ownerChange ? "" : cause);
     }
 
     /** Logs the restart of a resource whose monitor has failed. */
@@ -76,10 +78,10 @@ final class GroupRunState {
                 Notice.Level.WARN,
                 "Restarting %s in group %s".formatted(failedResource, group),
                 cause);
-        outbox.record(new StateChange.MonitorFailed(group, failedResource, cause));
+        outbox.recordStateChange(new StateChange.MonitorFailed(group, failedResource, cause));
     }
 
-    void enter(GroupState next, String newReason) {
+    void transitionTo(GroupState next, String newReason) {
         state = next;
         enteredAt = outbox.now();
         reason = newReason;
@@ -88,7 +90,7 @@ final class GroupRunState {
             case STOPPED, FAILED -> {
                 knownToRun = false;
                 outbox.add(new Action.GroupReleased(line.current().name()));
-                line.replace(line.wanted());
+                line.replaceImmediately(line.wanted());
             }
             case UNKNOWN, STARTING, STOPPING -> {}
         }
@@ -100,20 +102,21 @@ final class GroupRunState {
     /** Sets the state from the first probe after daemon startup. */
     void applyInitialProbe(boolean leftRunning, boolean running) {
         if (leftRunning) {
-            enter(GroupState.RUNNING, "it was running when the previous daemon exited");
+            transitionTo(GroupState.RUNNING, "it was running when the previous daemon exited");
         } else if (running) {
-            enter(GroupState.RUNNING, "its first resource was running when the daemon started");
+            transitionTo(
+                    GroupState.RUNNING, "its first resource was running when the daemon started");
         } else {
-            enter(GroupState.STOPPED, "it was not running when the daemon started");
+            transitionTo(GroupState.STOPPED, "it was not running when the daemon started");
         }
     }
 
     /** Whether all resources were started or found running. */
-    boolean isComplete() {
+    boolean areAllResourcesStarted() {
         return complete;
     }
 
-    void setComplete(boolean allStarted) {
+    void setAllResourcesStarted(boolean allStarted) {
         complete = allStarted;
     }
 
@@ -122,7 +125,7 @@ final class GroupRunState {
     }
 
     /** Makes a failed operation due immediately. */
-    void retryNow() {
+    void makeRetryDue() {
         retryAt = Moment.NEVER;
     }
 

@@ -119,7 +119,7 @@ public final class GroupRunner {
         this.change =
                 new GroupChange(leftRunning, line, runState, scripts, resourceMonitors, outbox);
         if (leftRunning) {
-            group.resources().forEach(scripts.states()::assumeActive);
+            group.resources().forEach(scripts.resourceStates()::assumeActive);
         }
     }
 
@@ -142,37 +142,39 @@ public final class GroupRunner {
         return runState.reason();
     }
 
-    boolean mayRun() {
-        return runState.mayRun();
+    boolean mayBeRunning() {
+        return runState.mayBeRunning();
     }
 
     /** It may run here, or the first status call has yet to show that it does not. */
-    boolean mayBePresent() {
-        return mayRun() || (isBusy() && runState.is(GroupState.UNKNOWN));
+    boolean mayBeRunningOrIsProbing() {
+        return mayBeRunning() || (isScriptRunning() && runState.is(GroupState.UNKNOWN));
     }
 
     /** Whether the target state is reached, or nothing can be done before a retry. */
-    boolean isSettled() {
+    boolean hasNoPendingWork() {
         return switch (runState.state()) {
             case RUNNING ->
                     target != TargetState.UNWANTED
                             && (isFullyStarted() || target != TargetState.WANTED);
             case STOPPED ->
-                    target != TargetState.WANTED && target != TargetState.UNDECIDED && !isBusy();
-            case FAILED, BLOCKED -> !isBusy();
+                    target != TargetState.WANTED
+                            && target != TargetState.UNDECIDED
+                            && !isScriptRunning();
+            case FAILED, BLOCKED -> !isScriptRunning();
             case UNKNOWN, STARTING, STOPPING -> false;
         };
     }
 
     /** Whether all resources were started or found running, and none has been lost since. */
     boolean isFullyStarted() {
-        return runState.isComplete() && !resourceLost && !line.hasPendingChange();
+        return runState.areAllResourcesStarted() && !resourceLost && !line.hasPendingChange();
     }
 
     /** Schedules a lost address to be restored, with any other resource that has stopped. */
     void onAddressLost(String address, String cause, boolean expired) {
         withdrawn.onLost(resourcesWithKey(address), expired);
-        resourcesWithKey(address).forEach(scripts.states()::markLost);
+        resourcesWithKey(address).forEach(scripts.resourceStates()::markLost);
         scheduleRestore("Address", address, cause);
     }
 
@@ -184,8 +186,8 @@ public final class GroupRunner {
         boolean staysUp = runState.is(GroupState.STOPPING) && stops.kind() == GroupStops.Kind.PART;
         if (staysUp || runState.is(GroupState.STARTING) || runState.is(GroupState.RUNNING)) {
             resourceLost = true;
-            runState.setComplete(false);
-            starts.recheckAll();
+            runState.setAllResourcesStarted(false);
+            starts.requestFullRecheck();
             runState.setReason(
                     "its %s %s was lost: %s".formatted(kind.toLowerCase(Locale.ROOT), name, cause));
             outbox.logDecision(WARN, "%s %s was lost".formatted(kind, name), cause);
@@ -195,7 +197,7 @@ public final class GroupRunner {
     /** Another group has stopped a resource; this one may name it too, even while it stops. */
     void onStoppedByOtherGroup(GroupName other, Resource resource) {
         List<Resource> shared = resourcesWithKey(resource.key().what());
-        shared.forEach(scripts.states()::markLost);
+        shared.forEach(scripts.resourceStates()::markLost);
         if (shared.isEmpty() || !isWanted()) {
             return;
         }
@@ -211,15 +213,15 @@ public final class GroupRunner {
     void assumeActive(Resource resource) {
         group().resources().stream()
                 .filter(resource::isSameAs)
-                .forEach(scripts.states()::assumeActive);
+                .forEach(scripts.resourceStates()::assumeActive);
     }
 
     /** Retries a failed start immediately if the group is still wanted. */
     void retryFailedStart(String reason) {
-        if (runState.is(GroupState.FAILED) && target == TargetState.WANTED && !isBusy()) {
+        if (runState.is(GroupState.FAILED) && target == TargetState.WANTED && !isScriptRunning()) {
             outbox.logDecision(
                     INFO, "Retrying the start of group %s".formatted(group().name()), reason);
-            runState.retryNow();
+            runState.makeRetryDue();
         }
     }
 
@@ -230,61 +232,64 @@ public final class GroupRunner {
 
     void setTarget(TargetState next) {
         if (target != next) {
-            runState.retryNow();
+            runState.makeRetryDue();
         }
         target = next;
     }
 
     /** Checks once whether all of a group that the previous generation left here still runs. */
-    void confirmLeftRunning() {
-        boolean needsCheck = runState.is(GroupState.RUNNING) && !runState.isComplete() && !isBusy();
+    void recheckIfLeftRunning() {
+        boolean needsCheck =
+                runState.is(GroupState.RUNNING)
+                        && !runState.areAllResourcesStarted()
+                        && !isScriptRunning();
         if (needsCheck && target == TargetState.UNDECIDED && unconfirmed) {
             beginStarting("it was left running");
         }
     }
 
     /** Starts nothing more until the next {@link #setTarget}. */
-    void holdBack() {
+    void suspendStarts() {
         target = target == TargetState.WANTED ? TargetState.UNDECIDED : target;
     }
 
     /** Aborts a call that delays the stop; the whole group is stopped when the call has ended. */
-    void abort(String reason) {
+    void abortRunningScript(String reason) {
         if (change.mayHoldResources()) {
             scripts.abort(reason);
         }
     }
 
     /** Applies a reload. */
-    void redefine(Group changed, ScriptLimits changedLimits, List<Monitor> monitors) {
-        limits = changedLimits.retaining(limits, group(), changed);
+    void applyReloadedLine(Group changed, ScriptLimits changedLimits, List<Monitor> monitors) {
+        limits = changedLimits.withRemovedResourceTimeouts(limits, group(), changed);
         change.setWantedLine(changed, monitors);
     }
 
-    void setTruncated(boolean heldBack) {
+    void setLineTruncated(boolean heldBack) {
         truncated = heldBack;
     }
 
-    void setFirstShared(boolean shared) {
+    void setFirstResourceShared(boolean shared) {
         firstShared = shared;
     }
 
-    /** See {@link ResourceTable#hasRunCompletely}. */
-    boolean hasRunCompletely() {
-        return !anyNotYetRun(_ -> true);
+    /** See {@link ResourceTable#hasStartedAllSinceAcquired}. */
+    boolean hasStartedAllSinceAcquired() {
+        return !anyUnstartedResourceMatches(_ -> true);
     }
 
     /** Whether the rule holds for a wanted resource that has not run since it was acquired. */
-    boolean anyNotYetRun(Predicate<Resource> rule) {
+    boolean anyUnstartedResourceMatches(Predicate<Resource> rule) {
         return line.wanted().resources().stream()
                 .anyMatch(it -> resourcesRun.stream().noneMatch(it::isSameAs) && rule.test(it));
     }
 
-    boolean isAborted() {
+    boolean wasScriptAborted() {
         return scripts.isAborted();
     }
 
-    GroupChange change() {
+    GroupChange groupChange() {
         return change;
     }
 
@@ -294,17 +299,17 @@ public final class GroupRunner {
 
     /** Clears the recorded failures and retries any pending start now. */
     void clearFailures() {
-        resourceMonitors.clear();
+        resourceMonitors.clearFailures();
         line.retryStartAt(Moment.LONG_AGO);
         retryFailedStart("an operator cleared its failures");
     }
 
-    GroupProbe probe() {
+    GroupProbe groupProbe() {
         return probe;
     }
 
     /** True once after a probe has found resources that the cluster did not start. */
-    boolean takeDiscovered() {
+    boolean consumeFoundRunningFlag() {
         boolean wasDiscovered = discovered;
         discovered = false;
         return wasDiscovered;
@@ -312,20 +317,20 @@ public final class GroupRunner {
 
     /** Starts the next script, if one is due. */
     void evaluate(Moment now) {
-        resourceMonitors.expireFailures(now, mayRun());
-        if (!isWanted() || runState.is(GroupState.FAILED) || (truncated && !mayRun())) {
+        resourceMonitors.expireFailures(now, mayBeRunning());
+        if (!isWanted() || runState.is(GroupState.FAILED) || (truncated && !mayBeRunning())) {
             resourcesRun = List.of();
-        } else if (runState.is(GroupState.RUNNING) && runState.isComplete()) {
+        } else if (runState.is(GroupState.RUNNING) && runState.areAllResourcesStarted()) {
             resourcesRun = line.startedResources(resourcesRun);
         }
-        if (!isBusy() && probe.isPending()) {
+        if (!isScriptRunning() && probe.isPending()) {
             beginProbe();
         }
-        if (isBusy()) {
+        if (isScriptRunning()) {
             return;
         }
         switch (runState.state()) {
-            case UNKNOWN -> scripts.run(group(), Work.PROBE, 0, limits.of(Verb.STATUS));
+            case UNKNOWN -> scripts.run(group(), Work.PROBE, 0, limits.timeoutFor(Verb.STATUS));
             case STOPPED -> {
                 if (target == TargetState.WANTED) {
                     beginStarting(GroupRunState.OWNED);
@@ -333,13 +338,13 @@ public final class GroupRunner {
             }
             case RUNNING -> {
                 if (target == TargetState.UNWANTED) {
-                    beginStopping(GroupState.STOPPED, GroupRunState.RELEASED);
+                    beginStoppingGroup(GroupState.STOPPED, GroupRunState.RELEASED);
                 } else if (target == TargetState.WANTED) {
-                    evaluateWanted(now);
+                    reconcileRunningGroup(now);
                 } else if (target == TargetState.ISOLATED && !addressesWithdrawn) {
                     withdrawAddresses();
                 } else if (target == TargetState.UNMANAGED) {
-                    withdrawn.take().ifPresent(this::restoreAddress);
+                    withdrawn.pollIndexToRestore().ifPresent(this::restoreAddress);
                 }
             }
             case STOPPING -> stops.retryIfDue(now);
@@ -356,33 +361,35 @@ public final class GroupRunner {
      * line.
      */
     private void beginProbe() {
-        boolean stopping = runState.is(GroupState.STOPPING) || (mayRun() && !isWanted());
+        boolean stopping = runState.is(GroupState.STOPPING) || (mayBeRunning() && !isWanted());
         if (runState.is(GroupState.UNKNOWN)
                 || (stopping && (isWanted() || probe.hasResourcesBeyond(group())))) {
             return;
         }
         if (stopping || !probe.begin(group(), limits.status())) {
-            probe.end();
+            probe.clearRequest();
         }
     }
 
     private void onProbeStepEnded() {
         if (!probe.hasBegun()
-                || (mayRun() && !isWanted())
-                || probe.advance(group(), limits.status())) {
+                || (mayBeRunning() && !isWanted())
+                || probe.recordResultAndProbeNext(group(), limits.status())) {
             return;
         }
-        probe.end();
-        if (!mayRun()) {
+        probe.clearRequest();
+        if (!mayBeRunning()) {
             onProbedWhileStopped();
         } else if (probe.areAllStopped()) {
             // The stop scripts still run, since a status may be wrong.
-            beginStopping(GroupState.STOPPED, "it was stopped during maintenance");
-        } else if (probe.firstMissing().isPresent()) {
+            beginStoppingGroup(GroupState.STOPPED, "it was stopped during maintenance");
+        } else if (probe.firstStoppedOrFailed().isPresent()) {
             scheduleRestore(
-                    "Resource", probe.firstMissing().get().text(), "it stopped during maintenance");
+                    "Resource",
+                    probe.firstStoppedOrFailed().get().text(),
+                    "it stopped during maintenance");
         } else if (resourceMonitors.unhealthyReason().isPresent()) {
-            resourceMonitors.clear();
+            resourceMonitors.clearFailures();
         } else {
             resourceMonitors.suspend();
         }
@@ -391,16 +398,16 @@ public final class GroupRunner {
     /** The cluster did not start the group here, but an operator may have. */
     private void onProbedWhileStopped() {
         if (probe.hasFoundRunning()) {
-            group().resources().forEach(scripts.states()::assumeActive);
-            runState.setComplete(false);
-            runState.enter(GroupState.RUNNING, "it was found running after maintenance");
+            group().resources().forEach(scripts.resourceStates()::assumeActive);
+            runState.setAllResourcesStarted(false);
+            runState.transitionTo(GroupState.RUNNING, "it was found running after maintenance");
         } else if (probe.isInconclusive()) {
-            probe.doubtfulResources().forEach(scripts.states()::assumeActive);
-            beginStopping(GroupState.STOPPED, "its status after maintenance is inconclusive");
+            probe.inconclusiveResources().forEach(scripts.resourceStates()::assumeActive);
+            beginStoppingGroup(GroupState.STOPPED, "its status after maintenance is inconclusive");
         } else {
-            runState.enter(GroupState.STOPPED, "it was not running after maintenance");
+            runState.transitionTo(GroupState.STOPPED, "it was not running after maintenance");
         }
-        discovered = mayRun();
+        discovered = mayBeRunning();
         if (discovered) {
             outbox.add(new Action.GroupHeld(group()));
         }
@@ -421,15 +428,16 @@ public final class GroupRunner {
         }
     }
 
-    private void evaluateWanted(Moment now) {
+    private void reconcileRunningGroup(Moment now) {
         List<Integer> surplus = line.indexesToStop(now);
         if (!surplus.isEmpty()) {
-            beginStops(GroupStops.Kind.PART, GroupState.RUNNING, surplus, LINE_CHANGED_REASON);
-        } else if (!runState.isComplete() || resourceLost) {
-            line.finishAddition();
+            beginStopSequence(
+                    GroupStops.Kind.PART, GroupState.RUNNING, surplus, LINE_CHANGED_REASON);
+        } else if (!runState.areAllResourcesStarted() || resourceLost) {
+            line.finishAddingResources();
             beginStarting(
                     resourceLost ? runState.reason() : "its first resource was found running");
-        } else if (change.beginAddition(now)) {
+        } else if (change.beginAddingResources(now)) {
             beginStarting(LINE_CHANGED_REASON);
         } else {
             runMonitors(now);
@@ -440,11 +448,12 @@ public final class GroupRunner {
     private void withdrawAddresses() {
         addressesWithdrawn = true;
         List<Integer> indexes = line.addressIndexes();
-        withdrawn.addAll();
+        withdrawn.markAllWithdrawn();
         if (!indexes.isEmpty()) {
             outbox.logDecision(
                     WARN, "Removing the virtual IPs of group " + group().name(), ISOLATED_REASON);
-            beginStops(GroupStops.Kind.RESTART, GroupState.RUNNING, indexes, ISOLATED_REASON);
+            beginStopSequence(
+                    GroupStops.Kind.RESTART, GroupState.RUNNING, indexes, ISOLATED_REASON);
         }
     }
 
@@ -452,14 +461,14 @@ public final class GroupRunner {
         resourceMonitors
                 .firstNeedingRestart(now)
                 .ifPresent(it -> restartFrom(it.index(), it.recordRestart(now)));
-        if (!isBusy()) {
+        if (!isScriptRunning()) {
             resourceMonitors.scheduleFirstChecks(now);
             resourceMonitors
-                    .nextDue(now)
+                    .mostOverdueService(now)
                     .ifPresent(it -> scripts.run(group(), Work.MONITOR, it.index(), it.timeout()));
         }
-        if (!isBusy()) {
-            rechecks.dueIndex(now, group())
+        if (!isScriptRunning()) {
+            rechecks.dueResourceIndex(now, group())
                     .ifPresent(index -> scripts.run(group(), Work.RECHECK, index, limits.status()));
         }
     }
@@ -469,7 +478,7 @@ public final class GroupRunner {
         Resource failedResource = group().resources().get(index);
         runState.logRestart(failedResource, reason);
         GroupState nextState = index == 0 ? GroupState.STOPPED : GroupState.RUNNING;
-        beginStops(
+        beginStopSequence(
                 GroupStops.Kind.RESTART,
                 nextState,
                 line.indexesDownTo(index),
@@ -478,7 +487,7 @@ public final class GroupRunner {
 
     private void evaluateFailed(Moment now) {
         if (target == TargetState.UNWANTED) {
-            runState.enter(GroupState.STOPPED, "this node released it after a failed start");
+            runState.transitionTo(GroupState.STOPPED, "this node released it after a failed start");
         } else if (target == TargetState.WANTED && runState.isRetryDue(now)) {
             beginStarting("its failed start is being retried");
         }
@@ -488,38 +497,39 @@ public final class GroupRunner {
         if (target == TargetState.WANTED) {
             beginStarting("this node owns it after a failed stop");
         } else if (target == TargetState.UNWANTED && runState.isRetryDue(now)) {
-            beginStopping(GroupState.STOPPED, "its failed stop is being retried");
+            beginStoppingGroup(GroupState.STOPPED, "its failed stop is being retried");
         }
     }
 
     private void beginStarting(String reason) {
         runState.logTransition("Acquiring resource group: ", reason);
-        runState.setComplete(false);
+        runState.setAllResourcesStarted(false);
         resourceLost = false;
-        established &= mayRun();
+        established &= mayBeRunning();
         unconfirmed = false;
         addressesWithdrawn = false;
         withdrawn.clear();
-        change.alignMonitors();
+        change.syncMonitorsWithLine();
         resourceMonitors.suspend();
-        runState.enter(GroupState.STARTING, reason);
+        runState.transitionTo(GroupState.STARTING, reason);
         starts.begin(limits);
     }
 
-    private void beginStopping(GroupState nextState, String reason) {
+    private void beginStoppingGroup(GroupState nextState, String reason) {
         if (nextState == GroupState.STOPPED && target == TargetState.UNWANTED) {
             runState.logTransition("Releasing resource group: ", reason);
         }
-        line.finishAddition();
+        line.finishAddingResources();
         withdrawn.clear();
         discovered = false;
-        beginStops(GroupStops.Kind.WHOLE, nextState, line.indexesDownTo(0), reason);
+        beginStopSequence(GroupStops.Kind.WHOLE, nextState, line.indexesDownTo(0), reason);
     }
 
-    private void beginStops(
+    private void beginStopSequence(
             GroupStops.Kind kind, GroupState nextState, List<Integer> indexes, String reason) {
-        runState.setComplete(runState.isComplete() && kind == GroupStops.Kind.PART);
-        runState.enter(GroupState.STOPPING, reason);
+        runState.setAllResourcesStarted(
+                runState.areAllResourcesStarted() && kind == GroupStops.Kind.PART);
+        runState.transitionTo(GroupState.STOPPING, reason);
         stops.begin(kind, nextState, group(), indexes, limits);
     }
 
@@ -534,7 +544,7 @@ public final class GroupRunner {
 
     private void onBatchFinished(Moment now, Work finishedWork) {
         if (scripts.isAborted()) {
-            beginStopping(GroupState.STOPPED, "this node has lost ownership");
+            beginStoppingGroup(GroupState.STOPPED, "this node has lost ownership");
             return;
         }
         switch (finishedWork) {
@@ -547,7 +557,7 @@ public final class GroupRunner {
             case STOP -> onStopProgress(now, stops.onStopsFinished(now));
             case CHECK_STOPPED -> onStopProgress(now, stops.onStatusChecked());
             case MONITOR ->
-                    resourceMonitors.record(
+                    resourceMonitors.recordCheckResult(
                             now, singleResult().getKey(), singleResult().getValue());
         }
     }
@@ -555,7 +565,7 @@ public final class GroupRunner {
     /** Skips the first probe of an unchanged line: the previous generation knows its state. */
     void continueFrom(GroupRunner previous) {
         if (previous.group().resources().equals(group().resources())) {
-            runState.applyInitialProbe(leftRunning, previous.mayRun());
+            runState.applyInitialProbe(leftRunning, previous.mayBeRunning());
         }
     }
 
@@ -566,25 +576,25 @@ public final class GroupRunner {
     private void onInitialProbe() {
         ScriptResult result = singleResult().getValue();
         boolean running = StatusText.reportsRunning(result);
-        boolean failed = scripts.status(0) == ResourceStatus.FAILED && !result.isSetupError();
+        boolean failed = scripts.lastStatusAt(0) == ResourceStatus.FAILED && !result.isSetupError();
         if (running && !firstShared) {
-            group().resources().forEach(scripts.states()::assumeActive);
+            group().resources().forEach(scripts.resourceStates()::assumeActive);
             outbox.add(new Action.GroupHeld(group()));
         }
         Resource first = group().resources().getFirst();
         if (failed && ResourceIdentity.of(first).kind() == ResourceIdentity.Kind.STORAGE) {
-            scripts.states().assumeActive(first);
+            scripts.resourceStates().assumeActive(first);
         }
         runState.applyInitialProbe(leftRunning, running || failed);
     }
 
     private Map.Entry<Integer, ScriptResult> singleResult() {
-        return scripts.results().firstEntry();
+        return scripts.lastBatchResults().firstEntry();
     }
 
     private void onStatusChecked() {
         if (target == TargetState.UNWANTED) {
-            beginStopping(GroupState.STOPPED, "it was released while it was starting");
+            beginStoppingGroup(GroupState.STOPPED, "it was released while it was starting");
         } else {
             onStartProgress(starts.onStatusChecked(target == TargetState.WANTED));
         }
@@ -595,13 +605,13 @@ public final class GroupRunner {
         switch (progress) {
             case IN_PROGRESS -> {}
             case HELD_BACK -> {
-                runState.setComplete(line.postponeAddition());
+                runState.setAllResourcesStarted(line.postponeAddingResources());
                 // A status may be wrong, so it does not prove that a started resource stopped.
                 boolean active =
                         runState.isKnownToRun()
                                 || group().resources().stream()
-                                        .anyMatch(scripts.states()::isPossiblyActive);
-                runState.enter(
+                                        .anyMatch(scripts.resourceStates()::isPossiblyActive);
+                runState.transitionTo(
                         active ? GroupState.RUNNING : GroupState.STOPPED,
                         (target == TargetState.UNMANAGED
                                         ? "it is in maintenance"
@@ -609,32 +619,33 @@ public final class GroupRunner {
                                 + "; no further resource is started here");
             }
             case DONE -> {
-                runState.setComplete(true);
+                runState.setAllResourcesStarted(true);
                 established |= !truncated && !line.hasPendingChange();
-                runState.enter(GroupState.RUNNING, runState.reason());
+                runState.transitionTo(GroupState.RUNNING, runState.reason());
             }
         }
     }
 
     private void onStartProgress(Moment now) {
-        scripts.results()
+        scripts.lastBatchResults()
                 .keySet()
                 .forEach(
                         index ->
                                 resourceMonitors.onResourceStarted(
                                         now, group().resources().get(index)));
         Optional<Map.Entry<Integer, ScriptResult>> failed =
-                scripts.results().entrySet().stream()
+                scripts.lastBatchResults().entrySet().stream()
                         .filter(each -> !each.getValue().succeeded())
                         .findFirst();
         if (failed.isPresent()) {
             Resource resource = group().resources().get(failed.get().getKey());
             String reason = failed.get().getValue().describeForLog(Verb.START);
             outbox.log(ERROR, reason + " from " + resource.script() + " start");
-            if (!line.isUnchanged(failed.get().getKey())) {
+            if (!line.isUnaffectedByAddition(failed.get().getKey())) {
                 outbox.logDecision(
                         CRIT, "Giving up resources due to failure of " + resource.text(), reason);
-                abandonStart(now, failed.get().getValue().describeFailure(Verb.START, resource));
+                rollBackFailedStart(
+                        now, failed.get().getValue().describeFailure(Verb.START, resource));
                 return;
             }
             // If an unchanged resource that depends on a replaced address fails to start, it is
@@ -643,22 +654,22 @@ public final class GroupRunner {
             line.retryStartAt(now.plus(RETRY));
         }
         if (target == TargetState.UNWANTED) {
-            beginStopping(GroupState.STOPPED, "it was released while it was starting");
+            beginStoppingGroup(GroupState.STOPPED, "it was released while it was starting");
         } else {
-            runState.markStarted();
-            onStartProgress(starts.advance());
+            runState.markKnownToRun();
+            onStartProgress(starts.continueWithNextBatch());
         }
     }
 
     /** An error in a changed line must not stop running resources: only additions are undone. */
-    private void abandonStart(Moment now, String reason) {
-        if (line.isAdding() && established) {
-            runState.setComplete(!resourceLost);
+    private void rollBackFailedStart(Moment now, String reason) {
+        if (line.isAddingResources() && established) {
+            runState.setAllResourcesStarted(!resourceLost);
             line.retryStartAt(now.plus(RETRY));
-            List<Integer> indexes = line.addedIndexesDownFrom(scripts.results().lastKey());
-            beginStops(GroupStops.Kind.PART, GroupState.RUNNING, indexes, reason);
+            List<Integer> indexes = line.addedIndexesDownFrom(scripts.lastBatchResults().lastKey());
+            beginStopSequence(GroupStops.Kind.PART, GroupState.RUNNING, indexes, reason);
         } else {
-            beginStopping(GroupState.FAILED, reason);
+            beginStoppingGroup(GroupState.FAILED, reason);
         }
     }
 
@@ -666,14 +677,15 @@ public final class GroupRunner {
         switch (progress) {
             case IN_PROGRESS -> {}
             case BLOCKED -> {
-                runState.enter(GroupState.BLOCKED, stops.currentResource() + " failed to stop");
+                runState.transitionTo(
+                        GroupState.BLOCKED, stops.currentResource() + " failed to stop");
                 runState.scheduleRetry(now.plus(RETRY));
             }
             case DONE -> {
                 if (stops.kind() == GroupStops.Kind.PART) {
-                    onPartStopped(now);
+                    onPartialStopEnded(now);
                 } else {
-                    onStopProgress(now, stops.nextState());
+                    onStopProgress(now, stops.stateAfterStop());
                 }
             }
         }
@@ -682,7 +694,7 @@ public final class GroupRunner {
     private void onStopProgress(Moment now, GroupState nextState) {
         // The resources to the left keep running; the rest must be started again.
         resourceLost |= nextState == GroupState.RUNNING;
-        runState.enter(
+        runState.transitionTo(
                 nextState,
                 nextState == GroupState.STOPPED
                         ? "all its resources have stopped"
@@ -692,16 +704,16 @@ public final class GroupRunner {
         }
     }
 
-    private void onPartStopped(Moment now) {
+    private void onPartialStopEnded(Moment now) {
         if (!stops.stuckResources().isEmpty()) {
             line.retryStopAt(now.plus(RETRY));
         }
-        runState.enter(GroupState.RUNNING, runState.reason());
-        change.onPartStopped(stops.stoppedResources(), stops.stuckResources());
+        runState.transitionTo(GroupState.RUNNING, runState.reason());
+        change.onPartialStopEnded(stops.stoppedResources(), stops.stuckResources());
     }
 
     Moment wakeAt() {
-        if (isBusy()) {
+        if (isScriptRunning()) {
             return Moment.NEVER;
         }
         boolean wanted = runState.is(GroupState.RUNNING) && target == TargetState.WANTED;
@@ -716,7 +728,7 @@ public final class GroupRunner {
         return Moment.earlier(Moment.earlier(retry, changeAt), resourceMonitors.wakeAt(wanted));
     }
 
-    boolean isBusy() {
+    boolean isScriptRunning() {
         return scripts.isBusy();
     }
 

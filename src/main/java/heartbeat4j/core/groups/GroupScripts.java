@@ -88,12 +88,12 @@ final class GroupScripts {
         this.states = new ResourceStates(outbox);
     }
 
-    ResourceStates states() {
+    ResourceStates resourceStates() {
         return states;
     }
 
     /** The result of the status call that has just ended for the resource at that index. */
-    ResourceStatus status(int index) {
+    ResourceStatus lastStatusAt(int index) {
         return ResourceStatus.of(resources.get(index), results.get(index));
     }
 
@@ -111,12 +111,12 @@ final class GroupScripts {
     }
 
     /** The results of the last batch, left to right. */
-    NavigableMap<Integer, ScriptResult> results() {
+    NavigableMap<Integer, ScriptResult> lastBatchResults() {
         return results;
     }
 
     /** The size of the next batch: the leading built-in addresses with no script between, or 1. */
-    int batchSize(Group group, List<Integer> indexes) {
+    int nextBatchSize(Group group, List<Integer> indexes) {
         int count = 1;
         while (count < indexes.size()
                 && areAllBuiltIn(group, indexes.get(count - 1), indexes.get(count))) {
@@ -137,10 +137,10 @@ final class GroupScripts {
     /**
      * Runs the scripts concurrently.
      *
-     * @param indexes one index, or several that may run {@link #batchSize}
+     * @param indexes one index, or several that may run {@link #nextBatchSize}
      */
     void run(Group group, Work next, List<Integer> indexes, ScriptLimits limits) {
-        run(group, next, indexes, resource -> limits.of(resource, next.verb()));
+        run(group, next, indexes, resource -> limits.timeoutFor(resource, next.verb()));
     }
 
     private void run(
@@ -194,9 +194,9 @@ final class GroupScripts {
         results.put(index, result);
         Optional<Work> done = work;
         Verb verb = done.orElseThrow().verb();
-        lastRun.put(resources.get(index), summary(verb, index));
+        lastRun.put(resources.get(index), describeResult(verb, index));
         if (!aborted || verb != Verb.STATUS) {
-            states.record(resources.get(index), verb, result);
+            states.recordScriptResult(resources.get(index), verb, result);
         }
         if (!runningJobs.isEmpty()) {
             return Optional.empty();
@@ -205,7 +205,7 @@ final class GroupScripts {
         return done;
     }
 
-    private String summary(Verb verb, int index) {
+    private String describeResult(Verb verb, int index) {
         ScriptResult result = results.get(index);
         if (aborted) {
             return verb.word() + ": aborted";
@@ -213,7 +213,7 @@ final class GroupScripts {
         if (verb != Verb.STATUS) {
             return result.succeeded() ? verb.word() + ": ok" : result.describeForLog(verb);
         }
-        ResourceStatus status = status(index);
+        ResourceStatus status = lastStatusAt(index);
         return switch (status) {
             // Exit code 0 alone is not taken as proof for a resource that nobody started.
             case RUNNING ->
@@ -227,20 +227,20 @@ final class GroupScripts {
     }
 
     /** The operation and result of the resource's last script; empty before the first. */
-    String lastRun(Resource resource) {
+    String describeLastRun(Resource resource) {
         return lastRun.getOrDefault(resource, "");
     }
 
     /** Forgets the resources that have left the line. */
-    void retain(List<Resource> resources) {
+    void retainResources(List<Resource> resources) {
         lastRun.keySet().retainAll(resources);
-        states.retain(resources);
+        states.retainResources(resources);
     }
 
-    List<Status.ResourceView> views(Group group) {
+    List<Status.ResourceView> resourceViews(Group group) {
         List<Status.ResourceView> views = new ArrayList<>();
         for (Resource resource : group.resources()) {
-            views.add(new Status.ResourceView(resource.text(), lastRun(resource)));
+            views.add(new Status.ResourceView(resource.text(), describeLastRun(resource)));
         }
         return views;
     }

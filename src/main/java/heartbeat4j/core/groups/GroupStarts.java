@@ -53,19 +53,21 @@ final class GroupStarts {
         firstUnproven = OptionalInt.empty();
         skipUnproven = true;
         recheckRequested = false;
-        checkStatus(line.nextIndex(0));
+        checkStatus(line.nextIndexToCheck(0));
     }
 
     /** Checks the status of the resource at that index and of the rest of its batch. */
     private void checkStatus(int index) {
         List<Integer> indexes = new ArrayList<>();
-        for (int i = index; i < line.current().resources().size(); i = line.nextIndex(i + 1)) {
+        for (int i = index;
+                i < line.current().resources().size();
+                i = line.nextIndexToCheck(i + 1)) {
             indexes.add(i);
         }
-        run(Work.CHECK, indexes.subList(0, scripts.batchSize(line.current(), indexes)));
+        runScripts(Work.CHECK, indexes.subList(0, scripts.nextBatchSize(line.current(), indexes)));
     }
 
-    private void run(Work next, List<Integer> indexes) {
+    private void runScripts(Work next, List<Integer> indexes) {
         if (next == Work.START) {
             markGroupHeld();
         }
@@ -81,35 +83,35 @@ final class GroupStarts {
     }
 
     /** Has all resources checked again, because a started one may have been lost. */
-    void recheckAll() {
+    void requestFullRecheck() {
         recheckRequested = true;
     }
 
     Progress onStatusChecked(boolean mayStart) {
         List<Integer> missing = new ArrayList<>();
-        for (int index : scripts.results().keySet()) {
+        for (int index : scripts.lastBatchResults().keySet()) {
             boolean running =
-                    StatusText.reportsRunning(scripts.results().get(index))
-                            || (line.isUnchanged(index)
-                                    && scripts.status(index) == ResourceStatus.RUNNING);
-            if (!running && !skipAsUnknown(index)) {
+                    StatusText.reportsRunning(scripts.lastBatchResults().get(index))
+                            || (line.isUnaffectedByAddition(index)
+                                    && scripts.lastStatusAt(index) == ResourceStatus.RUNNING);
+            if (!running && !trySkipUnknownResource(index)) {
                 missing.add(index);
             }
         }
         if (missing.isEmpty() || recheckRequested) {
-            return advance();
+            return continueWithNextBatch();
         }
         if (!mayStart) {
             return Progress.HELD_BACK;
         }
         if (skipUnproven
                 && firstUnproven.isPresent()
-                && scripts.status(missing.getFirst()) != ResourceStatus.RUNNING) {
+                && scripts.lastStatusAt(missing.getFirst()) != ResourceStatus.RUNNING) {
             // Nothing is started on top of a resource that may never have been started.
             skipUnproven = false;
             checkStatus(Math.min(firstUnproven.getAsInt(), missing.getFirst()));
         } else {
-            run(Work.START, missing);
+            runScripts(Work.START, missing);
         }
         return Progress.IN_PROGRESS;
     }
@@ -118,12 +120,12 @@ final class GroupStarts {
      * Whether to skip the start of a resource whose status is unknown. The fault behind that status
      * would probably fail the start too, which would stop a working group.
      */
-    private boolean skipAsUnknown(int index) {
+    private boolean trySkipUnknownResource(int index) {
         Resource resource = line.current().resources().get(index);
-        if (!scripts.states().unknownResources().contains(resource)) {
+        if (!scripts.resourceStates().resourcesWithUnknownStatus().contains(resource)) {
             return false;
         }
-        if (scripts.states().isStarted(resource)) {
+        if (scripts.resourceStates().isStarted(resource)) {
             return true;
         }
         firstUnproven = OptionalInt.of(firstUnproven.orElse(index));
@@ -131,17 +133,20 @@ final class GroupStarts {
     }
 
     /** Continues after a batch that was started or found running. */
-    Progress advance() {
-        int index = recheckRequested ? 0 : line.nextIndex(scripts.results().lastKey() + 1);
+    Progress continueWithNextBatch() {
+        int index =
+                recheckRequested
+                        ? 0
+                        : line.nextIndexToCheck(scripts.lastBatchResults().lastKey() + 1);
         if (recheckRequested) {
-            line.finishAddition();
+            line.finishAddingResources();
         }
         recheckRequested = false;
         if (index < line.current().resources().size()) {
             checkStatus(index);
             return Progress.IN_PROGRESS;
         }
-        line.finishAddition();
+        line.finishAddingResources();
         markGroupHeld();
         return Progress.DONE;
     }

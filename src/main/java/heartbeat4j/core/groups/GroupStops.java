@@ -91,11 +91,11 @@ final class GroupStops {
 
     private void stopNextBatch() {
         failures = 0;
-        batchSize = scripts.batchSize(line, remaining);
-        run(Work.STOP);
+        batchSize = scripts.nextBatchSize(line, remaining);
+        runCurrentBatch(Work.STOP);
     }
 
-    private void run(Work work) {
+    private void runCurrentBatch(Work work) {
         retryAt = Moment.NEVER;
         scripts.run(line, work, List.copyOf(remaining.subList(0, batchSize)), limits);
     }
@@ -104,7 +104,7 @@ final class GroupStops {
         return kind;
     }
 
-    GroupState nextState() {
+    GroupState stateAfterStop() {
         return nextState;
     }
 
@@ -119,7 +119,7 @@ final class GroupStops {
     /** Retries a failed stop when it is due. */
     void retryIfDue(Moment now) {
         if (now.hasReached(retryAt)) {
-            run(Work.STOP);
+            runCurrentBatch(Work.STOP);
         }
     }
 
@@ -129,20 +129,20 @@ final class GroupStops {
 
     /** Handles the results of a batch of stops. */
     Progress onStopsFinished(Moment now) {
-        for (Map.Entry<Integer, ScriptResult> each : scripts.results().entrySet()) {
+        for (Map.Entry<Integer, ScriptResult> each : scripts.lastBatchResults().entrySet()) {
             if (each.getValue().succeeded()) {
                 removeFromBatch(each.getKey(), stopped);
             }
         }
         if (batchSize == 0) {
-            return advance();
+            return continueWithNextBatch();
         }
         if (failures < limits.stopRetries()) {
             failures++;
             retryAt = now.plus(limits.stopRetryDelay());
             remaining.subList(0, batchSize).forEach(this::logRetry);
         } else {
-            run(Work.CHECK_STOPPED);
+            runCurrentBatch(Work.CHECK_STOPPED);
         }
         return Progress.IN_PROGRESS;
     }
@@ -153,7 +153,7 @@ final class GroupStops {
                 "Retrying failed stop operation [%s]: %s"
                         .formatted(
                                 resourceAt(index),
-                                scripts.results().get(index).describeForLog(Verb.STOP)));
+                                scripts.lastBatchResults().get(index).describeForLog(Verb.STOP)));
     }
 
     /** The resource whose stop is running or has failed. */
@@ -171,7 +171,7 @@ final class GroupStops {
         batchSize--;
     }
 
-    private Progress advance() {
+    private Progress continueWithNextBatch() {
         if (remaining.isEmpty()) {
             return Progress.DONE;
         }
@@ -183,7 +183,7 @@ final class GroupStops {
     Progress onStatusChecked() {
         for (int index : List.copyOf(remaining.subList(0, batchSize))) {
             if (isInactive(index)) {
-                scripts.states().markStopped(resourceAt(index));
+                scripts.resourceStates().markStopped(resourceAt(index));
                 outbox.log(
                         ERROR,
                         "Resource script for %s probably not LSB-compliant. It MUST succeed on a"
@@ -197,16 +197,16 @@ final class GroupStops {
                     "Resource STOP failure: %s %s; group %s is blocked from starting elsewhere"
                             .formatted(
                                     resourceAt(index),
-                                    scripts.status(index) == ResourceStatus.RUNNING
+                                    scripts.lastStatusAt(index) == ResourceStatus.RUNNING
                                             ? "still runs"
                                             : "may still run",
                                     line.name()),
-                    scripts.lastRun(resourceAt(index)));
+                    scripts.describeLastRun(resourceAt(index)));
             if (kind == Kind.PART) {
                 removeFromBatch(index, stuck);
             }
         }
-        return batchSize == 0 ? advance() : Progress.BLOCKED;
+        return batchSize == 0 ? continueWithNextBatch() : Progress.BLOCKED;
     }
 
     /**
@@ -214,8 +214,8 @@ final class GroupStops {
      * installed here, or because the disk to its left is not mounted.
      */
     private boolean isInactive(int index) {
-        return scripts.status(index) == ResourceStatus.STOPPED
-                || !(scripts.states().isPossiblyActive(resourceAt(index))
-                        || scripts.results().get(index).timedOut());
+        return scripts.lastStatusAt(index) == ResourceStatus.STOPPED
+                || !(scripts.resourceStates().isPossiblyActive(resourceAt(index))
+                        || scripts.lastBatchResults().get(index).timedOut());
     }
 }

@@ -49,7 +49,7 @@ public final class Isolation {
     private Predicate<GroupName> unreachableGroups(Policy policy) {
         Set<String> addresses = new TreeSet<>();
         for (Group line : policy.groups()) {
-            if (checks.isUnreachable(line.name())) {
+            if (checks.areAllInterfacesDown(line.name())) {
                 addressesOf(line).forEach(addresses::add);
             }
         }
@@ -59,7 +59,7 @@ public final class Isolation {
                 sharing.add(line.name());
             }
         }
-        return group -> checks.isUnreachable(group) || sharing.contains(group);
+        return group -> checks.areAllInterfacesDown(group) || sharing.contains(group);
     }
 
     private static Stream<String> addressesOf(Group line) {

@@ -39,7 +39,7 @@ public final class LocalServices {
      * A stopped group is {@code READY} unless one of its resources is stray or has failed to start
      * here.
      */
-    public GroupCondition condition(Moment now, Group line) {
+    public GroupCondition groupCondition(Moment now, Group line) {
         List<Resource> wanted = regrouping.enabledResources(line);
         GroupCondition condition = runners.get(line.name()).inspect().condition(now, wanted);
         if (!condition.isActive() && strayChecks.hasFoundAny(line.resources())) {
@@ -54,14 +54,14 @@ public final class LocalServices {
         return condition;
     }
 
-    /** See {@link ResourceMonitors#awaitsFirstSuccess}. */
-    public boolean awaitsFirstSuccess(GroupName group) {
-        return runners.get(group).monitors().awaitsFirstSuccess();
+    /** See {@link ResourceMonitors#awaitsFirstPassedCheck}. */
+    public boolean awaitsFirstPassedCheck(GroupName group) {
+        return runners.get(group).monitors().awaitsFirstPassedCheck();
     }
 
     /** The script for which a start or a stop of the group is waiting. */
-    public Optional<RunningScript> transitionScript(GroupName group) {
-        return runners.get(group).inspect().transitionScript();
+    public Optional<RunningScript> runningTransitionScript(GroupName group) {
+        return runners.get(group).inspect().runningTransitionScript();
     }
 
     /** The restarts by the group's monitors that have neither expired nor been cleared. */
@@ -70,10 +70,14 @@ public final class LocalServices {
     }
 
     /** Whether the status of a resource in a running group could not be determined. */
-    public boolean hasUnknownResource() {
+    public boolean hasUnknownResourceStatus() {
         for (GroupRunner runner : runners.values()) {
             if (runner.state() == GroupState.RUNNING
-                    && !runner.inspect().scripts().states().unknownResources().isEmpty()) {
+                    && !runner.inspect()
+                            .scripts()
+                            .resourceStates()
+                            .resourcesWithUnknownStatus()
+                            .isEmpty()) {
                 return true;
             }
         }
@@ -82,20 +86,21 @@ public final class LocalServices {
 
     /** Whether running resources have yet to be regrouped or stopped to match haresources. */
     public boolean isReloadIncomplete() {
-        return regrouping.isChanging() || regrouping.holdsDisabledResource();
+        return regrouping.isInProgress() || regrouping.holdsDisabledResource();
     }
 
     /** Launches at most one check for a stray resource; see {@link StrayChecks}. */
-    public void checkForStrays(Moment now, Set<GroupName> unmanaged) {
-        strayChecks.launchDue(now, group -> !unmanaged.contains(group) && isIdle(group), jobIds);
+    public void launchDueStrayCheck(Moment now, Set<GroupName> unmanaged) {
+        strayChecks.launchDue(
+                now, group -> !unmanaged.contains(group) && isEligibleForStrayCheck(group), jobIds);
     }
 
     /** After a reload, a resource of the line may still be running in its former group. */
-    private boolean isIdle(GroupName group) {
+    private boolean isEligibleForStrayCheck(GroupName group) {
         GroupRunner runner = runners.get(group);
         return runner.state() == GroupState.STOPPED
                 && !runner.isWanted()
-                && !runner.isBusy()
-                && !regrouping.isChanging();
+                && !runner.isScriptRunning()
+                && !regrouping.isInProgress();
     }
 }

@@ -78,11 +78,11 @@ final class MonitoredService {
         return resource;
     }
 
-    Duration grace() {
+    Duration gracePeriod() {
         return monitor.grace();
     }
 
-    boolean isStarting() {
+    boolean isFailingInGracePeriod() {
         return starting;
     }
 
@@ -114,7 +114,7 @@ final class MonitoredService {
      *
      * @param inGrace a failure does not count
      */
-    void record(Moment now, ScriptResult result, boolean inGrace) {
+    void recordCheckResult(Moment now, ScriptResult result, boolean inGrace) {
         ResourceStatus status = ResourceStatus.of(resource, result);
         nextCheckAt = now.plus(monitor.interval());
         changedAt = Moment.earlier(changedAt, now);
@@ -195,12 +195,12 @@ final class MonitoredService {
             changedAt = now;
             attempt = "restart %d of %d".formatted(restarts, monitor.restarts());
         }
-        suspend();
+        suspendMonitoring();
         return "%s; %s".formatted(failure, attempt);
     }
 
     /** Suspends monitoring while the cluster itself starts or stops the resource. */
-    void suspend() {
+    void suspendMonitoring() {
         healthy |= !areRestartsExhausted();
         nextCheckAt = Moment.NEVER;
         starting = false;
@@ -218,7 +218,7 @@ final class MonitoredService {
             failedAt = isUnhealthy() ? now : failedAt;
             return;
         }
-        suspend();
+        suspendMonitoring();
         if (!isUnhealthy() || now.hasReached(failedAt.plus(FAILURE_EXPIRY))) {
             healthy = true;
         }
@@ -229,7 +229,7 @@ final class MonitoredService {
     }
 
     /** Clears the recorded failures on an operator's command. */
-    void clear() {
+    void clearFailures() {
         healthy = true;
         streak = 0;
         down = false;
@@ -245,7 +245,7 @@ final class MonitoredService {
     }
 
     /** Whether its last check has failed, or a restart has already failed to repair it. */
-    boolean isInDoubt() {
+    boolean hasUnresolvedFailure() {
         return down || unsuccessfulRestarts > 1;
     }
 
@@ -254,7 +254,7 @@ final class MonitoredService {
     }
 
     /** The last failure, as a clause. */
-    String failure() {
+    String lastFailureReason() {
         return failure;
     }
 

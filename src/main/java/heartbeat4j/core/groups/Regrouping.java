@@ -79,7 +79,7 @@ final class Regrouping {
         regroup();
     }
 
-    void setFirstDisabled(Map<GroupName, Resource> ends) {
+    void setFirstDisabledResources(Map<GroupName, Resource> ends) {
         if (!ends.equals(firstDisabled)) {
             firstDisabled = ends;
             regroup();
@@ -94,7 +94,8 @@ final class Regrouping {
         lines.forEach(
                 (name, line) ->
                         runners.get(name)
-                                .setFirstShared(uses.get(line.resources().getFirst().key()) > 1));
+                                .setFirstResourceShared(
+                                        uses.get(line.resources().getFirst().key()) > 1));
     }
 
     /** The resources of the group's line in haresources, including those that are held back. */
@@ -103,7 +104,7 @@ final class Regrouping {
     }
 
     /** Whether a resource of the group waits for the scripts of its old or new group. */
-    boolean isMoving(GroupName group) {
+    boolean hasResourcesToMoveOut(GroupName group) {
         return moving.contains(group);
     }
 
@@ -116,14 +117,14 @@ final class Regrouping {
      * The groups that have yet to start a resource which a peer reports as active. Unlike {@link
      * #isStartBarred}, this also holds back a start that began while the peer was dead.
      */
-    Predicate<GroupRunner> conflictsWithPeer() {
+    Predicate<GroupRunner> peerConflictFilter() {
         return consistency.isAppliedEverywhere()
                 ? _ -> false
-                : runner -> runner.anyNotYetRun(consistency::isActiveOnPeer);
+                : runner -> runner.anyUnstartedResourceMatches(consistency::isActiveOnPeer);
     }
 
     /** Whether running resources have yet to be regrouped or stopped to match haresources. */
-    boolean isChanging() {
+    boolean isInProgress() {
         return reassignmentPending || !moving.isEmpty() || !leavingResources.isEmpty();
     }
 
@@ -133,7 +134,7 @@ final class Regrouping {
             Group line = lines.get(name);
             GroupRunner runner = runners.get(name);
             if (line != null
-                    && runner.mayRun()
+                    && runner.mayBeRunning()
                     && runner.group().resources().size() > enabledResources(line).size()) {
                 return true;
             }
@@ -142,7 +143,7 @@ final class Regrouping {
     }
 
     /** Marks a group that a peer may already own, so that no votes protect its resources here. */
-    void markUnconfirmed(GroupName group) {
+    void markOwnershipUnconfirmed(GroupName group) {
         unconfirmed.add(group);
     }
 
@@ -154,12 +155,12 @@ final class Regrouping {
         unconfirmed.removeIf(
                 it ->
                         !runners.containsKey(it)
-                                || !runners.get(it).change().mayHoldResources()
+                                || !runners.get(it).groupChange().mayHoldResources()
                                 || owned.test(it));
     }
 
     /** Whether a resource is about to move into the group. */
-    boolean isReceiving(GroupName group) {
+    boolean hasIncomingResources(GroupName group) {
         return receiving.contains(group);
     }
 
@@ -191,17 +192,17 @@ final class Regrouping {
         receiving.clear();
         for (GroupRunner from : List.copyOf(runners.values())) {
             boolean blocked = from.state() == GroupState.BLOCKED;
-            if (from.change().mayHoldResources() && !blocked && !moveResources(from)) {
+            if (from.groupChange().mayHoldResources() && !blocked && !moveResources(from)) {
                 moving.add(from.group().name());
             }
         }
         updateLeavingResources();
         barred.clear();
         reassignmentPending = false;
-        unfinished = isChanging();
+        unfinished = isInProgress();
         for (Group group : policy.groups()) {
             if (!moving.contains(group.name())) {
-                redefine(runners.get(group.name()), group);
+                applyLineToRunner(runners.get(group.name()), group);
             }
         }
     }
@@ -211,15 +212,15 @@ final class Regrouping {
         boolean done = true;
         List<Resource> moved = new ArrayList<>();
         for (Resource resource : from.group().resources()) {
-            GroupName target = groupOf(from.group().name(), resource);
+            GroupName target = destinationGroupOf(from.group().name(), resource);
             if (target.equals(from.group().name())) {
                 continue;
             }
             GroupRunner to = runners.get(target);
-            if (from.change().isIdle() && to.change().isIdle()) {
-                to.change().receive(resource, from.change());
+            if (from.groupChange().isIdle() && to.groupChange().isIdle()) {
+                to.groupChange().adoptFromOtherGroup(resource, from.groupChange());
                 shared.addUser(resource, target);
-                markUnconfirmed(target);
+                markOwnershipUnconfirmed(target);
                 moved.add(resource);
             } else {
                 receiving.add(target);
@@ -227,28 +228,28 @@ final class Regrouping {
             }
         }
         if (!moved.isEmpty()) {
-            from.change().removeMoved(moved);
+            from.groupChange().removeMovedResources(moved);
         }
         return done;
     }
 
     /** The group whose line names the resource; the current group if it does, or if none does. */
-    private GroupName groupOf(GroupName present, Resource resource) {
+    private GroupName destinationGroupOf(GroupName present, Resource resource) {
         Group line = lines.get(present);
         boolean stays = line != null && GroupLine.contains(line, resource);
         return stays ? present : groupByResource.getOrDefault(resource.key(), present);
     }
 
-    private void redefine(GroupRunner runner, Group line) {
+    private void applyLineToRunner(GroupRunner runner, Group line) {
         boolean stays = keepsOldNodes(runner, line);
         List<Resource> allowed = new ArrayList<>();
         Optional<String> reason = Optional.empty();
         for (Resource resource : enabledResources(line)) {
             boolean runsHere =
-                    runner.change().mayHoldResources()
+                    runner.groupChange().mayHoldResources()
                             && GroupLine.contains(runner.group(), resource);
             if (runsHere
-                    && (runner.change().isStateCertain()
+                    && (runner.groupChange().isCompleteOrNotRunning()
                             || startObstacle(line.name(), resource).isEmpty())) {
                 allowed.add(resource);
             } else if (runsHere) {
@@ -263,7 +264,7 @@ final class Regrouping {
                 }
             }
         }
-        reassignmentPending |= stays && runner.change().mayHoldResources();
+        reassignmentPending |= stays && runner.groupChange().mayHoldResources();
         unfinished |= stays || reason.isPresent();
         reason.ifPresentOrElse(
                 it -> heldBack.put(line.name(), it), () -> heldBack.remove(line.name()));
@@ -273,14 +274,15 @@ final class Regrouping {
         List<NodeName> order = stays ? runner.group().order() : line.order();
         if (!order.equals(runner.group().order())) {
             revision++;
-            if (runner.change().mayHoldResources()) {
-                markUnconfirmed(line.name());
+            if (runner.groupChange().mayHoldResources()) {
+                markOwnershipUnconfirmed(line.name());
             }
         }
         Group wanted =
                 new Group(line.name(), order, allowed.isEmpty() ? enabledResources(line) : allowed);
-        runner.setTruncated(reason.isPresent());
-        runner.redefine(wanted, policy.limits(), monitors.getOrDefault(line.name(), List.of()));
+        runner.setLineTruncated(reason.isPresent());
+        runner.applyReloadedLine(
+                wanted, policy.limits(), monitors.getOrDefault(line.name(), List.of()));
     }
 
     /** The resources to the left of the first disabled one. */
@@ -297,12 +299,12 @@ final class Regrouping {
     private boolean keepsOldNodes(GroupRunner runner, Group line) {
         boolean changes = !runner.group().order().equals(line.order());
         boolean awaitsPeers =
-                runner.change().mayHoldResources()
-                        ? !consistency.isAgreed()
-                        : consistency.anyLacksChecksums();
+                runner.groupChange().mayHoldResources()
+                        ? !consistency.isHaresourcesAgreed()
+                        : consistency.anyPeerLacksChecksums();
         return changes
                 && awaitsPeers
-                && (policy.nodes().size() <= 2 || runner.change().mayHoldResources());
+                && (policy.nodes().size() <= 2 || runner.groupChange().mayHoldResources());
     }
 
     private Optional<String> startObstacle(GroupName group, Resource resource) {
@@ -310,7 +312,7 @@ final class Regrouping {
                 && leavingResources.contains(ResourceIdentity.of(resource).name())) {
             return Optional.of(resource + " must first be stopped in its previous group");
         }
-        boolean waits = heldBack.containsKey(group) && consistency.mayRunOnPeer(group);
+        boolean waits = heldBack.containsKey(group) && consistency.mayBeRunningOnPeer(group);
         return consistency
                 .startObstacle(resource)
                 .or(() -> waits ? Optional.of("another node must stop it first") : Optional.empty())
@@ -322,7 +324,7 @@ final class Regrouping {
         leavingResources.clear();
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
-            if (runner.change().mayHoldResources()) {
+            if (runner.groupChange().mayHoldResources()) {
                 runner.group().resources().stream()
                         .filter(
                                 each ->

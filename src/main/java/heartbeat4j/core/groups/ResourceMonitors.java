@@ -80,7 +80,7 @@ final class ResourceMonitors {
     }
 
     /** The resource whose check is most overdue; the leftmost on a tie. */
-    Optional<MonitoredService> nextDue(Moment now) {
+    Optional<MonitoredService> mostOverdueService(Moment now) {
         return services.stream()
                 .filter(service -> now.hasReached(service.nextCheckAt()))
                 .min(Comparator.comparing(MonitoredService::nextCheckAt));
@@ -95,26 +95,30 @@ final class ResourceMonitors {
         startedAt.put(resource, now);
     }
 
-    void record(Moment now, int index, ScriptResult result) {
+    void recordCheckResult(Moment now, int index, ScriptResult result) {
         // A reload may have removed the monitor meanwhile.
-        services.stream().filter(s -> s.index() == index).forEach(s -> record(now, s, result));
+        services.stream()
+                .filter(s -> s.index() == index)
+                .forEach(s -> recordCheckResult(now, s, result));
         logHealthChange("its monitored resources pass their checks");
     }
 
-    private void record(Moment now, MonitoredService service, ScriptResult result) {
+    private void recordCheckResult(Moment now, MonitoredService service, ScriptResult result) {
         Resource resource = service.resource();
-        boolean wasStarting = service.isStarting();
+        boolean wasStarting = service.isFailingInGracePeriod();
         Moment start = startedAt.get(resource);
-        service.record(now, result, start != null && !now.hasReached(start.plus(service.grace())));
+        service.recordCheckResult(
+                now, result, start != null && !now.hasReached(start.plus(service.gracePeriod())));
         boolean runs = ResourceStatus.of(resource, result) == ResourceStatus.RUNNING;
         if (runs) {
             startedAt.remove(resource);
         }
-        if (wasStarting == service.isStarting()) {
+        if (wasStarting == service.isFailingInGracePeriod()) {
             return;
         }
-        String period = "its start grace period of " + Formats.minutesOrSeconds(service.grace());
-        if (service.isStarting()) {
+        String period =
+                "its start grace period of " + Formats.minutesOrSeconds(service.gracePeriod());
+        if (service.isFailingInGracePeriod()) {
             outbox.logDecision(
                     INFO,
                     "Waiting for %s to pass a check".formatted(resource),
@@ -137,7 +141,7 @@ final class ResourceMonitors {
     /** Suspends monitoring while the whole group is checked and started. */
     void suspend() {
         cleared = false;
-        services.forEach(MonitoredService::suspend);
+        services.forEach(MonitoredService::suspendMonitoring);
     }
 
     /**
@@ -162,14 +166,14 @@ final class ResourceMonitors {
                     "This node is %s for group %s"
                             .formatted(unhealthy ? "unhealthy" : "healthy again", group),
                     reason.orElse(recoveryReason));
-            outbox.record(
+            outbox.recordStateChange(
                     new StateChange.GroupHealth(group, !unhealthy, reason.orElse(recoveryReason)));
         }
     }
 
     /** Clears the recorded failures on an operator's command. */
-    void clear() {
-        services.forEach(MonitoredService::clear);
+    void clearFailures() {
+        services.forEach(MonitoredService::clearFailures);
         unhealthy = false;
         cleared = true;
         outbox.logDecision(
@@ -179,7 +183,7 @@ final class ResourceMonitors {
     }
 
     /** Whether the failures were cleared since the last start. */
-    boolean wasCleared() {
+    boolean wereFailuresCleared() {
         return cleared;
     }
 
@@ -188,7 +192,7 @@ final class ResourceMonitors {
         // Called several times per group and step.
         for (MonitoredService service : services) {
             if (service.isUnhealthy()) {
-                return Optional.of(service.failure());
+                return Optional.of(service.lastFailureReason());
             }
         }
         return Optional.empty();
@@ -208,16 +212,16 @@ final class ResourceMonitors {
     }
 
     /** What the checks say about a group whose resources have all been started. */
-    GroupCondition condition() {
+    GroupCondition groupCondition() {
         if (unhealthyReason().isPresent()) {
             return GroupCondition.PARTLY_FAILED;
         }
         GroupCondition condition = GroupCondition.RUNNING;
         for (MonitoredService service : services) {
-            if (service.isInDoubt()) {
+            if (service.hasUnresolvedFailure()) {
                 return GroupCondition.UNCONFIRMED;
             }
-            if (service.isStarting()) {
+            if (service.isFailingInGracePeriod()) {
                 condition = GroupCondition.IN_GRACE;
             }
         }
@@ -225,7 +229,7 @@ final class ResourceMonitors {
     }
 
     /** Whether a monitored resource has passed no check since it was started. */
-    boolean awaitsFirstSuccess() {
+    boolean awaitsFirstPassedCheck() {
         return services.stream().anyMatch(service -> startedAt.containsKey(service.resource()));
     }
 
@@ -233,8 +237,8 @@ final class ResourceMonitors {
     Duration longestGraceUpTo(int index) {
         Duration longest = Duration.ZERO;
         for (MonitoredService service : services) {
-            if (service.index() <= index && !service.isInDoubt()) {
-                longest = Durations.longer(longest, service.grace());
+            if (service.index() <= index && !service.hasUnresolvedFailure()) {
+                longest = Durations.longer(longest, service.gracePeriod());
             }
         }
         return longest;

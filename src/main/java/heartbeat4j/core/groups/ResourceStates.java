@@ -54,7 +54,7 @@ final class ResourceStates {
         unknown.remove(resource);
     }
 
-    void record(Resource resource, Verb verb, ScriptResult result) {
+    void recordScriptResult(Resource resource, Verb verb, ScriptResult result) {
         switch (verb) {
             case START -> recordStart(resource, result);
             case STOP -> recordStop(resource, result);
@@ -111,23 +111,24 @@ final class ResourceStates {
     }
 
     /** Possibly active resources whose status is unknown, least recently queried first. */
-    List<Resource> unknownResources() {
+    List<Resource> resourcesWithUnknownStatus() {
         return unknown.isEmpty()
                 ? List.of()
                 : unknown.stream().filter(this::isPossiblyActive).toList();
     }
 
     /**
-     * Those of {@link #unknownResources} of which no start or status has ever shown that they run.
+     * Those of {@link #resourcesWithUnknownStatus} of which no start or status has ever shown that
+     * they run.
      */
-    List<Resource> unprovenResources() {
+    List<Resource> unknownNeverSeenRunning() {
         return unknown.isEmpty()
                 ? List.of()
-                : unknownResources().stream().filter(it -> !isStarted(it)).toList();
+                : resourcesWithUnknownStatus().stream().filter(it -> !isStarted(it)).toList();
     }
 
     /** Forgets all other resources. */
-    void retain(List<Resource> resources) {
+    void retainResources(List<Resource> resources) {
         states.keySet().retainAll(resources);
         unknown.retainAll(resources);
     }

@@ -57,61 +57,61 @@ public final class ResourceTable {
         this.policy = policy;
         this.outbox = outbox;
         this.shared = new SharedResources(outbox, new Users());
-        this.strayChecks = new StrayChecks(outbox, shared::submit);
+        this.strayChecks = new StrayChecks(outbox, shared::submitScript);
         this.regrouping = new Regrouping(policy, runners, consistency, shared);
         for (Group group : leftRunning) {
-            add(group, /* leftRunning= */ true);
+            addRunner(group, /* leftRunning= */ true);
             // A reload may have put it there. Ownership reports are relayed only with fencing.
             if (policy.quorum().selfFence()) {
-                regrouping.markUnconfirmed(group.name());
+                regrouping.markOwnershipUnconfirmed(group.name());
             }
         }
         setPolicy(policy);
     }
 
-    private void add(Group group, boolean leftRunning) {
+    private void addRunner(Group group, boolean leftRunning) {
         GroupRunner runner =
                 new GroupRunner(
                         group,
                         leftRunning,
                         policy.limits(),
                         outbox,
-                        this::nextJob,
-                        this::submit,
+                        this::allocateJobId,
+                        this::submitScript,
                         resource -> builtIn.includes(resource));
         runners.put(group.name(), runner);
     }
 
     private final class Users implements SharedResources.Groups {
         @Override
-        public boolean holds(GroupName group, Resource resource) {
-            return find(group)
-                    .filter(it -> it.mayRun() && GroupLine.contains(it.group(), resource))
+        public boolean holdsResource(GroupName group, Resource resource) {
+            return findRunner(group)
+                    .filter(it -> it.mayBeRunning() && GroupLine.contains(it.group(), resource))
                     .isPresent();
         }
 
         @Override
         public boolean isAborted(GroupName group) {
-            return runners.get(group).isAborted();
+            return runners.get(group).wasScriptAborted();
         }
 
         @Override
-        public void inherit(GroupName group, Resource resource) {
+        public void inheritResource(GroupName group, Resource resource) {
             runners.get(group).assumeActive(resource);
         }
     }
 
-    private JobId nextJob() {
+    private JobId allocateJobId() {
         return new JobId(++lastJob);
     }
 
-    private void submit(Action.RunScript call) {
+    private void submitScript(Action.RunScript call) {
         jobs.put(call.job(), call);
-        strayChecks.submit(call);
+        strayChecks.runAfterAbortingOverlap(call);
     }
 
     /** Applies to new jobs; running ones are not affected. */
-    public void setBuiltIn(BuiltInAddresses addresses) {
+    public void setBuiltInAddresses(BuiltInAddresses addresses) {
         builtIn = addresses;
     }
 
@@ -122,34 +122,34 @@ public final class ResourceTable {
         changed.groups().forEach(group -> removedGroups.remove(group.name()));
         changed.groups().stream()
                 .filter(group -> !runners.containsKey(group.name()))
-                .forEach(group -> add(group, /* leftRunning= */ false));
+                .forEach(group -> addRunner(group, /* leftRunning= */ false));
         regrouping.setPolicy(changed);
         strayChecks.setPolicy(changed);
-        failedStarts.retain(changed.groups());
+        failedStarts.retainResourcesOf(changed.groups());
     }
 
-    /** Runs each of these lines only up to that resource. Call before {@link #setTargets}. */
-    public void setFirstDisabled(Map<GroupName, Resource> ends) {
-        regrouping.setFirstDisabled(ends);
+    /** Runs each of these lines only up to that resource. Call before {@link #setTargetStates}. */
+    public void setFirstDisabledResources(Map<GroupName, Resource> ends) {
+        regrouping.setFirstDisabledResources(ends);
     }
 
     // ---- reported to peers during a haresources mismatch ----
 
     /** Whether running resources have yet to be regrouped to match haresources. */
-    boolean isChanging() {
-        return regrouping.isChanging();
+    boolean isRegrouping() {
+        return regrouping.isInProgress();
     }
 
     /**
      * Stops advertising the inherited resources of each group that this node now owns; see {@link
-     * #isInherited}.
+     * #hasInheritedResources}.
      */
     public void confirmOwnership(Predicate<GroupName> owned) {
         regrouping.confirmOwnership(owned);
     }
 
     /** The lines of haresources; a group whose reassignment is pending keeps its old nodes. */
-    public List<Group> lines() {
+    public List<Group> effectiveGroups() {
         return policy.groups().stream()
                 .map(
                         it ->
@@ -160,7 +160,7 @@ public final class ResourceTable {
                 .toList();
     }
 
-    /** Grows whenever {@link #lines} may have changed. */
+    /** Grows whenever {@link #effectiveGroups} may have changed. */
     public long revision() {
         return regrouping.revision();
     }
@@ -170,14 +170,14 @@ public final class ResourceTable {
         return runners.values().stream()
                 .filter(
                         runner ->
-                                runner.change().mayHoldResources()
+                                runner.groupChange().mayHoldResources()
                                         || runner.state() == GroupState.UNKNOWN)
                 .flatMap(runner -> runner.group().resources().stream())
                 .toList();
     }
 
-    /** The resources that may be running here in groups that are {@link #isInherited}. */
-    List<Resource> unconfirmedResources() {
+    /** The resources that may be running here in groups that are {@link #hasInheritedResources}. */
+    List<Resource> inheritedResources() {
         List<Resource> active = new ArrayList<>();
         regrouping.unconfirmedGroups().forEach(name -> active.addAll(activeResources(name)));
         return active;
@@ -198,17 +198,18 @@ public final class ResourceTable {
     }
 
     private boolean isLocal(GroupRunner runner) {
-        return runner.group().preferred().equals(policy.self());
+        return runner.group().preferredNode().equals(policy.self());
     }
 
-    private boolean isWithin(GroupRunner runner, Holdings scope) {
+    private boolean isInResourceSets(GroupRunner runner, Holdings scope) {
         return isLocal(runner) ? scope.includesLocal() : scope.includesForeign();
     }
 
     /** Sets the target state of every configured group; removed groups are stopped. */
-    public void setTargets(Function<GroupName, TargetState> targets) {
+    public void setTargetStates(Function<GroupName, TargetState> targets) {
         onHold.clear();
-        Predicate<GroupRunner> mustWait = regrouping.conflictsWithPeer().or(this::awaitsAddress);
+        Predicate<GroupRunner> mustWait =
+                regrouping.peerConflictFilter().or(this::awaitsSharedAddressRemoval);
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
             TargetState target = isConfigured(runner) ? targets.apply(name) : TargetState.UNWANTED;
@@ -223,24 +224,28 @@ public final class ResourceTable {
                 target = TargetState.ISOLATED;
             }
             boolean barred = target == TargetState.WANTED && regrouping.isStartBarred(name);
-            runner.setTarget(barred || regrouping.isMoving(name) ? TargetState.UNDECIDED : target);
+            runner.setTarget(
+                    barred || regrouping.hasResourcesToMoveOut(name)
+                            ? TargetState.UNDECIDED
+                            : target);
         }
     }
 
     /** A failed or blocked group waits for no address: a new target state would make it retry. */
-    private boolean awaitsAddress(GroupRunner runner) {
+    private boolean awaitsSharedAddressRemoval(GroupRunner runner) {
         boolean retries =
                 runner.state() == GroupState.FAILED || runner.state() == GroupState.BLOCKED;
         return !retries && shared.isRemovingAddressOf(runner.group());
     }
 
     /**
-     * Lets a group that was left running become {@link #hasRunCompletely}, by status calls alone.
+     * Lets a group that was left running become {@link #hasStartedAllSinceAcquired}, by status
+     * calls alone.
      */
-    public void confirmLeftRunning(GroupName name) {
-        find(name)
-                .filter(regrouping.conflictsWithPeer().negate())
-                .ifPresent(GroupRunner::confirmLeftRunning);
+    public void recheckIfLeftRunning(GroupName name) {
+        findRunner(name)
+                .filter(regrouping.peerConflictFilter().negate())
+                .ifPresent(GroupRunner::recheckIfLeftRunning);
     }
 
     /**
@@ -258,17 +263,18 @@ public final class ResourceTable {
      * status script would outlast the watchdog.
      */
     public void adoptGroups(ResourceTable previous) {
-        runners.forEach((name, runner) -> previous.find(name).ifPresent(runner::continueFrom));
+        runners.forEach(
+                (name, runner) -> previous.findRunner(name).ifPresent(runner::continueFrom));
     }
 
-    /** Stops one group before {@link #setTargets} has decided on the others. */
-    public void release(GroupName name) {
-        find(name).ifPresent(runner -> runner.setTarget(TargetState.UNWANTED));
+    /** Stops one group before {@link #setTargetStates} has decided on the others. */
+    public void requestGroupStop(GroupName name) {
+        findRunner(name).ifPresent(runner -> runner.setTarget(TargetState.UNWANTED));
     }
 
     /**
-     * Call before {@link #setTargets}: a running resource may have changed its group or resource
-     * set.
+     * Call before {@link #setTargetStates}: a running resource may have changed its group or
+     * resource set.
      *
      * @param isolated the groups that must have no address here, whichever node owns them
      */
@@ -281,51 +287,55 @@ public final class ResourceTable {
      * Another node may start this group without waiting for our stop, so the stop must not wait for
      * a running start or status call. Idempotent.
      */
-    public void abort(GroupName name, String reason) {
-        find(name).ifPresent(runner -> runner.abort(reason));
+    public void abortScriptsOf(GroupName name, String reason) {
+        findRunner(name).ifPresent(runner -> runner.abortRunningScript(reason));
         for (GroupName removed : removedGroups) {
             GroupRunner runner = runners.get(removed);
             if (policy.groups().stream()
-                    .anyMatch(line -> line.name().equals(name) && movesWith(runner, line))) {
-                runner.abort(reason);
+                    .anyMatch(line -> line.name().equals(name) && changesOwnerWith(runner, line))) {
+                runner.abortRunningScript(reason);
             }
         }
     }
 
     /** Whether a group that a reload has renamed or removed changes owner with that line. */
-    private boolean movesWith(GroupRunner removed, Group line) {
+    private boolean changesOwnerWith(GroupRunner removed, Group line) {
         Group group = removed.group();
-        return (policy.isPair() && group.preferred().equals(line.preferred()))
+        return (policy.movesWholeResourceSets()
+                        && group.preferredNode().equals(line.preferredNode()))
                 || group.resources().stream().anyMatch(it -> GroupLine.contains(line, it));
     }
 
-    /** As {@link #abort}, for all groups. */
-    public void abortAll(String reason) {
-        runners.values().forEach(runner -> runner.abort(reason));
+    /** As {@link #abortScriptsOf}, for all groups. */
+    public void abortAllScripts(String reason) {
+        runners.values().forEach(runner -> runner.abortRunningScript(reason));
     }
 
     public void evaluate(Moment now) {
         runners.values().stream()
                 .filter(
                         runner ->
-                                !regrouping.isReceiving(runner.group().name())
-                                        || runner.change().mayHoldResources())
+                                !regrouping.hasIncomingResources(runner.group().name())
+                                        || runner.groupChange().mayHoldResources())
                 .forEach(runner -> runner.evaluate(now));
         finishSkippedStops(now);
         // A stop may just have begun. Hold back the groups that share its address now, because
         // their next status result is handled before the next call of setTargets.
         if (shared.isAnyStopping()) {
-            runners.values().stream().filter(this::awaitsAddress).forEach(GroupRunner::holdBack);
+            runners.values().stream()
+                    .filter(this::awaitsSharedAddressRemoval)
+                    .forEach(GroupRunner::suspendStarts);
         }
         if (!removedGroups.isEmpty()) {
-            runners.values().removeIf(r -> !isConfigured(r) && !r.mayRun() && !r.isBusy());
+            runners.values()
+                    .removeIf(r -> !isConfigured(r) && !r.mayBeRunning() && !r.isScriptRunning());
             removedGroups.retainAll(runners.keySet());
         }
     }
 
     public void onScriptsFinished(Moment now, List<Event.ScriptFinished> all) {
         for (Event.ScriptFinished end : all) {
-            observe(end);
+            recordScriptOutcome(end);
             onJobFinished(now, end.job(), end.result());
         }
     }
@@ -335,24 +345,25 @@ public final class ResourceTable {
         if (strayChecks.isRunning(job)) {
             strayChecks.onCheckFinished(now, result);
         } else {
-            shared.takeStop(job).ifPresent(this::restoreForOtherGroups);
-            shared.onJobFinished(job, result, () -> deliver(now, job, result));
+            shared.takeFinishedStop(job).ifPresent(this::restoreForOtherGroups);
+            shared.onJobFinished(job, result, () -> deliverResultToRunner(now, job, result));
         }
         finishSkippedStops(now);
     }
 
     /** A call that was refused or aborted says nothing about the scripts on this node. */
-    private void observe(Event.ScriptFinished end) {
+    private void recordScriptOutcome(Event.ScriptFinished end) {
         Action.RunScript call = jobs.get(end.job());
-        if (call != null && !end.refused() && !runners.get(call.group()).isAborted()) {
-            strayChecks.observe(call, end.result());
-            failedStarts.record(call, end.result());
+        if (call != null && !end.refused() && !runners.get(call.group()).wasScriptAborted()) {
+            strayChecks.recordIfSeenStopped(call, end.result());
+            failedStarts.recordScriptResult(call, end.result());
         }
     }
 
     /** The state of the groups as the status needs it. */
-    public LocalServices services() {
-        return new LocalServices(runners, regrouping, strayChecks, failedStarts, this::nextJob);
+    public LocalServices localServices() {
+        return new LocalServices(
+                runners, regrouping, strayChecks, failedStarts, this::allocateJobId);
     }
 
     private void restoreForOtherGroups(Action.RunScript stop) {
@@ -364,20 +375,21 @@ public final class ResourceTable {
     }
 
     private void finishSkippedStops(Moment now) {
-        for (var job = shared.nextSkipped(); job.isPresent(); job = shared.nextSkipped()) {
-            deliver(now, job.get(), new ScriptResult(0, /* timedOut= */ false, "", ""));
+        for (var job = shared.pollSkippedJob(); job.isPresent(); job = shared.pollSkippedJob()) {
+            deliverResultToRunner(
+                    now, job.get(), new ScriptResult(0, /* timedOut= */ false, "", ""));
         }
     }
 
-    private void deliver(Moment now, JobId job, ScriptResult result) {
+    private void deliverResultToRunner(Moment now, JobId job, ScriptResult result) {
         Optional.ofNullable(jobs.remove(job))
-                .flatMap(call -> find(call.group()))
+                .flatMap(call -> findRunner(call.group()))
                 .ifPresent(runner -> runner.onJobFinished(now, job, result));
     }
 
     /** Handles an address that has disappeared without a stop. */
     public void onAddressLost(Event.AddressLost event) {
-        find(event.group())
+        findRunner(event.group())
                 .ifPresent(
                         runner ->
                                 runner.onAddressLost(
@@ -385,64 +397,68 @@ public final class ResourceTable {
     }
 
     public void onStartUnblocked(Event.StartUnblocked event) {
-        find(event.group()).ifPresent(runner -> runner.retryFailedStart(event.reason()));
+        findRunner(event.group()).ifPresent(runner -> runner.retryFailedStart(event.reason()));
     }
 
     /** Clears a group's failures on this node; refused if there is no such group. */
     public CommandResult clearFailures(GroupName name) {
-        find(name).ifPresent(GroupRunner::clearFailures);
+        findRunner(name).ifPresent(GroupRunner::clearFailures);
         failedStarts.clear(regrouping.configuredResources(name));
-        strayChecks.clear(regrouping.configuredResources(name));
+        strayChecks.clearStrays(regrouping.configuredResources(name));
         return runners.containsKey(name)
                 ? CommandResult.accepted()
                 : CommandResult.refused(name.notFoundMessage(runners.keySet()));
     }
 
     /** Whether an operator has cleared the group since its last start here. */
-    public boolean wasCleared(GroupName name) {
-        return find(name).filter(runner -> runner.monitors().wasCleared()).isPresent();
+    public boolean wereFailuresCleared(GroupName name) {
+        return findRunner(name)
+                .filter(runner -> runner.monitors().wereFailuresCleared())
+                .isPresent();
     }
 
     /** Calls the status of each resource, and takes the result as the state of the group. */
-    public void probe(GroupName name) {
+    public void requestProbe(GroupName name) {
         // A service that runs for another group says nothing about this one.
-        find(name)
+        findRunner(name)
                 .ifPresent(
                         runner ->
-                                runner.probe()
+                                runner.groupProbe()
                                         .request(
                                                 regrouping.configuredResources(name),
-                                                it -> runner.mayRun() || !isInUse(it),
-                                                runner.change()::adopt));
+                                                it -> runner.mayBeRunning() || !isInUse(it),
+                                                runner.groupChange()::adoptManuallyStarted));
     }
 
     /** Whether a reload is about to move a running resource into the group. */
-    public boolean isReceiving(GroupName name) {
-        return regrouping.isReceiving(name);
+    public boolean hasIncomingResources(GroupName name) {
+        return regrouping.hasIncomingResources(name);
     }
 
     private boolean isInUse(Resource resource) {
         return runners.values().stream()
-                .anyMatch(it -> it.mayRun() && GroupLine.contains(it.group(), resource));
+                .anyMatch(it -> it.mayBeRunning() && GroupLine.contains(it.group(), resource));
     }
 
     public void cancelProbes() {
-        runners.values().forEach(runner -> runner.probe().end());
+        runners.values().forEach(runner -> runner.groupProbe().clearRequest());
     }
 
-    /** Its {@link #probe}, or a stop that may follow from it, has not ended. */
+    /** Its {@link #requestProbe}, or a stop that may follow from it, has not ended. */
     public boolean isProbing(GroupName name) {
         return isInState(name, GroupState.STOPPING)
-                || find(name).filter(it -> it.probe().isPending()).isPresent();
+                || findRunner(name).filter(it -> it.groupProbe().isPending()).isPresent();
     }
 
-    /** True once after its {@link #probe} has found resources that the cluster did not start. */
-    public boolean takeDiscovered(GroupName name) {
-        return find(name).map(GroupRunner::takeDiscovered).orElse(false);
+    /**
+     * True once after its {@link #requestProbe} has found resources that the cluster did not start.
+     */
+    public boolean consumeFoundRunningFlag(GroupName name) {
+        return findRunner(name).map(GroupRunner::consumeFoundRunningFlag).orElse(false);
     }
 
     /** The groups that are not in their target state. */
-    public SortedMap<GroupName, GroupState> transitions() {
+    public SortedMap<GroupName, GroupState> groupsInTransition() {
         SortedMap<GroupName, GroupState> states = new TreeMap<>();
         for (GroupRunner runner : runners.values()) {
             GroupState expected = runner.isWanted() ? GroupState.RUNNING : GroupState.STOPPED;
@@ -468,8 +484,8 @@ public final class ResourceTable {
         boolean local = false;
         boolean foreign = false;
         for (GroupRunner runner : runners.values()) {
-            local |= runner.mayRun() && isLocal(runner);
-            foreign |= runner.mayRun() && !isLocal(runner);
+            local |= runner.mayBeRunning() && isLocal(runner);
+            foreign |= runner.mayBeRunning() && !isLocal(runner);
         }
         return Holdings.of(local, foreign);
     }
@@ -477,34 +493,35 @@ public final class ResourceTable {
     public List<GroupName> groupNames(Holdings scope) {
         List<GroupName> names = new ArrayList<>();
         for (GroupRunner runner : runners.values()) {
-            if (isWithin(runner, scope) && isConfigured(runner)) {
+            if (isInResourceSets(runner, scope) && isConfigured(runner)) {
                 names.add(runner.group().name());
             }
         }
         return names;
     }
 
-    public boolean isWithin(GroupName name, Holdings scope) {
+    public boolean isInResourceSets(GroupName name, Holdings scope) {
         GroupRunner runner = runners.get(name);
-        return runner != null && isWithin(runner, scope);
+        return runner != null && isInResourceSets(runner, scope);
     }
 
     /** Absent if the group is not in haresources and none of its resources is left here. */
-    Optional<GroupRunner> find(GroupName name) {
+    Optional<GroupRunner> findRunner(GroupName name) {
         return Optional.ofNullable(runners.get(name));
     }
 
     /** Whether no resource of the group runs here. */
     public boolean isReleased(GroupName name) {
         GroupRunner runner = runners.get(name);
-        return runner == null || !runner.mayBePresent();
+        return runner == null || !runner.mayBeRunningOrIsProbing();
     }
 
     /** Whether the groups of these resource sets have no work left that can be done now. */
-    public boolean isSettled(Holdings scope) {
+    public boolean hasNoPendingWork(Holdings scope) {
         for (GroupRunner runner : runners.values()) {
-            boolean waits = regrouping.isStartBarred(runner.group().name()) && !runner.isBusy();
-            if (isWithin(runner, scope) && !runner.isSettled() && !waits) {
+            boolean waits =
+                    regrouping.isStartBarred(runner.group().name()) && !runner.isScriptRunning();
+            if (isInResourceSets(runner, scope) && !runner.hasNoPendingWork() && !waits) {
                 return false;
             }
         }
@@ -514,7 +531,8 @@ public final class ResourceTable {
     /** Whether no resource or script of these resource sets runs here. */
     public boolean isReleased(Holdings scope) {
         for (GroupRunner runner : runners.values()) {
-            if (isWithin(runner, scope) && (runner.mayRun() || runner.isBusy())) {
+            if (isInResourceSets(runner, scope)
+                    && (runner.mayBeRunning() || runner.isScriptRunning())) {
                 return false;
             }
         }
@@ -526,53 +544,53 @@ public final class ResourceTable {
         return runners.values().stream()
                 .anyMatch(
                         r ->
-                                isWithin(r, scope)
-                                        && r.mayBePresent()
+                                isInResourceSets(r, scope)
+                                        && r.mayBeRunningOrIsProbing()
                                         && r.state() != GroupState.BLOCKED);
     }
 
     /** A group of these resource sets that failed to stop. */
-    public Optional<GroupName> firstBlocked(Holdings scope) {
+    public Optional<GroupName> firstBlockedGroup(Holdings scope) {
         return firstInState(scope, GroupState.BLOCKED);
     }
 
     /** A wanted group whose start failed. */
-    public Optional<GroupName> firstFailed(Holdings scope) {
+    public Optional<GroupName> firstFailedGroup(Holdings scope) {
         return firstInState(scope, GroupState.FAILED);
     }
 
-    public boolean isBlocked(GroupName name) {
+    public boolean isBlockedByFailedStop(GroupName name) {
         return isInState(name, GroupState.BLOCKED);
     }
 
     /** Whether a resource of the group was started or found here and has not stopped yet. */
-    public boolean holds(GroupName name) {
+    public boolean mayHoldResourcesOf(GroupName name) {
         GroupRunner runner = runners.get(name);
-        return runner != null && runner.change().mayHoldResources();
+        return runner != null && runner.groupChange().mayHoldResources();
     }
 
     /** A reload or restart has left active resources in it, and this node does not own it yet. */
-    public boolean isInherited(GroupName name) {
+    public boolean hasInheritedResources(GroupName name) {
         return regrouping.unconfirmedGroups().contains(name);
     }
 
     /** The resources of this group that may be active here. */
     public List<Resource> activeResources(GroupName name) {
-        return holds(name) ? runners.get(name).group().resources() : List.of();
+        return mayHoldResourcesOf(name) ? runners.get(name).group().resources() : List.of();
     }
 
     /** Whether the group has not been given up; its start may still have to wait. */
     public boolean isWanted(GroupName name) {
-        return find(name).filter(GroupRunner::isWanted).isPresent();
+        return findRunner(name).filter(GroupRunner::isWanted).isPresent();
     }
 
     /** Its whole line has run here since it was acquired, so a start only repairs it. */
-    public boolean hasRunCompletely(GroupName name) {
-        return find(name).filter(GroupRunner::hasRunCompletely).isPresent();
+    public boolean hasStartedAllSinceAcquired(GroupName name) {
+        return findRunner(name).filter(GroupRunner::hasStartedAllSinceAcquired).isPresent();
     }
 
     /** Whether the group is kept but may start nothing for now, because a peer may run it. */
-    public boolean isOnHold(GroupName name) {
+    public boolean isStartOnHold(GroupName name) {
         return onHold.contains(name);
     }
 
@@ -608,7 +626,7 @@ public final class ResourceTable {
 
     private Optional<GroupName> firstInState(Holdings scope, GroupState state) {
         for (GroupRunner runner : runners.values()) {
-            if (runner.state() == state && isWithin(runner, scope)) {
+            if (runner.state() == state && isInResourceSets(runner, scope)) {
                 return Optional.of(runner.group().name());
             }
         }
@@ -627,7 +645,7 @@ public final class ResourceTable {
     }
 
     Optional<String> monitorFailure(GroupName name) {
-        return find(name).flatMap(runner -> runner.monitors().unhealthyReason());
+        return findRunner(name).flatMap(runner -> runner.monitors().unhealthyReason());
     }
 
     /** Each monitored resource, in the order of haresources. */
@@ -638,8 +656,9 @@ public final class ResourceTable {
     }
 
     /** Whether this node claims the group of that name. */
-    public boolean claims(String name) {
-        return views().stream().anyMatch(view -> view.claimed() && view.name().text().equals(name));
+    public boolean claimsGroup(String name) {
+        return groupViews().stream()
+                .anyMatch(view -> view.claimed() && view.name().text().equals(name));
     }
 
     public Moment wakeAt() {
@@ -650,11 +669,11 @@ public final class ResourceTable {
         return wake;
     }
 
-    public List<Status.GroupView> views() {
-        return runners.values().stream().map(this::view).toList();
+    public List<Status.GroupView> groupViews() {
+        return runners.values().stream().map(this::groupView).toList();
     }
 
-    private Status.GroupView view(GroupRunner runner) {
+    private Status.GroupView groupView(GroupRunner runner) {
         Status.GroupView view = runner.inspect().view();
         return regrouping
                 .heldBackReason(view.name())
@@ -662,7 +681,9 @@ public final class ResourceTable {
                 .map(
                         reason ->
                                 view.withReason(
-                                        runner.mayRun() ? view.reason() + "; " + reason : reason))
+                                        runner.mayBeRunning()
+                                                ? view.reason() + "; " + reason
+                                                : reason))
                 .orElse(view);
     }
 }

@@ -62,7 +62,7 @@ public final class RoleNotifier {
         policy = changed;
         ownable.clear();
         changed.groups().stream()
-                .filter(group -> changed.candidates(group).contains(changed.self()))
+                .filter(group -> changed.allowedOwners(group).contains(changed.self()))
                 .forEach(group -> ownable.add(group.name()));
     }
 
@@ -74,17 +74,17 @@ public final class RoleNotifier {
     public void notifyChanges(boolean exiting) {
         Function<GroupName, Optional<String>> unhealthyReasons = unhealthy.get();
         for (Group group : policy.groups()) {
-            if (ownable.contains(group.name()) || resources.holds(group.name())) {
+            if (ownable.contains(group.name()) || resources.mayHoldResourcesOf(group.name())) {
                 involved.add(group.name());
             }
             if (involved.contains(group.name())) {
                 resources
-                        .find(group.name())
+                        .findRunner(group.name())
                         .ifPresent(runner -> updateRole(runner, unhealthyReasons, exiting));
             }
         }
         for (GroupName group : List.copyOf(notified.keySet())) {
-            if (resources.find(group).isEmpty()) {
+            if (resources.findRunner(group).isEmpty()) {
                 notifyRole(group, Role.STOP, "it was removed from haresources");
                 notified.remove(group);
                 involved.remove(group);
@@ -133,7 +133,7 @@ public final class RoleNotifier {
     private void notifyRole(GroupName group, Role role, String reason) {
         Role before = notified.put(group, role);
         if (before != role) {
-            outbox.addBeforeEnd(
+            outbox.addBeforeExitOrRejoin(
                     new Action.NotifyRole(group, role, Optional.ofNullable(before), reason));
         }
     }

@@ -35,13 +35,13 @@ final class SharedResources {
     /** The groups on this node. */
     interface Groups {
         /** It is active here, and will stop the resource when it is released. */
-        boolean holds(GroupName group, Resource resource);
+        boolean holdsResource(GroupName group, Resource resource);
 
         /** Its current calls have been aborted. */
         boolean isAborted(GroupName group);
 
         /** Another group has left the active resource to this one. */
-        void inherit(GroupName group, Resource resource);
+        void inheritResource(GroupName group, Resource resource);
     }
 
     private static final class Usage {
@@ -72,8 +72,8 @@ final class SharedResources {
         this.groups = groups;
     }
 
-    /** Runs the call, queues it, or skips it; see {@link #nextSkipped}. */
-    void submit(Action.RunScript call) {
+    /** Runs the call, queues it, or skips it; see {@link #pollSkippedJob}. */
+    void submitScript(Action.RunScript call) {
         Resource resource = call.resource();
         // Addresses are not reference-counted, because a lease belongs to one group. A stop removes
         // the address, and the other groups then restore it.
@@ -90,20 +90,20 @@ final class SharedResources {
             usage.waiting.add(call);
             congested.add(usage);
         } else {
-            dispatch(call, usage);
+            runOrSkipScript(call, usage);
         }
     }
 
-    private void dispatch(Action.RunScript call, Usage usage) {
+    private void runOrSkipScript(Action.RunScript call, Usage usage) {
         if (groups.isAborted(call.group())) {
             skipped.add(call.job());
             return;
         }
         if (call.verb() == Verb.STOP) {
             usage.users.removeIf(
-                    it -> it.equals(call.group()) || !groups.holds(it, call.resource()));
+                    it -> it.equals(call.group()) || !groups.holdsResource(it, call.resource()));
             if (usage.healthy && !usage.users.isEmpty()) {
-                leaveRunning(call, usage.users);
+                skipStopForOtherUsers(call, usage.users);
                 return;
             }
             stops.put(call.job(), call);
@@ -114,12 +114,12 @@ final class SharedResources {
         outbox.add(call);
     }
 
-    private void leaveRunning(Action.RunScript stop, SortedSet<GroupName> users) {
+    private void skipStopForOtherUsers(Action.RunScript stop, SortedSet<GroupName> users) {
         outbox.logDecision(
                 Notice.Level.INFO,
                 "Not stopping %s with group %s".formatted(stop.resource(), stop.group()),
                 "group %s still uses it".formatted(users.first()));
-        users.forEach(it -> groups.inherit(it, stop.resource()));
+        users.forEach(it -> groups.inheritResource(it, stop.resource()));
         skipped.add(stop.job());
     }
 
@@ -127,7 +127,7 @@ final class SharedResources {
      * A group that has to stop must not wait for another group's start, which may hang while a
      * second node runs the rest of its line. Returns true if the queued call is skipped.
      */
-    private boolean skipQueued(Action.RunScript call, Usage usage) {
+    private boolean trySkipQueuedCall(Action.RunScript call, Usage usage) {
         if (groups.isAborted(call.group())) {
             skipped.add(call.job());
             return true;
@@ -136,7 +136,7 @@ final class SharedResources {
                 usage.starter.filter(it -> call.verb() == Verb.STOP && !groups.isAborted(it));
         if (successor.isPresent()) {
             usage.users.remove(call.group());
-            leaveRunning(call, new TreeSet<>(List.of(successor.get())));
+            skipStopForOtherUsers(call, new TreeSet<>(List.of(successor.get())));
         }
         return successor.isPresent();
     }
@@ -171,9 +171,9 @@ final class SharedResources {
             usage.users.add(call.group());
         }
         deliver.run();
-        usage.users.removeIf(user -> !groups.holds(user, call.resource()));
+        usage.users.removeIf(user -> !groups.holdsResource(user, call.resource()));
         while (!usage.busy && !usage.waiting.isEmpty()) {
-            dispatch(usage.waiting.remove(), usage);
+            runOrSkipScript(usage.waiting.remove(), usage);
         }
         if (!usage.busy && usage.users.isEmpty()) {
             usages.remove(call.resource().key());
@@ -203,15 +203,15 @@ final class SharedResources {
     }
 
     /** Returns the call of a finished job once, if it was a stop that was really run. */
-    Optional<Action.RunScript> takeStop(JobId job) {
+    Optional<Action.RunScript> takeFinishedStop(JobId job) {
         return Optional.ofNullable(stops.remove(job));
     }
 
     /** A call that was not run: a stop left to another group, or one aborted while queued. */
-    Optional<JobId> nextSkipped() {
+    Optional<JobId> pollSkippedJob() {
         for (Usage usage : congested) {
             List.copyOf(usage.waiting).stream()
-                    .filter(call -> skipQueued(call, usage))
+                    .filter(call -> trySkipQueuedCall(call, usage))
                     .forEach(usage.waiting::remove);
         }
         congested.removeIf(usage -> usage.waiting.isEmpty());

@@ -18,12 +18,12 @@ final class StatusRechecks {
     }
 
     /** The index of the resource whose status is to be called now. */
-    Optional<Integer> dueIndex(Moment now, Group line) {
-        return now.hasReached(nextAt) ? candidate(line) : Optional.empty();
+    Optional<Integer> dueResourceIndex(Moment now, Group line) {
+        return now.hasReached(nextAt) ? firstIndexToRecheck(line) : Optional.empty();
     }
 
-    private Optional<Integer> candidate(Group line) {
-        for (Resource resource : scripts.states().unknownResources()) {
+    private Optional<Integer> firstIndexToRecheck(Group line) {
+        for (Resource resource : scripts.resourceStates().resourcesWithUnknownStatus()) {
             int index = line.resources().indexOf(resource);
             if (index >= 0 && !monitors.isMonitored(index)) {
                 return Optional.of(index);
@@ -35,13 +35,13 @@ final class StatusRechecks {
     /** Triggers a start that was skipped while the status was unknown. */
     void onRecheckFinished(Moment now, GroupRunState runState) {
         nextAt = now.plus(GroupRunner.RECHECK);
-        switch (scripts.status(scripts.results().firstKey())) {
-            case STOPPED, FAILED -> runState.setComplete(false);
+        switch (scripts.lastStatusAt(scripts.lastBatchResults().firstKey())) {
+            case STOPPED, FAILED -> runState.setAllResourcesStarted(false);
             case RUNNING, UNKNOWN -> {}
         }
     }
 
     Moment wakeAt(Group line) {
-        return candidate(line).isPresent() ? nextAt : Moment.NEVER;
+        return firstIndexToRecheck(line).isPresent() ? nextAt : Moment.NEVER;
     }
 }

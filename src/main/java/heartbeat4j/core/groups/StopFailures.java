@@ -56,7 +56,7 @@ public final class StopFailures {
     }
 
     private void onStopFailed(GroupName group) {
-        switch (rule()) {
+        switch (configuredAction()) {
             case BLOCK -> {}
             case REBOOT -> {
                 outbox.logDecision(
@@ -75,13 +75,13 @@ public final class StopFailures {
         }
     }
 
-    private StopFailure rule() {
+    private StopFailure configuredAction() {
         return policy.fencing().stopFailure();
     }
 
     /** Advertised in each heartbeat until the groups that failed to stop are released. */
-    public boolean wantsFence() {
-        return rule() == StopFailure.FENCE_ME && !stuck.isEmpty();
+    public boolean requestsOwnFencing() {
+        return configuredAction() == StopFailure.FENCE_ME && !stuck.isEmpty();
     }
 
     private String describeFencer() {
@@ -94,12 +94,12 @@ public final class StopFailures {
     }
 
     /** Adds the stop failure's consequence to a group's reason. */
-    public Status.GroupView withConsequence(Status.GroupView view) {
+    public Status.GroupView withFailureActionInReason(Status.GroupView view) {
         if (!stuck.contains(view.name())) {
             return view;
         }
         return view.withReason(
-                switch (rule()) {
+                switch (configuredAction()) {
                     case BLOCK -> view.reason();
                     case REBOOT -> view.reason() + "; a reboot of this machine was initiated";
                     case FENCE_ME ->

@@ -141,7 +141,7 @@ final class StrayChecks {
     }
 
     /** Runs a call of a group, after any check that it would overlap with has been aborted. */
-    void submit(Action.RunScript call) {
+    void runAfterAbortingOverlap(Action.RunScript call) {
         boolean overlaps =
                 running.isPresent()
                         && (running.get().group().equals(call.group())
@@ -157,7 +157,7 @@ final class StrayChecks {
     }
 
     /** Learns from every status call whether the script can report a stopped resource. */
-    void observe(Action.RunScript call, ScriptResult result) {
+    void recordIfSeenStopped(Action.RunScript call, ScriptResult result) {
         if (call.verb() == Verb.STATUS
                 && targets.containsKey(call.resource())
                 && ResourceStatus.of(call.resource(), result) == ResourceStatus.STOPPED) {
@@ -175,8 +175,8 @@ final class StrayChecks {
         running = Optional.empty();
         Target target = targets.get(check.resource());
         if (deferred.isEmpty() && target != null && !target.due.equals(Moment.NEVER)) {
-            observe(check, result);
-            record(now, target, ResourceStatus.of(check.resource(), result));
+            recordIfSeenStopped(check, result);
+            recordCheckResult(now, target, ResourceStatus.of(check.resource(), result));
             if (result.timedOut() && !strays.contains(check.resource())) {
                 target.due = Moment.later(target.due, now.plus(INTERVAL_AFTER_TIMEOUT));
             }
@@ -186,7 +186,7 @@ final class StrayChecks {
     }
 
     /** A failed status proves nothing: the script's files may be on a disk that is not mounted. */
-    private void record(Moment now, Target target, ResourceStatus status) {
+    private void recordCheckResult(Moment now, Target target, ResourceStatus status) {
         Resource resource = target.resource;
         boolean stray = status == ResourceStatus.RUNNING && seenStopped.contains(resource);
         if (stray && strays.add(resource)) {
@@ -210,7 +210,7 @@ final class StrayChecks {
     }
 
     /** An operator states that the resources do not run; the next check may find them again. */
-    void clear(List<Resource> resources) {
+    void clearStrays(List<Resource> resources) {
         resources.forEach(strays::remove);
     }
 }

@@ -23,7 +23,7 @@ final class WithdrawnAddresses {
         addresses.forEach(expired ? withdrawn::add : withdrawn::remove);
     }
 
-    void addAll() {
+    void markAllWithdrawn() {
         line.addressIndexes().forEach(at -> withdrawn.add(line.current().resources().get(at)));
     }
 
@@ -32,7 +32,7 @@ final class WithdrawnAddresses {
     }
 
     /** The index of the leftmost one; each is returned once. */
-    Optional<Integer> take() {
+    Optional<Integer> pollIndexToRestore() {
         for (int at = 0; !withdrawn.isEmpty() && at < line.current().resources().size(); at++) {
             if (withdrawn.remove(line.current().resources().get(at))) {
                 return Optional.of(at);

@@ -56,17 +56,17 @@ final class CancelledHandover {
     /** Records a cancellation. A heartbeat4j peer sees it in the heartbeats and needs nothing. */
     void onCancelled() {
         if (peerState.isHeartbeat3()) {
-            enter(State.OPEN);
+            transitionTo(State.OPEN);
         }
     }
 
     void onPeerReturned() {
-        enter(state);
+        transitionTo(state);
     }
 
     /** The peer has restarted or is in another handover, so it waits for no earlier one. */
     void reset() {
-        enter(State.NONE);
+        transitionTo(State.NONE);
     }
 
     /** Handles a step that had no effect here: the peer agreed late, or has only now stopped. */
@@ -77,34 +77,34 @@ final class CancelledHandover {
     }
 
     /** Called while this node is stable and no handover is in progress. */
-    void advance() {
+    void advanceIfAcknowledged() {
         boolean acknowledged =
                 peerState.peer().acknowledgedSequence() >= lastSequence
-                        || transmitter.lastSent() - lastSequence > UNACKNOWLEDGED_MAX;
-        if (acknowledged && peerState.isReady()) {
+                        || transmitter.lastSentSequence() - lastSequence > UNACKNOWLEDGED_MAX;
+        if (acknowledged && peerState.isReadyForHandover()) {
             switch (state) {
                 case NONE, ACKNOWLEDGED -> {}
-                case OPEN -> close();
-                case CLOSED -> enter(State.ACKNOWLEDGED);
+                case OPEN -> sendClosingMessages();
+                case CLOSED -> transitionTo(State.ACKNOWLEDGED);
             }
         }
     }
 
-    private void close() {
+    private void sendClosingMessages() {
         outbox.logDecision(
                 INFO,
                 "Closing the cancelled handover with " + peerState.name(),
                 "the peer may still be waiting for it to complete");
-        peerState.recordStep(peerState.peer().window().highest());
+        peerState.recordHandoverStep(peerState.peer().receiveWindow().highestSequence());
         // "done" is sent twice. A peer that was about to take over fails to take "none" on the
         // first, and then waits for a second, as a releasing peer does.
         transmitter.send(new Body.AskResources(Holdings.NONE, Step.DONE));
         transmitter.send(new Body.AskResources(Holdings.NONE, Step.DONE));
-        enter(State.CLOSED);
+        transitionTo(State.CLOSED);
     }
 
-    private void enter(State next) {
+    private void transitionTo(State next) {
         state = next;
-        lastSequence = transmitter.lastSent();
+        lastSequence = transmitter.lastSentSequence();
     }
 }

@@ -61,7 +61,7 @@ final class GroupRequests {
     }
 
     /** The peer has restarted, so all requests must be repeated. */
-    void repeatRequests() {
+    void markRequestsUnsent() {
         awaited.replaceAll((_, _) -> PendingRequest.NOT_SENT);
         pendingResponses.clear();
         peerHasRequested = false;
@@ -86,7 +86,7 @@ final class GroupRequests {
      * Requests every local group, including any that a previous daemon left running here, since the
      * peer may have taken it over meanwhile.
      */
-    void requestLocal() {
+    void queueLocalGroupRequests() {
         awaited.clear();
         for (GroupName group : resources.groupNames(Holdings.LOCAL)) {
             awaited.put(group, PendingRequest.NOT_SENT);
@@ -97,7 +97,7 @@ final class GroupRequests {
     void onRequest(LegacyPeerState peerState, String key) {
         peerHasRequested = true;
         GroupName group = new GroupName(key);
-        if (resources.isWithin(group, Holdings.LOCAL)) {
+        if (resources.isInResourceSets(group, Holdings.LOCAL)) {
             outbox.log(
                     WARN,
                     "ip-request from %s for %s ignored: this node is the preferred node"
@@ -170,7 +170,8 @@ final class GroupRequests {
             return request;
         }
         transmitter.send(new Body.GroupRequest(group.text()));
-        long afterSequence = first ? peer.window().highest() : request.afterSequence();
+        long afterSequence =
+                first ? peer.receiveWindow().highestSequence() : request.afterSequence();
         return new PendingRequest(now.plus(REQUEST_INTERVAL), afterSequence);
     }
 

@@ -29,7 +29,7 @@ enum HandoverReason {
         return description;
     }
 
-    Message.Text text() {
+    Message.Text toMessageField() {
         return new Message.Text(FIELD, wireName());
     }
 
@@ -38,7 +38,7 @@ enum HandoverReason {
     }
 
     static Optional<HandoverReason> of(Message message) {
-        String value = Message.text(message.extra(), FIELD).orElse("");
+        String value = Message.findFieldValue(message.extra(), FIELD).orElse("");
         return Arrays.stream(values()).filter(it -> it.wireName().equals(value)).findFirst();
     }
 }

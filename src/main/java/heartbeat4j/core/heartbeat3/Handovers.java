@@ -73,7 +73,7 @@ final class Handovers {
     }
 
     /** Heartbeat's refusal of a manual handover in legacy mode, with the remedy. */
-    Optional<String> legacyRefusal() {
+    Optional<String> legacyFailbackRefusal() {
         return Optional.of(
                         "Standby mode only implemented when nice_failback on:"
                                 + " auto_failback is legacy; set it to on or off")
@@ -85,7 +85,7 @@ final class Handovers {
         if (scope == Holdings.NONE) {
             return CommandResult.refused(Moves.NO_RESOURCES_SPECIFIED);
         }
-        if (peerState.isAbsent()) {
+        if (peerState.isDeadOrShutDown()) {
             return CommandResult.refused(
                     "node %s is not available to take over".formatted(peerState.name()));
         }
@@ -93,16 +93,17 @@ final class Handovers {
             return CommandResult.refused("this node is " + phase().label());
         }
         if (!standby.isIdle()) {
-            return CommandResult.refused("a handover is in progress: " + standby.describe());
+            return CommandResult.refused("a handover is in progress: " + standby.describeState());
         }
-        if (!peerState.isReady() || cancelledHandover.isPending()) {
+        if (!peerState.isReadyForHandover() || cancelledHandover.isPending()) {
             return CommandResult.refused("node %s is in transition".formatted(peerState.name()));
         }
-        standby.begin(now, scope, policy.self(), reason, reasonFor(scope, moveReason));
+        standby.requestHandover(
+                now, scope, policy.self(), reason, reasonToAdvertise(scope, moveReason));
         return CommandResult.accepted();
     }
 
-    private Optional<HandoverReason> reasonFor(Holdings scope, MoveReason moveReason) {
+    private Optional<HandoverReason> reasonToAdvertise(Holdings scope, MoveReason moveReason) {
         return switch (moveReason) {
             case HEALTH -> Optional.of(HandoverReason.HEALTH);
             case OPERATOR ->
@@ -118,15 +119,15 @@ final class Handovers {
         if (invalid.isPresent()) {
             return CommandResult.refused(invalid.get());
         }
-        if (peerState.isAbsent()) {
+        if (peerState.isDeadOrShutDown()) {
             return CommandResult.refused("there is no other node to take over from");
         }
         if (!phase().isStable() || !standby.isIdle()) {
             return CommandResult.refused(
                     "this node is in transition: "
-                            + (phase().isStable() ? standby.describe() : phase().label()));
+                            + (phase().isStable() ? standby.describeState() : phase().label()));
         }
-        Moves.sendTakeover(context.transmitter(), context.outbox(), scope);
+        Moves.sendTakeoverRequest(context.transmitter(), context.outbox(), scope);
         return CommandResult.accepted();
     }
 
@@ -135,13 +136,14 @@ final class Handovers {
     /** Handles the peer's hb_takeover. */
     void onTakeoverRequested(Moment now, String scope) {
         Outbox outbox = context.outbox();
-        Optional<Holdings> peerScope = Holdings.parseRequest(scope);
+        Optional<Holdings> peerScope = Holdings.parseTakeoverScope(scope);
         if (peerScope.isEmpty()) {
             outbox.log(ERROR, "hb_takeover of unknown resources [%s] ignored".formatted(scope));
             return;
         }
         String reason = peerState.name() + " requested the handover with hb_takeover";
-        CommandResult result = begin(now, peerScope.get().swapped(), MoveReason.OPERATOR, reason);
+        CommandResult result =
+                begin(now, peerScope.get().fromOtherViewpoint(), MoveReason.OPERATOR, reason);
         if (result instanceof CommandResult.Refused(String refusal)) {
             outbox.log(
                     WARN, "hb_takeover from %s ignored: %s".formatted(peerState.name(), refusal));
@@ -149,13 +151,13 @@ final class Handovers {
     }
 
     /** When both nodes request a handover at once, the later one in ha.cf yields. */
-    boolean shouldYield() {
+    boolean yieldsOnSimultaneousRequest() {
         return peerState.sendsClaims()
                 && policy.nodes().indexOf(policy.self()) > policy.nodes().indexOf(peerState.name());
     }
 
     /** The offered sets that count as moved by an operator: all that have no other known cause. */
-    Holdings manualSets(Holdings offeredSets, Message request) {
+    Holdings manuallyMovedSets(Holdings offeredSets, Message request) {
         Optional<HandoverReason> handoverReason = HandoverReason.of(request);
         if (handoverReason.isPresent()) {
             return handoverReason.get() == HandoverReason.ORDER ? offeredSets : Holdings.NONE;
@@ -178,25 +180,29 @@ final class Handovers {
      */
     void evaluate(Moment now, boolean peerKnowsStable) {
         boolean healthy =
-                !peerState.isAbsent() && !resourceSets.setsHealthierOnPeer().includesLocal();
+                !peerState.isDeadOrShutDown()
+                        && !resourceSets.setsHealthierOnPeer().includesLocal();
         healthySince = healthy ? Moment.earlier(healthySince, now) : Moment.NEVER;
         offeredAfterFailure.keySet().removeIf(context.resources()::areAllRunning);
-        if (!peerKnowsStable || !phase().isStable() || !standby.isIdle() || !peerState.isReady()) {
+        if (!peerKnowsStable
+                || !phase().isStable()
+                || !standby.isIdle()
+                || !peerState.isReadyForHandover()) {
             return;
         }
         handedOverForHealth &= !resourceSets.keptSets().includesLocal();
         List<LegacyResourceSets.Offer> due =
-                resourceSets.offers().stream().filter(it -> isDue(now, it)).toList();
-        if (peerState.miscountsHoldings()) {
-            requestLocal(now);
+                resourceSets.handoverOffers().stream().filter(it -> isOfferDue(now, it)).toList();
+        if (peerState.claimsReturnedGroups()) {
+            requestLocalTakeoverIfDue(now);
         } else if (!due.isEmpty()) {
-            offer(now, due);
+            offerHandover(now, due);
         } else if (wantsFailback(now)) {
-            requestLocal(now);
+            requestLocalTakeoverIfDue(now);
         }
     }
 
-    private void requestLocal(Moment now) {
+    private void requestLocalTakeoverIfDue(Moment now) {
         if (now.hasReached(nextOfferAt)) {
             nextOfferAt = now.plus(Standby.ANSWER_LIMIT);
             requestTakeover("local");
@@ -204,18 +210,19 @@ final class Handovers {
     }
 
     /** Heartbeat 3 does not report its own start failures, so a failed group is offered rarely. */
-    private boolean isDue(Moment now, LegacyResourceSets.Offer offer) {
+    private boolean isOfferDue(Moment now, LegacyResourceSets.Offer offer) {
         Moment from =
                 offer.moveReason() == MoveReason.FAILED_START
                         ? offeredAfterFailure
                                 .getOrDefault(offer.scope(), Moment.LONG_AGO)
                                 .plus(HealthReport.FAILED_START_TIMEOUT)
                         : nextOfferAt;
-        return now.hasReached(from) && context.resources().firstBlocked(offer.scope()).isEmpty();
+        return now.hasReached(from)
+                && context.resources().firstBlockedGroup(offer.scope()).isEmpty();
     }
 
     /** Both sets move in one handover if this node is less healthy for both. */
-    private void offer(Moment now, List<LegacyResourceSets.Offer> due) {
+    private void offerHandover(Moment now, List<LegacyResourceSets.Offer> due) {
         LegacyResourceSets.Offer first = due.getFirst();
         boolean health = first.moveReason() == MoveReason.HEALTH;
         Holdings scope =

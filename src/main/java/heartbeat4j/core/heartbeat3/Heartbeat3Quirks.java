@@ -57,7 +57,7 @@ final class Heartbeat3Quirks {
 
     void onPeerRestarted() {
         query.reset();
-        groupRequests.repeatRequests();
+        groupRequests.markRequestsUnsent();
     }
 
     /** A starting Heartbeat 3 peer may have missed the earlier query. */
@@ -69,9 +69,9 @@ final class Heartbeat3Quirks {
 
     void onPeerReturned(Moment now) {
         if (usesGroupRequests()) {
-            groupRequests.requestLocal();
+            groupRequests.queueLocalGroupRequests();
         } else {
-            groupRequests.repeatRequests();
+            groupRequests.markRequestsUnsent();
         }
         query.onPeerReturned(now, peerState);
     }
@@ -101,12 +101,12 @@ final class Heartbeat3Quirks {
     boolean usesGroupRequests() {
         boolean sendsNoReports =
                 isLegacyFailback() || groupRequests.hasPeerRequested() || query.isUnanswered();
-        return peerState.isHeartbeat3() && !peerState.hasNegotiated() && sendsNoReports;
+        return peerState.isHeartbeat3() && !peerState.hasSentReportOrQuery() && sendsNoReports;
     }
 
     /** Whether the peer expects this node's resource reports. */
-    boolean sendsReports() {
-        return !isLegacyFailback() || peerState.sendsClaims() || peerState.hasNegotiated();
+    boolean peerExpectsResourceReports() {
+        return !isLegacyFailback() || peerState.sendsClaims() || peerState.hasSentReportOrQuery();
     }
 
     /**
@@ -116,7 +116,7 @@ final class Heartbeat3Quirks {
     Holdings initialHoldings(Holdings found) {
         boolean peerWasActive = peerState.peer().state().equals(Peer.ACTIVE);
         if (found.includesLocal()) {
-            groupRequests.requestLocal();
+            groupRequests.queueLocalGroupRequests();
         }
         return peerWasActive ? found.minus(Holdings.FOREIGN) : found;
     }
@@ -126,17 +126,17 @@ final class Heartbeat3Quirks {
         boolean peerKeepsItsGroups = groupRequests.hasPeerRequested() || query.hasPeerKeptGroups();
         Holdings kept = peerKeepsItsGroups ? ownHoldings.minus(Holdings.FOREIGN) : ownHoldings;
         if (!kept.includesLocal()) {
-            groupRequests.requestLocal();
+            groupRequests.queueLocalGroupRequests();
         }
         return kept.plus(Holdings.LOCAL);
     }
 
     /** The local groups that the peer may still be running. */
-    Set<GroupName> awaitedGroups() {
+    Set<GroupName> groupsAwaitingPeerRelease() {
         return usesGroupRequests() ? groupRequests.awaitedGroups() : Collections.emptySet();
     }
 
-    boolean isSettled() {
+    boolean areGroupRequestsSettled() {
         return usesGroupRequests()
                 && groupRequests.awaitedGroups().isEmpty()
                 && !groupRequests.hasPendingResponses()

@@ -63,7 +63,7 @@ final class HoldingsQuery {
      */
     void onPeerReturned(Moment now, LegacyPeerState peerState) {
         reset();
-        awaitPeerRestart(now, peerState, RESTART_WAIT);
+        expectPeerRestart(now, peerState, RESTART_WAIT);
     }
 
     /** The peer has reported that it declared this node dead. */
@@ -71,11 +71,11 @@ final class HoldingsQuery {
         boolean legacy = failback == Failback.LEGACY;
         declaredDeadByPeer = true;
         if (legacy || restartExpectedUntil.equals(Moment.NEVER)) {
-            awaitPeerRestart(now, peerState, legacy ? LEGACY_RESTART_WAIT : RESTART_WAIT);
+            expectPeerRestart(now, peerState, legacy ? LEGACY_RESTART_WAIT : RESTART_WAIT);
         }
     }
 
-    private void awaitPeerRestart(Moment now, LegacyPeerState peerState, Duration timeout) {
+    private void expectPeerRestart(Moment now, LegacyPeerState peerState, Duration timeout) {
         if (peerState.isHeartbeat3()) {
             restartExpectedUntil = now.plus(timeout);
             peerState.setRestartExpected(true);
@@ -112,7 +112,9 @@ final class HoldingsQuery {
             Moment now, LegacyPeerState peerState, Holdings ownHoldings, Failback failback) {
         boolean sendsQueries = failback != Failback.LEGACY;
         wake = Moment.NEVER;
-        if (!peerState.isHeartbeat3() || peerState.isAbsent() || peerState.isLeaving()) {
+        if (!peerState.isHeartbeat3()
+                || peerState.isDeadOrShutDown()
+                || peerState.isShuttingDown()) {
             return Optional.empty();
         }
         if (!restartExpectedUntil.equals(Moment.NEVER)) {
@@ -150,7 +152,7 @@ final class HoldingsQuery {
             unansweredCount += acknowledged ? 1 : 0;
             transmitter.send(new Body.Starting());
             peerState.onQuerySent();
-            lastQuery = transmitter.lastSent();
+            lastQuery = transmitter.lastSentSequence();
             reports.forceNextReport();
             nextQueryAt = now.plus(QUERY_INTERVAL);
         }

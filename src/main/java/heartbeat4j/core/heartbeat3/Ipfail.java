@@ -117,16 +117,16 @@ public final class Ipfail {
     }
 
     /** Answers whether a client program is connected; the built-in ipfail counts as one. */
-    public Body.ClientAnswer answer(Body.ClientQuery query, ClientPrograms clients) {
+    public Body.ClientAnswer answerClientQuery(Body.ClientQuery query, ClientPrograms clients) {
         return signedOn && query.client().equals(IpfailMessage.CLIENT)
                 ? new Body.ClientAnswer(query.client(), query.asker(), "online")
-                : clients.answer(query);
+                : clients.answerClientQuery(query);
     }
 
     // ---- events ----
 
     /** Discards the peer's count after it started, died or returned. */
-    public void reset() {
+    public void resetPeerState() {
         lastSequence = 0;
         discardPeerCount();
     }
@@ -142,7 +142,7 @@ public final class Ipfail {
 
     public void onPeerGenerationChanged(Membership.PeerChange change) {
         if (change != Membership.PeerChange.NONE) {
-            reset();
+            resetPeerState();
         }
     }
 
@@ -175,7 +175,7 @@ public final class Ipfail {
         // A reordered message carries an obsolete count.
         if (ipfailMessage.isPresent() && sequence > lastSequence) {
             lastSequence = sequence;
-            receive(ipfailMessage.get());
+            handleIpfailMessage(ipfailMessage.get());
         }
     }
 
@@ -184,7 +184,7 @@ public final class Ipfail {
         cancelHandover();
         if (isFromIpfail(message)) {
             peerCount = OptionalInt.empty();
-            recordHigherCount();
+            recordOwnCountIsHigher();
         }
     }
 
@@ -197,11 +197,11 @@ public final class Ipfail {
                                         && text.value().equals(IpfailMessage.CLIENT));
     }
 
-    private void receive(IpfailMessage ipfailMessage) {
+    private void handleIpfailMessage(IpfailMessage ipfailMessage) {
         switch (ipfailMessage) {
             case IpfailMessage.Joined _ -> {
                 discardPeerCount();
-                awaitPeerCount();
+                startWaitForPeerCount();
             }
             case IpfailMessage.Left _ -> {
                 discardPeerCount();
@@ -235,7 +235,7 @@ public final class Ipfail {
         balancedByOwnLoss &= !rose;
         peerCount = OptionalInt.of(reportedCount);
         if (ownCount > reportedCount) {
-            recordHigherCount();
+            recordOwnCountIsHigher();
             // Cancel a pending failback too: the peer is no longer the better node.
             cancelHandover();
             send(new IpfailMessage.YouAreDead());
@@ -252,7 +252,7 @@ public final class Ipfail {
         }
     }
 
-    private void recordHigherCount() {
+    private void recordOwnCountIsHigher() {
         balance = PingBalance.WE_REACH_MORE;
         ownCountWhenHigher = ownCount;
     }
@@ -285,7 +285,7 @@ public final class Ipfail {
     }
 
     private Duration handoverDelay() {
-        Duration usual = policy.timing().keepalives(2);
+        Duration usual = policy.timing().keepaliveIntervals(2);
         boolean peerIsHeartbeat4j = ownership.onlyPeer().map(OnlyPeer::isHeartbeat4j).orElse(true);
         return peerIsHeartbeat4j ? usual : Durations.longer(usual, HEARTBEAT3_DELAY_MIN);
     }
@@ -308,7 +308,7 @@ public final class Ipfail {
             signedOn = true;
             ownCount = pings.reachableCount();
             resendCount = true;
-            awaitPeerCount();
+            startWaitForPeerCount();
             broadcast(new IpfailMessage.Joined());
         }
         if (pings.reachableCount() != ownCount) {
@@ -316,7 +316,7 @@ public final class Ipfail {
             ownCount = pings.reachableCount();
             resendCount = true;
         }
-        sendCount();
+        sendPingCountIfPending();
         if (attemptedHandover.isPresent() && ownership.isHandoverIdle()) {
             scheduledHandover =
                     isAttemptedScopeStillHeld()
@@ -339,7 +339,7 @@ public final class Ipfail {
         if (ownership.ownHoldings().isDisjointFrom(due.scope())) {
             // Keep a handover of all groups pending: groups that fail back here must return.
             scheduledHandover = scheduledHandover.filter(kept -> kept.scope() == Holdings.ALL);
-        } else if (isDeferred(due)) {
+        } else if (isHandoverDeferred(due)) {
             // Retried in each step until nothing holds it back.
             return;
         } else if (ownership
@@ -350,7 +350,7 @@ public final class Ipfail {
         }
     }
 
-    private boolean isDeferred(ScheduledHandover due) {
+    private boolean isHandoverDeferred(ScheduledHandover due) {
         return ownership.isHandoverIdle() && ownership.moveDeferralReason(due.scope()).isPresent();
     }
 
@@ -358,14 +358,14 @@ public final class Ipfail {
         return due.scope() == Holdings.ALL ? MoveReason.PING_NODES : MoveReason.FAILBACK;
     }
 
-    private void sendCount() {
-        if (resendCount && onlyPeer.map(Ipfail::isListening).orElse(false)) {
+    private void sendPingCountIfPending() {
+        if (resendCount && onlyPeer.map(Ipfail::isPeerActive).orElse(false)) {
             resendCount = false;
             send(new IpfailMessage.PingCount(ownCount));
         }
     }
 
-    private static boolean isListening(Peer peer) {
+    private static boolean isPeerActive(Peer peer) {
         return peer.isAlive() && peer.state().equals(Peer.ACTIVE);
     }
 
@@ -376,7 +376,7 @@ public final class Ipfail {
     /** Sends the message to all nodes and to the local handlers. */
     private void broadcast(IpfailMessage ipfailMessage) {
         Message sent =
-                transmitter.sendForScript(
+                transmitter.sendWithExtraFields(
                         ipfailMessage.body(),
                         Optional.empty(),
                         NodeUuid.UNKNOWN,
@@ -389,11 +389,11 @@ public final class Ipfail {
         if (signedOn) {
             signedOn = false;
             broadcast(new IpfailMessage.Left());
-            reset();
+            resetPeerState();
         }
     }
 
-    private void awaitPeerCount() {
+    private void startWaitForPeerCount() {
         failbackFrom = now.plus(handoverDelay()).plus(Durations.multiply(ANSWER_TIME, 2));
     }
 
@@ -404,8 +404,8 @@ public final class Ipfail {
         now = moment;
         if (signedOn
                 && failbackFrom.equals(Moment.NEVER)
-                && onlyPeer.map(Ipfail::isListening).orElse(false)) {
-            awaitPeerCount();
+                && onlyPeer.map(Ipfail::isPeerActive).orElse(false)) {
+            startWaitForPeerCount();
         }
         return new PingLimits(mayFailBack(), mayHandOver());
     }
@@ -432,29 +432,29 @@ public final class Ipfail {
     }
 
     /** Whether the ping nodes hold back no move and cause none. */
-    public boolean isBalanced() {
-        boolean alone = onlyPeer.filter(Ipfail::isListening).isEmpty();
+    public boolean arePingCountsBalanced() {
+        boolean alone = onlyPeer.filter(Ipfail::isPeerActive).isEmpty();
         return !signedOn || alone || (balance == PingBalance.SAME && !balancedByOwnLoss);
     }
 
     /** The ping node counts for status output; empty without ping nodes. */
-    public String describe() {
-        if (pings.count() == 0) {
+    public String describePingStatus() {
+        if (pings.pingNodeCount() == 0) {
             return "";
         }
         return signedOn ? describeCounts() : describeOwnCount();
     }
 
     private String describeCounts() {
-        return describeOwnCount() + "; " + describePeer();
+        return describeOwnCount() + "; " + describePeerCount();
     }
 
     private String describeOwnCount() {
         return "%d of %d ping nodes reachable from this node"
-                .formatted(pings.reachableCount(), pings.count());
+                .formatted(pings.reachableCount(), pings.pingNodeCount());
     }
 
-    private String describePeer() {
+    private String describePeerCount() {
         String name = onlyPeer.map(peer -> peer.name().text()).orElse("no peer");
         if (peerCount.isPresent()) {
             return "%s reaches %d".formatted(name, peerCount.getAsInt());

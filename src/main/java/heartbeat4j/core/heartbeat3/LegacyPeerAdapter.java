@@ -91,7 +91,13 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
                 new Heartbeat3Quirks(policy, peerState, transmitter, reports, resources, outbox);
         this.votes =
                 new LegacyVotes(
-                        policy, resourceSets, resources, peerState, quirks, this::report, now);
+                        policy,
+                        resourceSets,
+                        resources,
+                        peerState,
+                        quirks,
+                        this::sendResourceReport,
+                        now);
         this.cancelledHandover = new CancelledHandover(peerState, transmitter, outbox);
         this.standby = new Standby(votes, cancelledHandover::onCancelled, transmitter, outbox);
         this.handovers =
@@ -119,9 +125,9 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     }
 
     @Override
-    public boolean retire() {
+    public boolean stopForProtocolSwitch() {
         standby.cancel("the ownership protocol has changed");
-        return votingOwnership.retire();
+        return votingOwnership.stopForProtocolSwitch();
     }
 
     // ---- peer state changes ----
@@ -135,7 +141,7 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
         if (standby.mayPeerBeWaiting()) {
             cancelledHandover.onCancelled();
         }
-        cancelExchange("is dead");
+        cancelHandover("is dead");
         quirks.reset();
     }
 
@@ -145,13 +151,13 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
         switch (change) {
             case NONE -> {}
             case FIRST_SEEN, RESTARTED -> {
-                cancelExchange("has restarted");
+                cancelHandover("has restarted");
                 peerState.reset();
                 quirks.onPeerRestarted();
                 cancelledHandover.reset();
             }
             case RETURNED -> {
-                cancelExchange("returned after a partition");
+                cancelHandover("returned after a partition");
                 peerState.reset();
                 quirks.onPeerReturned(now);
                 cancelledHandover.onPeerReturned();
@@ -160,7 +166,7 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
         }
     }
 
-    private void cancelExchange(String peerEvent) {
+    private void cancelHandover(String peerEvent) {
         standby.cancel(peerState.name() + " " + peerEvent);
         votes.reset();
     }
@@ -174,8 +180,8 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     }
 
     private void onPeerGone(String peerEvent) {
-        cancelExchange(peerEvent);
-        peerState.markGone();
+        cancelHandover(peerEvent);
+        peerState.markLeftCluster();
         quirks.reset();
     }
 
@@ -222,7 +228,7 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
             }
             case Body.Retransmit request -> {
                 // Heartbeat 3 treats the report that arrives last as the newest.
-                if (peerState.isHeartbeat3() && transmitter.repeatsReport(request)) {
+                if (peerState.isHeartbeat3() && transmitter.coversResourceReport(request)) {
                     reports.scheduleRepeat(now);
                 }
             }
@@ -270,20 +276,28 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
         // A refusal is not a step: it may overtake the previous step.
         boolean step = request.step() != Step.NOT;
         boolean accepted =
-                step ? peerState.acceptsStep(sequence) : peerState.isForThisGeneration(sequence);
+                step
+                        ? peerState.acceptsHandoverStep(sequence)
+                        : peerState.isForThisGeneration(sequence);
 
         if (accepted) {
             boolean applied =
-                    standby.receive(
-                            now, peerState, message, request, ready, handovers.shouldYield());
+                    standby.handlePeerStep(
+                            now,
+                            peerState,
+                            message,
+                            request,
+                            ready,
+                            handovers.yieldsOnSimultaneousRequest());
             if (step && applied) {
-                peerState.recordStep(sequence);
+                peerState.recordHandoverStep(sequence);
             }
             if (request.step() == Step.ME && applied) {
-                votes.setManualSets(handovers.manualSets(request.scope().swapped(), message));
+                votes.setManuallyMovedSets(
+                        handovers.manuallyMovedSets(request.scope().fromOtherViewpoint(), message));
             }
         } else {
-            standby.rejectStale(peerState, request);
+            standby.rejectStaleRequest(peerState, request);
         }
         if (standby.isMovingGroups()) {
             cancelledHandover.reset();
@@ -297,13 +311,14 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     @Override
     public CommandResult beginHandover(Holdings scope, MoveReason moveReason, String reason) {
         return CommandResult.runUnless(
-                handovers.legacyRefusal(), () -> handovers.begin(now, scope, moveReason, reason));
+                handovers.legacyFailbackRefusal(),
+                () -> handovers.begin(now, scope, moveReason, reason));
     }
 
     @Override
     public CommandResult requestTakeover(String scope) {
         return CommandResult.runUnless(
-                handovers.legacyRefusal(), () -> handovers.requestTakeover(scope));
+                handovers.legacyFailbackRefusal(), () -> handovers.requestTakeover(scope));
     }
 
     @Override
@@ -326,7 +341,7 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
         deferredLeaveReason = Optional.empty();
         standby.cancel("this node is shutting down");
         votingOwnership.beginShutdown(reason);
-        report("shutdown");
+        sendResourceReport("shutdown");
     }
 
     @Override
@@ -345,72 +360,72 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
 
     @Override
     public void evaluate(boolean communicationUp) {
-        if (resourceSets.isPeerConfirmedOff() && !peerState.isAbsent()) {
+        if (resourceSets.isPeerConfirmedOff() && !peerState.isDeadOrShutDown()) {
             onPeerGone("has been fenced");
         }
         if (phase().isStable() && standby.isIdle()) {
-            cancelledHandover.advance();
+            cancelledHandover.advanceIfAcknowledged();
         }
-        boolean joins = !phase().isDecided();
+        boolean joins = !phase().isPastStartup();
         for (int round = 0; round < ROUNDS_MAX; round++) {
-            Progress before = progress();
+            Progress before = progressSnapshot();
             standby.advance(now, peerState);
             quirks.evaluate(now, phase(), ownHoldings()).ifPresent(this::releaseAndRejoin);
             if (!standby.mustDelayShutdown(peerState)) {
                 deferredLeaveReason.ifPresent(this::beginShutdown);
             }
-            votingOwnership.applyLegacyReport(votes.translate(phase(), joins, standby));
+            votingOwnership.applyLegacyReport(votes.synthesizePeerReport(phase(), joins, standby));
             votingOwnership.evaluate(communicationUp);
             if (phase() instanceof Phase.Starting) {
-                join(before.phase());
+                advanceJoin(before.phase());
             }
-            if (isLeaving() || progress().equals(before)) {
+            if (isLeaving() || progressSnapshot().equals(before)) {
                 break;
             }
         }
-        if (isSilent()) {
+        if (areHeartbeatsSuspended()) {
             standby.cancel("this node is releasing all resources");
         }
         handovers.evaluate(now, !peerState.isHeartbeat3() || reports.hasReportedStable());
-        if (shouldReport()) {
+        if (shouldSendResourceReports()) {
             reports.reportChanges(now, ownHoldings(), phase(), standby.isIdle());
         }
     }
 
-    private Progress progress() {
+    private Progress progressSnapshot() {
         return new Progress(phase(), resourceSets.keptSets(), resourceSets.releasingSets());
     }
 
     /** Queries the peer's resources, and becomes stable once none of them is left running here. */
-    private void join(Phase before) {
-        if (peerState.isAbsent()) {
-            phaseTracker.enter(new Phase.Stable(), "no peer is available");
+    private void advanceJoin(Phase before) {
+        if (peerState.isDeadOrShutDown()) {
+            phaseTracker.transitionTo(new Phase.Stable(), "no peer is available");
         } else if (before instanceof Phase.Init) {
-            if (quirks.sendsReports()) {
+            if (quirks.peerExpectsResourceReports()) {
                 transmitter.send(new Body.Starting());
                 peerState.onQuerySent();
             }
         } else if (quirks.usesGroupRequests()) {
-            votes.keepOnly(quirks.initialHoldings(ownHoldings()));
-            phaseTracker.enter(
+            votes.releaseAllExcept(quirks.initialHoldings(ownHoldings()));
+            phaseTracker.transitionTo(
                     new Phase.Stable(),
                     "the peer uses legacy failback and requests groups individually");
         } else if (votes.isReportUsableForJoin()
                 && (resourceSets.releasingSets() == Holdings.NONE
-                        || votes.isBlocked(resourceSets.releasingSets()))) {
+                        || votes.isBlockedByFailedStop(resourceSets.releasingSets()))) {
             if (peerState.holdings().includesForeign()) {
                 outbox.logDecision(
                         INFO,
                         "Local Resource acquisition completed. (none)",
                         peerState.name() + " holds the local groups of this node");
             }
-            phaseTracker.enter(
+            phaseTracker.transitionTo(
                     new Phase.Stable(), peerState.name() + " has reported its resources");
         }
     }
 
     @Override
-    public List<Wait> waits() {
+    public List<Wait> acquisitionWaits() {
         boolean awaitsReport = phase() instanceof Phase.Starting && !votes.isReportUsableForJoin();
         return awaitsReport
                 ? List.of(
@@ -418,7 +433,7 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
                                 Moment.NEVER,
                                 "Groups are not acquired",
                                 peerState.name() + " has not reported its resources"))
-                : votingOwnership.waits();
+                : votingOwnership.acquisitionWaits();
     }
 
     @Override
@@ -427,37 +442,37 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
                 Moment.earlier(
                         votingOwnership.wakeAt(),
                         Moment.earlier(standby.wakeAt(), quirks.wakeAt()));
-        return shouldReport() ? Moment.earlier(wake, reports.wakeAt()) : wake;
+        return shouldSendResourceReports() ? Moment.earlier(wake, reports.wakeAt()) : wake;
     }
 
     // ---- queries ----
 
-    private void report(String info) {
-        if (quirks.sendsReports()) {
-            reports.report(ownHoldings(), phase(), standby.isIdle(), info);
+    private void sendResourceReport(String info) {
+        if (quirks.peerExpectsResourceReports()) {
+            reports.sendHoldingsReport(ownHoldings(), phase(), standby.isIdle(), info);
         }
     }
 
-    private boolean shouldReport() {
-        return phase().joined() && !isLeaving() && quirks.sendsReports();
+    private boolean shouldSendResourceReports() {
+        return phase().joined() && !isLeaving() && quirks.peerExpectsResourceReports();
     }
 
     @Override
     public Body.Status buildHeartbeat(String state, Duration deadtime) {
         Holdings claimed =
-                peerState.isAbsent()
+                peerState.isDeadOrShutDown()
                         ? ownHoldings().minus(resourceSets.withdrawableSets())
                         : ownHoldings();
         return new Body.Status(
                 state,
                 OptionalLong.of(deadtime.toMillis()),
                 /* protocol= */ true,
-                reports.claim(claimed, phase(), standby.isIdle()));
+                reports.buildClaim(claimed, phase(), standby.isIdle()));
     }
 
     @Override
-    public HealthReport healthReport(HealthReport baseReport) {
-        HealthReport own = votingOwnership.healthReport(baseReport);
+    public HealthReport completeHealthReport(HealthReport baseReport) {
+        HealthReport own = votingOwnership.completeHealthReport(baseReport);
         return new HealthReport(
                 own.health(),
                 resourceSets.setsWithFailedStart(),
@@ -472,12 +487,12 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     }
 
     @Override
-    public List<GroupName> incomingGroups() {
+    public List<GroupName> incomingHandoverGroups() {
         return resources.groupNames(standby.incomingSets().minus(ownHoldings()));
     }
 
     @Override
-    public Optional<Holdings> heldBy(Peer peer) {
+    public Optional<Holdings> holdingsOf(Peer peer) {
         return Optional.of(peerState.holdings())
                 .filter(_ -> isMember(peer) && !peer.isDead() && peerState.hasValidReport());
     }
@@ -490,19 +505,21 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     @Override
     public boolean isSettled() {
         boolean peerSettled =
-                peerState.isAbsent()
-                        ? resourceSets.isPeerGone(now)
-                        : (peerState.isReady() && !cancelledHandover.isPending())
-                                || quirks.isSettled();
+                peerState.isDeadOrShutDown()
+                        ? resourceSets.isPeerAssumedStopped(now)
+                        : (peerState.isReadyForHandover() && !cancelledHandover.isPending())
+                                || quirks.areGroupRequestsSettled();
         return phase().isStable()
                 && standby.isIdle()
                 && peerSettled
-                && resources.isSettled(Holdings.ALL);
+                && resources.hasNoPendingWork(Holdings.ALL);
     }
 
     @Override
     public PeerAcknowledgements acknowledgements() {
-        return peerState.isAbsent() ? PeerAcknowledgements.NONE : peerState.acknowledgements();
+        return peerState.isDeadOrShutDown()
+                ? PeerAcknowledgements.NONE
+                : peerState.acknowledgements();
     }
 
     @Override

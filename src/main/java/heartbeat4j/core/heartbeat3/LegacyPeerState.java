@@ -74,12 +74,12 @@ final class LegacyPeerState implements OnlyPeer {
     }
 
     /** Whether the peer has released everything and takes nothing more in its generation. */
-    boolean isGone() {
+    boolean hasLeftCluster() {
         return gone;
     }
 
     /** Whether the peer is dead or has shut down. */
-    boolean isAbsent() {
+    boolean isDeadOrShutDown() {
         return gone || peer.isDead();
     }
 
@@ -89,7 +89,7 @@ final class LegacyPeerState implements OnlyPeer {
     }
 
     @Override
-    public boolean hasReported() {
+    public boolean hasReportedToThisGeneration() {
         return hasValidReport();
     }
 
@@ -110,7 +110,7 @@ final class LegacyPeerState implements OnlyPeer {
     }
 
     /** Whether a Heartbeat 3 peer has sent a report or a query; in legacy mode it never does. */
-    boolean hasNegotiated() {
+    boolean hasSentReportOrQuery() {
         return negotiated;
     }
 
@@ -126,18 +126,18 @@ final class LegacyPeerState implements OnlyPeer {
      * Heartbeat 3 reports a change only once, and that report may be among the missing messages.
      */
     boolean mayReportBeOutdated() {
-        return isHeartbeat3() && peer.window().hasGapAfter(reportSequence);
+        return isHeartbeat3() && peer.receiveWindow().hasGapAfter(reportSequence);
     }
 
     /**
      * If its mach_down ends during a failback, Heartbeat 3 counts the returned groups as its own.
      */
-    boolean miscountsHoldings() {
+    boolean claimsReturnedGroups() {
         return miscounts && holdings.includesForeign();
     }
 
     /** Whether a Heartbeat 3 peer is shutting down but has not finished. */
-    boolean isLeaving() {
+    boolean isShuttingDown() {
         return leaving;
     }
 
@@ -167,8 +167,8 @@ final class LegacyPeerState implements OnlyPeer {
     }
 
     /** Whether the peer can take part in a handover. */
-    boolean isReady() {
-        return !isAbsent() && hasValidReport() && stable;
+    boolean isReadyForHandover() {
+        return !isDeadOrShutDown() && hasValidReport() && stable;
     }
 
     /**
@@ -176,14 +176,14 @@ final class LegacyPeerState implements OnlyPeer {
      * that very message, may have arrived first.
      */
     boolean wasReadyAt(long sequence) {
-        return !isAbsent() && hasValidReport() && (sequence > reportSequence) == stable;
+        return !isDeadOrShutDown() && hasValidReport() && (sequence > reportSequence) == stable;
     }
 
     /**
      * Whether the peer has acknowledged a heartbeat younger than deadtime, and so has not declared
      * this node dead. Heartbeat 3 does not report this and is trusted.
      */
-    boolean acknowledgesUs(Moment now, Duration deadtime) {
+    boolean hasAcknowledgedRecently(Moment now, Duration deadtime) {
         Duration margin = Duration.ofNanos(deadtime.toNanos() / 16);
         return !sendsClaims
                 || (!acknowledgedSentAt.equals(Moment.NEVER)
@@ -219,7 +219,7 @@ final class LegacyPeerState implements OnlyPeer {
 
     /** Records a query; earlier reports of a Heartbeat 3 peer may be obsolete. */
     void onQuerySent() {
-        sequenceAtQuery = peer.window().highest();
+        sequenceAtQuery = peer.receiveWindow().highestSequence();
     }
 
     /** Discards all reports after the peer has restarted or returned. */
@@ -256,7 +256,7 @@ final class LegacyPeerState implements OnlyPeer {
             return;
         }
         reportSequence = sequence;
-        peer.setReceivesUs(now, forThisGeneration);
+        peer.setReceivesOurHeartbeats(now, forThisGeneration);
         if (!forThisGeneration) {
 
             oneWayHoldings = claim.holdings();
@@ -325,12 +325,12 @@ final class LegacyPeerState implements OnlyPeer {
      * Whether to accept a handover step: it is for this generation, and no later step was accepted.
      * Delayed copies from an earlier exchange would otherwise match a later one.
      */
-    boolean acceptsStep(long sequence) {
+    boolean acceptsHandoverStep(long sequence) {
         return isForThisGeneration(sequence) && sequence > lastStepSequence;
     }
 
     /** Records that the step was accepted. */
-    void recordStep(long sequence) {
+    void recordHandoverStep(long sequence) {
         lastStepSequence = Math.max(lastStepSequence, sequence);
     }
 
@@ -354,7 +354,7 @@ final class LegacyPeerState implements OnlyPeer {
         holdings = holdings.plus(scope);
     }
 
-    void markGone() {
+    void markLeftCluster() {
         gone = true;
         stable = false;
         reportReceived = true;
@@ -365,7 +365,7 @@ final class LegacyPeerState implements OnlyPeer {
      * The sets that the peer holds while it has received no heartbeats for the given time. It has
      * then declared this node dead, and only this node can end the dual ownership.
      */
-    Holdings takenWithoutContact(Moment now, Duration timeout) {
-        return peer.isOneWayFor(now, timeout) ? oneWayHoldings : Holdings.NONE;
+    Holdings setsTakenOverOneWayLink(Moment now, Duration timeout) {
+        return peer.hasOneWayLinkFor(now, timeout) ? oneWayHoldings : Holdings.NONE;
     }
 }

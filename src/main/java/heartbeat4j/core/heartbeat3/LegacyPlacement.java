@@ -36,7 +36,7 @@ final class LegacyPlacement extends BundlePlacement {
     }
 
     @Override
-    protected Moment turnAt(Moment now, RequestSchedule requests) {
+    protected Moment earliestRequestAt(Moment now, RequestSchedule requests) {
         return requests.unownedSince();
     }
 

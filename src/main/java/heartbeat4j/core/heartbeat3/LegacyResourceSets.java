@@ -37,12 +37,12 @@ final class LegacyResourceSets {
     }
 
     /** One offer for each set that should move to the peer now. */
-    List<Offer> offers() {
+    List<Offer> handoverOffers() {
         List<Offer> offers = new ArrayList<>();
         for (Candidacy each : sets.candidaciesIn(Holdings.ALL)) {
             Move move = dueMoves.get(each.name());
             if (move != null) {
-                offers.add(new Offer(sets.resourceSet(each), move.reason(), move.detail()));
+                offers.add(new Offer(sets.resourceSetOf(each), move.reason(), move.detail()));
             }
         }
         return offers;
@@ -67,9 +67,9 @@ final class LegacyResourceSets {
         return sets.setsMatching(each -> each.stance() == Stance.RELEASING);
     }
 
-    /** See {@link Candidacy#hasWithdrawableClaim}. */
+    /** See {@link Candidacy#isWithdrawableAfterFailure}. */
     Holdings withdrawableSets() {
-        return sets.setsMatching(Candidacy::hasWithdrawableClaim);
+        return sets.setsMatching(Candidacy::isWithdrawableAfterFailure);
     }
 
     /** The sets in which a group recently failed to start here. */
@@ -79,22 +79,24 @@ final class LegacyResourceSets {
 
     /** The sets for which the peer has the lower health penalty. */
     Holdings setsHealthierOnPeer() {
-        return sets.setsMatching(each -> health.advantage(sets.peer().name(), each.claim()) > 0);
+        return sets.setsMatching(
+                each -> health.penaltyAdvantageOf(sets.onlyPeer().name(), each.claim()) > 0);
     }
 
     /** The sets for which the peer has the higher health penalty. */
     Holdings setsHealthierHere() {
-        return sets.setsMatching(each -> health.advantage(sets.peer().name(), each.claim()) < 0);
+        return sets.setsMatching(
+                each -> health.penaltyAdvantageOf(sets.onlyPeer().name(), each.claim()) < 0);
     }
 
     /** Whether the peer was fenced and no newer generation has been seen. */
     boolean isPeerConfirmedOff() {
-        return sets.peer().isConfirmedOff();
+        return sets.onlyPeer().isConfirmedOff();
     }
 
     /** Whether this node no longer has to wait for the peer to stop anything. */
-    boolean isPeerGone(Moment now) {
-        return sets.peer().isGone(now);
+    boolean isPeerAssumedStopped(Moment now) {
+        return sets.onlyPeer().isGone(now);
     }
 
     /** Releases these sets to a peer that does not wait until they have stopped. */
@@ -104,7 +106,7 @@ final class LegacyResourceSets {
 
     /** Releases these sets to a peer that waits for them; a group that fails to stop is kept. */
     void handOver(Moment now, Holdings scope, String reason) {
-        Handover to = new Handover(sets.peer().name(), /* manual= */ true, Duration.ZERO);
+        Handover to = new Handover(sets.onlyPeer().name(), /* manual= */ true, Duration.ZERO);
         releaseKept(now, scope, Optional.of(to), reason);
     }
 

@@ -87,7 +87,7 @@ final class LegacyVotes implements Standby.OwnershipOps {
     }
 
     /** Marks the sets of the coming handover that must stay here. */
-    void setManualSets(Holdings toStay) {
+    void setManuallyMovedSets(Holdings toStay) {
         manualSets = toStay;
     }
 
@@ -102,7 +102,7 @@ final class LegacyVotes implements Standby.OwnershipOps {
     private boolean isReportCurrent() {
         return stallFree
                 && peerState.hasValidReport()
-                && peerState.acknowledgesUs(now, policy.timing().deadtime())
+                && peerState.hasAcknowledgedRecently(now, policy.timing().deadtime())
                 && peerState.hasAcknowledgedSince(stalledAt);
     }
 
@@ -120,33 +120,34 @@ final class LegacyVotes implements Standby.OwnershipOps {
      *
      * @param joins this node was not stable before this step
      */
-    LegacyPeerReport translate(Phase phase, boolean joins, Standby standby) {
+    LegacyPeerReport synthesizePeerReport(Phase phase, boolean joins, Standby standby) {
         boolean idle = standby.isIdle();
         handedOver = handedOver.minus(resourceSets.keptSets());
-        if (peerState.isAbsent()) {
+        if (peerState.isDeadOrShutDown()) {
             return new LegacyPeerReport(
                     /* acknowledgesUs= */ false,
                     /* ready= */ false,
-                    peerState.isGone(),
+                    peerState.hasLeftCluster(),
                     List.of(),
                     _ -> true);
         }
         if (quirks.usesGroupRequests()) {
-            return translateGroupRequests(phase);
+            return reportFromGroupRequests(phase);
         }
-        if (!(phase.isDecided() ? peerState.hasValidReport() : isReportUsableForJoin())) {
-            return translateWithoutReport(phase);
+        if (!(phase.isPastStartup() ? peerState.hasValidReport() : isReportUsableForJoin())) {
+            return reportForUnknownHoldings(phase);
         }
-        Holdings peerHoldings = peerState.holdings().swapped();
+        Holdings peerHoldings = peerState.holdings().fromOtherViewpoint();
         handedOver = handedOver.minus(peerHoldings);
-        boolean bothStable = phase.isStable() && idle && isReportCurrent() && peerState.isReady();
+        boolean bothStable =
+                phase.isStable() && idle && isReportCurrent() && peerState.isReadyForHandover();
         if (bothStable) {
-            yieldUnstarted();
+            yieldUnstartedLocalSet();
         }
         Holdings free =
                 joins && isReportUsableForJoin()
                         ? resourceSets.keptSets().plus(Holdings.LOCAL)
-                        : orphanedSets(bothStable);
+                        : updateOrphanedSets(bothStable);
         // An unstable heartbeat4j peer may be stopping what a previous daemon left running.
         Stance heldStance =
                 peerState.sendsClaims() && !peerState.isStable() ? Stance.FOUND : Stance.OWNING;
@@ -154,12 +155,13 @@ final class LegacyVotes implements Standby.OwnershipOps {
                 phase.isStable()
                         && isReportCurrent()
                         && (standby.isMovingGroups() || !peerState.mayReportBeOutdated());
-        peerJoined |= peerState.isReady() || !idle;
+        peerJoined |= peerState.isReadyForHandover() || !idle;
         return new LegacyPeerReport(
                 /* acknowledgesUs= */ true,
-                peerJoined && !peerState.isLeaving(),
+                peerJoined && !peerState.isShuttingDown(),
                 /* shutDown= */ false,
-                entries(peerHoldings, heldStance, free.plus(handedOver).minus(peerHoldings)),
+                retryFreeSetsAndBuildEntries(
+                        peerHoldings, heldStance, free.plus(handedOver).minus(peerHoldings)),
                 _ -> mayStart);
     }
 
@@ -167,40 +169,44 @@ final class LegacyVotes implements Standby.OwnershipOps {
      * Without a report, the peer may be running anything. Sets that it holds while it receives no
      * heartbeats from this node count as taken over by it.
      */
-    private LegacyPeerReport translateWithoutReport(Phase phase) {
+    private LegacyPeerReport reportForUnknownHoldings(Phase phase) {
         Holdings taken =
                 peerState
-                        .takenWithoutContact(now, policy.timing().keepalives(Peer.RECONNECT_BEATS))
-                        .swapped();
+                        .setsTakenOverOneWayLink(
+                                now, policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS))
+                        .fromOtherViewpoint();
         boolean heldByBoth = phase.isStable() && !taken.isDisjointFrom(resourceSets.keptSets());
         return new LegacyPeerReport(
                 /* acknowledgesUs= */ false,
                 /* ready= */ false,
                 /* shutDown= */ false,
-                heldByBoth ? entries(taken, Stance.OWNING, Holdings.NONE) : List.of(),
+                heldByBoth
+                        ? retryFreeSetsAndBuildEntries(taken, Stance.OWNING, Holdings.NONE)
+                        : List.of(),
                 _ -> false);
     }
 
     /** Without resource reports, each node owns its local groups and requests them individually. */
-    private LegacyPeerReport translateGroupRequests(Phase phase) {
+    private LegacyPeerReport reportFromGroupRequests(Phase phase) {
         if (!phase.isStable()) {
-            return translateWithoutReport(phase);
+            return reportForUnknownHoldings(phase);
         }
-        keepOnly(quirks.wantedHoldings(resourceSets.keptSets()));
+        releaseAllExcept(quirks.wantedHoldings(resourceSets.keptSets()));
         Holdings peerHoldings =
                 Holdings.FOREIGN.minus(resourceSets.keptSets()).minus(resourceSets.releasingSets());
         boolean known = stallFree && !peerState.isRestartExpected();
-        Set<GroupName> awaited = quirks.awaitedGroups();
+        Set<GroupName> awaited = quirks.groupsAwaitingPeerRelease();
         return new LegacyPeerReport(
                 /* acknowledgesUs= */ true,
                 /* ready= */ true,
                 /* shutDown= */ false,
-                entries(peerHoldings, Stance.OWNING, resourceSets.keptSets().plus(Holdings.LOCAL)),
+                retryFreeSetsAndBuildEntries(
+                        peerHoldings, Stance.OWNING, resourceSets.keptSets().plus(Holdings.LOCAL)),
                 group -> known && !awaited.contains(group));
     }
 
     /** Releases all other sets to the peer, as Heartbeat 1's failback requires. */
-    void keepOnly(Holdings kept) {
+    void releaseAllExcept(Holdings kept) {
         resourceSets.releaseToPeer(
                 now,
                 Holdings.ALL.minus(kept),
@@ -208,11 +214,11 @@ final class LegacyVotes implements Standby.OwnershipOps {
     }
 
     /** Heartbeat 3 never yields what it took from a node that it believed dead. */
-    private void yieldUnstarted() {
+    private void yieldUnstartedLocalSet() {
         if (peerState.isHeartbeat3()
                 && peerState.holdings().includesForeign()
                 && resources.isReleased(Holdings.LOCAL)
-                && resources.firstFailed(Holdings.LOCAL).isEmpty()) {
+                && resources.firstFailedGroup(Holdings.LOCAL).isEmpty()) {
             resourceSets.releaseToPeer(
                     now,
                     Holdings.LOCAL,
@@ -225,7 +231,7 @@ final class LegacyVotes implements Standby.OwnershipOps {
      * The sets that this node may take because the peer will not. A stable peer takes this node's
      * local set only on request, and a stable Heartbeat 3 does not even take its own set.
      */
-    private Holdings orphanedSets(boolean bothStable) {
+    private Holdings updateOrphanedSets(boolean bothStable) {
         boolean lost =
                 bothStable
                         && peerState.isHeartbeat3()
@@ -238,10 +244,10 @@ final class LegacyVotes implements Standby.OwnershipOps {
                         bothStable, lost && now.hasReached(orphanedSince.plus(ORPHAN_TIMEOUT)));
     }
 
-    private List<OwnershipReport.Entry> entries(
+    private List<OwnershipReport.Entry> retryFreeSetsAndBuildEntries(
             Holdings peerHoldings, Stance heldStance, Holdings free) {
         resourceSets.retryFailedStarts(now, free);
-        Holdings failedOnPeer = peerState.peer().health().failedStarts().swapped();
+        Holdings failedOnPeer = peerState.peer().healthReport().failedStarts().fromOtherViewpoint();
         List<OwnershipReport.Entry> entries = new ArrayList<>();
         for (Holdings resourceSet : List.of(Holdings.LOCAL, Holdings.FOREIGN)) {
             Stance notHeldStance =
@@ -285,19 +291,19 @@ final class LegacyVotes implements Standby.OwnershipOps {
     }
 
     @Override
-    public boolean isSettled(Holdings scope) {
+    public boolean hasFinishedAcquiring(Holdings scope) {
         Holdings notAcquired = handedOver.intersect(scope).minus(resourceSets.keptSets());
-        return (notAcquired == Holdings.NONE || isBlocked(notAcquired))
-                && resources.isSettled(scope);
+        return (notAcquired == Holdings.NONE || isBlockedByFailedStop(notAcquired))
+                && resources.hasNoPendingWork(scope);
     }
 
     @Override
-    public boolean isBlocked(Holdings scope) {
-        return resources.firstBlocked(scope).isPresent();
+    public boolean isBlockedByFailedStop(Holdings scope) {
+        return resources.firstBlockedGroup(scope).isPresent();
     }
 
     @Override
-    public void report(String info) {
+    public void reportHoldings(String info) {
         reporter.accept(info);
     }
 }

@@ -62,7 +62,7 @@ final class Reports {
                 phase instanceof Phase.Starting
                         && (!peerState.hasValidReport() || peerState.mayReportBeOutdated());
         if (!isPeerHeartbeat3()) {
-            report(ownHoldings, phase, idle, "");
+            sendHoldingsReport(ownHoldings, phase, idle, "");
             repeatAt = Moment.NEVER;
         } else if (idle && !early) {
             reportToHeartbeat3(now, ownHoldings, phase);
@@ -83,7 +83,7 @@ final class Reports {
             forceNextReport();
             repeatAt = Moment.NEVER;
         }
-        report(ownHoldings, phase, /* idle= */ true, "");
+        sendHoldingsReport(ownHoldings, phase, /* idle= */ true, "");
         if (reportCount != previousReportCount && !repeatDue) {
             scheduleRepeat(now);
         }
@@ -91,7 +91,7 @@ final class Reports {
     }
 
     /** Reports the holdings, unless they are unchanged and {@code info} is empty. */
-    void report(Holdings ownHoldings, Phase phase, boolean idle, String info) {
+    void sendHoldingsReport(Holdings ownHoldings, Phase phase, boolean idle, String info) {
         Holdings reported =
                 info.isEmpty() && isPeerHeartbeat3()
                         ? holdingsForHeartbeat3(ownHoldings, phase)
@@ -104,7 +104,7 @@ final class Reports {
                                         r.holdings() == reported
                                                 && r.stable().equals(Optional.of(stable)))
                         .isPresent();
-        Optional<Body.Claim> claim = claim(ownHoldings, phase, idle);
+        Optional<Body.Claim> claim = buildClaim(ownHoldings, phase, idle);
         if (claim.isEmpty() || (alreadyReported && info.isEmpty())) {
             return;
         }
@@ -126,7 +126,9 @@ final class Reports {
      */
     private Holdings holdingsForHeartbeat3(Holdings ownHoldings, Phase phase) {
         return phase instanceof Phase.Starting
-                ? ownHoldings.plus(resources.heldSets()).minus(peerState.holdings().swapped())
+                ? ownHoldings
+                        .plus(resources.heldSets())
+                        .minus(peerState.holdings().fromOtherViewpoint())
                 : ownHoldings.plus(resources.heldSets());
     }
 
@@ -134,14 +136,15 @@ final class Reports {
      * What this node holds or may still be running. Empty until the resources have been probed;
      * never empty on an active node, which would be mistaken for Heartbeat 3.
      */
-    Optional<Body.Claim> claim(Holdings ownHoldings, Phase phase, boolean idle) {
+    Optional<Body.Claim> buildClaim(Holdings ownHoldings, Phase phase, boolean idle) {
         if (!phase.joined() && !resources.isInitialProbeDone()) {
             return Optional.empty();
         }
         return Optional.of(
                 peerState
                         .peer()
-                        .claim(ownHoldings.plus(resources.heldSets()), phase.isStable() && idle));
+                        .buildOwnClaim(
+                                ownHoldings.plus(resources.heldSets()), phase.isStable() && idle));
     }
 
     /** Valid only while {@link #reportChanges} is being called. */

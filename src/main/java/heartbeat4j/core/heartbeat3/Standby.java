@@ -73,13 +73,13 @@ public final class Standby {
 
         boolean isReleased(Holdings scope);
 
-        boolean isSettled(Holdings scope);
+        boolean hasFinishedAcquiring(Holdings scope);
 
         /** Whether a group in these sets fails to stop, and so cannot be handed over. */
-        boolean isBlocked(Holdings scope);
+        boolean isBlockedByFailedStop(Holdings scope);
 
         /** Reports the current holdings to the peer. */
-        void report(String info);
+        void reportHoldings(String info);
     }
 
     private final OwnershipOps ownership;
@@ -137,23 +137,27 @@ public final class Standby {
 
     void logShutdownDelay() {
         outbox.logDecision(
-                WARN, "Shutdown delayed until current resource activity finishes.", describe());
+                WARN,
+                "Shutdown delayed until current resource activity finishes.",
+                describeState());
     }
 
     /** The sets that the peer has yet to stop before this node takes them. */
     Holdings incomingSets() {
-        return state instanceof State.Agreed current ? current.scope().swapped() : Holdings.NONE;
+        return state instanceof State.Agreed current
+                ? current.scope().fromOtherViewpoint()
+                : Holdings.NONE;
     }
 
-    String describe() {
+    String describeState() {
         return switch (state) {
             case State.Idle _ -> "no handover";
             case State.Asked(Holdings scope, _) -> "asked to release " + scope.word();
             case State.Releasing(Holdings scope, _, _, _) -> "releasing " + scope.word();
             case State.Released(Holdings scope, _, _) -> "released " + scope.word();
             case State.Agreed(Holdings scope, _, _, _) ->
-                    "waiting to take " + scope.swapped().word();
-            case State.Taking(Holdings scope, _) -> "taking " + scope.swapped().word();
+                    "waiting to take " + scope.fromOtherViewpoint().word();
+            case State.Taking(Holdings scope, _) -> "taking " + scope.fromOtherViewpoint().word();
         };
     }
 
@@ -162,20 +166,20 @@ public final class Standby {
      *
      * @param handoverReason the reason for a heartbeat4j peer, see {@link HandoverReason}
      */
-    void begin(
+    void requestHandover(
             Moment now,
             Holdings scope,
             NodeName self,
             String reason,
             Optional<HandoverReason> handoverReason) {
-        enter(new State.Asked(scope, now.plus(ANSWER_LIMIT)));
+        transitionTo(new State.Asked(scope, now.plus(ANSWER_LIMIT)));
         outbox.logDecision(
                 INFO, "%s wants to go standby [%s]".formatted(self, scope.word()), reason);
-        transmitter.sendForScript(
+        transmitter.sendWithExtraFields(
                 new Body.AskResources(scope, Step.ME),
                 Optional.empty(),
                 NodeUuid.UNKNOWN,
-                handoverReason.stream().map(HandoverReason::text).toList());
+                handoverReason.stream().map(HandoverReason::toMessageField).toList());
     }
 
     /**
@@ -186,7 +190,7 @@ public final class Standby {
      * @return false if the peer's request was refused, so an earlier step of the peer may still
      *     arrive
      */
-    boolean receive(
+    boolean handlePeerStep(
             Moment now,
             LegacyPeerState peerState,
             Message message,
@@ -203,7 +207,7 @@ public final class Standby {
             case DONE -> onPeerDone(peerState, sequence, request, mayAgree);
             case NOT -> {
                 if (state instanceof State.Asked) {
-                    close(
+                    endExchange(
                             WARN,
                             "Standby request refused",
                             peerState.name() + " cannot take over now");
@@ -228,12 +232,14 @@ public final class Standby {
                             .formatted(
                                     peerState.name(),
                                     isIdle() ? "Other side is in flux." : "Standby in progress."),
-                    isIdle() ? "one of the two nodes is not stable" : "this node is " + describe());
-            refuse(peerState, scope);
+                    isIdle()
+                            ? "one of the two nodes is not stable"
+                            : "this node is " + describeState());
+            sendRefusal(peerState, scope);
             return false;
         }
         Duration limit = peerState.isHeartbeat3() ? RELEASE_LIMIT : STEP_LIMIT;
-        enter(
+        transitionTo(
                 new State.Agreed(
                         scope,
                         now.plus(limit),
@@ -250,16 +256,16 @@ public final class Standby {
     }
 
     /** Heartbeat 3 knows no refusal; it times out after {@link #ANSWER_LIMIT}. */
-    private void refuse(LegacyPeerState peerState, Holdings scope) {
+    private void sendRefusal(LegacyPeerState peerState, Holdings scope) {
         if (peerState.sendsClaims()) {
             transmitter.sendTo(peerState.peer(), new Body.AskResources(scope, Step.NOT));
         }
     }
 
     /** Refuses a request that is late or for another generation, so that the peer need not wait. */
-    void rejectStale(LegacyPeerState peerState, Body.AskResources request) {
+    void rejectStaleRequest(LegacyPeerState peerState, Body.AskResources request) {
         if (request.step() == Step.ME) {
-            refuse(peerState, request.scope());
+            sendRefusal(peerState, request.scope());
         }
     }
 
@@ -274,10 +280,11 @@ public final class Standby {
         boolean asked = state instanceof State.Asked(Holdings scope, _) && scope == request.scope();
         if (asked || late) {
             Holdings given = ownership.release(request.scope());
-            enter(new State.Releasing(request.scope(), given, now.plus(STEP_LIMIT), sequence));
-            ownership.report("standby");
+            transitionTo(
+                    new State.Releasing(request.scope(), given, now.plus(STEP_LIMIT), sequence));
+            ownership.reportHoldings("standby");
         } else {
-            logIgnored("other", peerState);
+            logIgnoredStep("other", peerState);
         }
     }
 
@@ -291,35 +298,35 @@ public final class Standby {
         boolean late = isIdle() && peerState.isHeartbeat3() && peerState.isReleasing() && mayAgree;
         if (agreed || late) {
             peerState.recordReleased(sequence, scope);
-            enter(new State.Taking(scope, sequence));
+            transitionTo(new State.Taking(scope, sequence));
             outbox.logDecision(
                     INFO,
                     "standby: acquire [%s] resources from %s"
                             .formatted(scope.word(), peerState.name()),
                     "it has stopped them");
-            ownership.take(scope.swapped());
+            ownership.take(scope.fromOtherViewpoint());
         } else if (state instanceof State.Released(Holdings given, _, _) && given == scope) {
-            peerState.recordTaken(sequence, scope.swapped());
-            complete(peerState, scope);
+            peerState.recordTaken(sequence, scope.fromOtherViewpoint());
+            completeHandover(peerState, scope);
         } else if (!isIdle()) {
-            logIgnored("done", peerState);
+            logIgnoredStep("done", peerState);
         }
         // A "done" while idle is normal. A heartbeat4j peer's report may have overtaken it, and
         // Heartbeat 3 repeats it after taking over from a node that shuts down.
     }
 
-    private void complete(LegacyPeerState peerState, Holdings scope) {
-        close(
+    private void completeHandover(LegacyPeerState peerState, Holdings scope) {
+        endExchange(
                 INFO,
                 "Other node completed standby takeover of %s resources.".formatted(scope.word()),
                 peerState.name() + " has started them");
     }
 
-    private void logIgnored(String stepName, LegacyPeerState peerState) {
+    private void logIgnoredStep(String stepName, LegacyPeerState peerState) {
         outbox.log(
                 ERROR,
                 "Ignored standby message '%s' from %s in state %s"
-                        .formatted(stepName, peerState.name(), describe()));
+                        .formatted(stepName, peerState.name(), describeState()));
     }
 
     /** Advances when scripts have finished, and closes an exchange that the peer has abandoned. */
@@ -329,7 +336,7 @@ public final class Standby {
             case State.Asked(_, Moment deadline) -> {
                 if (now.hasReached(deadline)) {
                     unanswered = true;
-                    close(
+                    endExchange(
                             WARN,
                             "No reply to standby request.  Standby request cancelled.",
                             "%s did not respond within %s"
@@ -338,10 +345,10 @@ public final class Standby {
             }
             case State.Releasing releasing -> advanceReleasing(now, peerState, releasing);
             case State.Released(Holdings scope, Moment deadline, long sinceSequence) -> {
-                if (peerState.hasReportedHoldingAfter(sinceSequence, scope.swapped())) {
-                    complete(peerState, scope);
+                if (peerState.hasReportedHoldingAfter(sinceSequence, scope.fromOtherViewpoint())) {
+                    completeHandover(peerState, scope);
                 } else {
-                    closeIfAbandoned(now, peerState, deadline, sinceSequence);
+                    endIfAbandoned(now, peerState, deadline, sinceSequence);
                 }
             }
             case State.Agreed agreed -> advanceAgreed(now, peerState, agreed);
@@ -351,16 +358,16 @@ public final class Standby {
     }
 
     private void advanceTaking(LegacyPeerState peerState, Holdings scope, long sinceSequence) {
-        if (ownership.isSettled(scope.swapped())) {
-            enter(new State.Idle());
+        if (ownership.hasFinishedAcquiring(scope.fromOtherViewpoint())) {
+            transitionTo(new State.Idle());
             if (peerState.isHeartbeat3()) {
                 // Keep Heartbeat 3's message order, or its audit finds groups without an owner.
-                ownership.report("");
+                ownership.reportHoldings("");
             }
             outbox.log(INFO, "Standby resource acquisition done [%s].".formatted(scope.word()));
             transmitter.send(new Body.AskResources(scope, Step.DONE));
         } else if (peerState.hasReportedHoldingAfter(sinceSequence, scope)) {
-            close(
+            endExchange(
                     WARN,
                     "Standby resource acquisition cancelled.",
                     peerState.name() + " declared this node dead and has taken the resources back");
@@ -369,45 +376,48 @@ public final class Standby {
 
     private void advanceAgreed(Moment now, LegacyPeerState peerState, State.Agreed current) {
         if (peerState.isReleasing() && !current.announced()) {
-            enter(
+            transitionTo(
                     new State.Agreed(
                             current.scope(),
                             now.plus(STEP_LIMIT),
                             current.sinceSequence(),
                             /* announced= */ true));
         } else {
-            closeIfAbandoned(now, peerState, current.deadline(), current.sinceSequence());
+            endIfAbandoned(now, peerState, current.deadline(), current.sinceSequence());
         }
     }
 
     private void advanceReleasing(Moment now, LegacyPeerState peerState, State.Releasing current) {
-        if (closeIfAbandoned(now, peerState, current.deadline(), current.sinceSequence())) {
+        if (endIfAbandoned(now, peerState, current.deadline(), current.sinceSequence())) {
             return;
         }
         if (ownership.isReleased(current.scope())) {
-            enter(new State.Released(current.scope(), current.deadline(), current.sinceSequence()));
+            transitionTo(
+                    new State.Released(
+                            current.scope(), current.deadline(), current.sinceSequence()));
             outbox.log(
                     INFO,
                     "Local standby process completed [%s].".formatted(current.scope().word()));
             transmitter.send(new Body.AskResources(current.scope(), Step.DONE));
-        } else if (ownership.isBlocked(current.scope())) {
-            close(ERROR, "Standby request cancelled.", "a resource failed to stop on this node");
+        } else if (ownership.isBlockedByFailedStop(current.scope())) {
+            endExchange(
+                    ERROR, "Standby request cancelled.", "a resource failed to stop on this node");
             ownership.take(current.given());
             onCancel.run();
         }
     }
 
-    private boolean closeIfAbandoned(
+    private boolean endIfAbandoned(
             Moment now, LegacyPeerState peerState, Moment deadline, long sinceSequence) {
         if (now.hasReached(deadline)) {
-            close(WARN, "Standby request cancelled.", "timed out waiting for the peer");
+            endExchange(WARN, "Standby request cancelled.", "timed out waiting for the peer");
             return true;
         }
         if (peerState.sendsClaims()
                 && peerState.hasValidReport()
                 && peerState.isStable()
                 && peerState.reportSequence() > sinceSequence) {
-            close(
+            endExchange(
                     WARN,
                     "Standby request cancelled.",
                     peerState.name() + " has abandoned the handover");
@@ -420,12 +430,12 @@ public final class Standby {
     void cancel(String reason) {
         unanswered = false;
         if (!isIdle()) {
-            close(INFO, "Cancelling pending standby operation", reason);
+            endExchange(INFO, "Cancelling pending standby operation", reason);
         }
     }
 
     /** The only place where the state changes; a late Heartbeat 3 step may enter it halfway. */
-    private void enter(State next) {
+    private void transitionTo(State next) {
         boolean legal =
                 switch (next) {
                     case State.Idle _ -> true;
@@ -443,8 +453,8 @@ public final class Standby {
         unanswered &= !isMovingGroups();
     }
 
-    private void close(Notice.Level level, String line, String reason) {
-        enter(new State.Idle());
+    private void endExchange(Notice.Level level, String line, String reason) {
+        transitionTo(new State.Idle());
         outbox.logDecision(level, line, reason);
     }
 

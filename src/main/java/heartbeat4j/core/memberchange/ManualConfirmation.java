@@ -16,6 +16,6 @@ public final class ManualConfirmation {
                 WARN,
                 "Fencing of node %s confirmed by an operator".formatted(node),
                 "manual confirmation that the node is off");
-        outbox.record(new StateChange.FenceConfirmed(node, /* byOperator= */ true));
+        outbox.recordStateChange(new StateChange.FenceConfirmed(node, /* byOperator= */ true));
     }
 }

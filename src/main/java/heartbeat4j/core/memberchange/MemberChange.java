@@ -87,7 +87,7 @@ public final class MemberChange {
 
     public void setPolicy(Policy changed) {
         policy = changed;
-        changeSequence = transmitter.lastSent() + 1;
+        changeSequence = transmitter.lastSentSequence() + 1;
         acceptedByOperator = false;
         ledger.setPolicy(changed);
         view.setPolicy(changed);
@@ -104,7 +104,7 @@ public final class MemberChange {
      *
      * @return whether the message may be processed
      */
-    public boolean admit(Message message) {
+    public boolean passesShutdownReplayCheck(Message message) {
         if (message.body() instanceof Body.ShutdownDone && view.mayBeReplayed(message.header())) {
             outbox.logDecision(
                     WARN,
@@ -125,21 +125,21 @@ public final class MemberChange {
      */
     public void evaluate(Moment moment, Moment stallFreeSince, LocalState local) {
         now = moment;
-        view.expire(now, stallFreeSince);
-        if (ledger.isChanging() || ledger.hasForeignPeer()) {
-            releaseSilentNodes();
+        view.expireHeartbeats(now, stallFreeSince);
+        if (ledger.isChanging() || ledger.hasOwnerWithOtherSettings()) {
+            markTimedOutNodesSilent();
         }
-        if (!ledger.hasAccepted() && mayAccept()) {
-            ledger.accept();
+        if (!ledger.hasAcceptedConfiguredList() && mayAcceptNewList()) {
+            ledger.acceptConfiguredList();
         }
         boolean agreed =
                 acceptedByOperator
                         || (ledger.isChanging() && local != LocalState.IN_TRANSITION && isAgreed());
-        evictsGroups = agreed && !ledger.configuredList().mayOwn(policy.self());
+        evictsGroups = agreed && !ledger.configuredList().mayOwnGroups(policy.self());
         if (agreed && (!evictsGroups || local == LocalState.IDLE)) {
             complete();
         }
-        publish();
+        persistAndUpdateReport();
     }
 
     /** What {@link #evaluate} needs to know about this node. */
@@ -154,10 +154,10 @@ public final class MemberChange {
      * M5: stops waiting for silent nodes that have timed out. This applies only without any
      * fencing, where a timeout is all that the cluster guarantees.
      */
-    private void releaseSilentNodes() {
+    private void markTimedOutNodesSilent() {
         for (NodeName node : unaccountedNodes()) {
-            if (ledger.trustsSilenceOf(node) && view.hasTimedOut(now, node)) {
-                ledger.record(node, ledger.peerRecord(node).with(Activity.SILENT));
+            if (ledger.isSilenceProofOfStop(node) && view.hasTimedOut(now, node)) {
+                ledger.putPeerRecord(node, ledger.peerRecord(node).withActivity(Activity.SILENT));
             }
         }
     }
@@ -166,9 +166,9 @@ public final class MemberChange {
      * M2: whether enough nodes have the new list for this node to accept it. Until then no node can
      * rely on that list, so an incorrect edit can simply be reverted.
      */
-    private boolean mayAccept() {
+    private boolean mayAcceptNewList() {
         MemberList list = ledger.configuredList();
-        if (ledger.isEmpty()) {
+        if (ledger.hasNoStoredLists()) {
             return !list.quorum()
                     || view.liveHeartbeats().stream()
                             .anyMatch(heartbeat -> !view.hasDifferentSettings(heartbeat));
@@ -176,37 +176,39 @@ public final class MemberChange {
         SortedSet<NodeName> withNewList =
                 selfAndPeersMatching(
                         heartbeat ->
-                                !view.hasDifferentSettings(heartbeat) && knowsOfChange(heartbeat));
+                                !view.hasDifferentSettings(heartbeat)
+                                        && hasAcknowledgedChange(heartbeat));
         return list.quorum() ? list.isMajority(withNewList) : withNewList.size() > 1;
     }
 
     /** M3: nothing runs under the former settings, and nothing can start under them. */
     private boolean isAgreed() {
-        SortedSet<NodeName> agreeing = selfAndPeersMatching(this::agrees);
+        SortedSet<NodeName> agreeing = selfAndPeersMatching(this::hasPeerAgreed);
         return view.liveHeartbeats().stream().noneMatch(this::isDifferingMember)
-                && ledger.nodes().stream()
+                && ledger.trackedNodes().stream()
                         .allMatch(
                                 it ->
                                         agreeing.contains(it)
                                                 || !ledger.peerRecord(it).activity().mayRunGroups())
-                && ledger.formerLists().stream().allMatch(list -> isRetired(list, agreeing))
-                && (ledger.formerLists().isEmpty() || hasNewMajority());
+                && ledger.formerLists().stream()
+                        .allMatch(list -> isFormerListRetired(list, agreeing))
+                && (ledger.formerLists().isEmpty() || hasMajorityOfNewList());
     }
 
     /** The running groups need the votes of the new list from the moment it is in force. */
-    private boolean hasNewMajority() {
+    private boolean hasMajorityOfNewList() {
         MemberList list = ledger.configuredList();
         return !list.quorum()
                 || list.isMajority(
                         selfAndPeersMatching(
-                                heartbeat -> agrees(heartbeat) && heartbeat.hasJoined()));
+                                heartbeat -> hasPeerAgreed(heartbeat) && heartbeat.hasJoined()));
     }
 
     /**
      * Whether no group can start under the former list any more. Without quorum, any single node of
      * the list could start one, so all must have agreed or be removed and silent.
      */
-    private boolean isRetired(MemberList former, SortedSet<NodeName> agreeing) {
+    private boolean isFormerListRetired(MemberList former, SortedSet<NodeName> agreeing) {
         if (former.quorum()) {
             return former.isMajority(agreeing);
         }
@@ -222,10 +224,10 @@ public final class MemberChange {
      * Whether the peer has accepted the same settings, and waits for no node that lacks them. The
      * peer may have voted for a node that this one considers idle.
      */
-    private boolean agrees(MemberHeartbeat heartbeat) {
+    private boolean hasPeerAgreed(MemberHeartbeat heartbeat) {
         return !view.hasDifferentSettings(heartbeat)
-                && knowsOfChange(heartbeat)
-                && heartbeat.stage() != Stage.PROPOSED
+                && hasAcknowledgedChange(heartbeat)
+                && heartbeat.changeStage() != Stage.PROPOSED
                 && heartbeat.unaccountedNodes().stream().allMatch(this::hasSameSettings);
     }
 
@@ -233,14 +235,14 @@ public final class MemberChange {
      * Whether the peer has acknowledged a recent heartbeat with the present settings. This is
      * assumed for Heartbeat 3 and earlier releases, which send no member report.
      */
-    private boolean knowsOfChange(MemberHeartbeat heartbeat) {
-        return heartbeat.report().isEmpty()
+    private boolean hasAcknowledgedChange(MemberHeartbeat heartbeat) {
+        return heartbeat.memberReport().isEmpty()
                 || (view.acknowledgedSequence(heartbeat) >= changeSequence
-                        && isRecent(view.acknowledgedAt(heartbeat)));
+                        && isWithinHoldTime(view.acknowledgedAt(heartbeat)));
     }
 
-    private boolean isRecent(Moment sentAt) {
-        return !now.hasReached(sentAt.plus(policy.tiebreakHold()));
+    private boolean isWithinHoldTime(Moment sentAt) {
+        return !now.hasReached(sentAt.plus(policy.voteHoldTime()));
     }
 
     private boolean hasSameSettings(NodeName node) {
@@ -268,7 +270,7 @@ public final class MemberChange {
                         ? "an operator has accepted them without the agreement of the other nodes"
                         : "the other nodes have agreed or run nothing";
         acceptedByOperator = false;
-        ledger.complete();
+        ledger.completeChange();
         view.setPolicy(policy);
         evictsGroups = false;
         outbox.logDecision(
@@ -278,8 +280,8 @@ public final class MemberChange {
     }
 
     /** Stores what the next heartbeat promises, and prepares that heartbeat. */
-    private void publish() {
-        ledger.store(outbox);
+    private void persistAndUpdateReport() {
+        ledger.persistIfModified(outbox);
         report = buildReport();
         // Right after a reload of the nodes, every peer is still silent for this generation.
         if (view.hasListenedLongEnough(now)) {
@@ -288,7 +290,7 @@ public final class MemberChange {
     }
 
     private void logObstacles() {
-        List<MemberObstacle> obstacles = obstacles();
+        List<MemberObstacle> obstacles = startObstacles();
         for (MemberObstacle obstacle : obstacles) {
             if (!loggedObstacles.contains(obstacle)) {
                 String remedy =
@@ -307,7 +309,7 @@ public final class MemberChange {
     }
 
     private MemberReport buildReport() {
-        if (!isUnsettled()) {
+        if (!hasChangeOrMismatch()) {
             boolean same = report.stage() == Stage.SETTLED && report.echoes().isEmpty();
             return same && report.members().equals(ledger.configuredList())
                     ? report
@@ -321,9 +323,9 @@ public final class MemberChange {
         }
         return new MemberReport(
                 ledger.configuredList(),
-                stage(),
+                stageToReport(),
                 unaccountedNodes(),
-                view.liveHeartbeats().stream().map(MemberHeartbeat::echo).toList(),
+                view.liveHeartbeats().stream().map(MemberHeartbeat::toEcho).toList(),
                 stopped);
     }
 
@@ -331,18 +333,18 @@ public final class MemberChange {
      * The stage that this node reports. It does not repeat a difference that only a peer reports,
      * or two nodes would block each other's starts forever.
      */
-    private Stage stage() {
+    private Stage stageToReport() {
         if (ledger.isChanging()) {
-            return ledger.hasAccepted() ? Stage.ACCEPTED : Stage.PROPOSED;
+            return ledger.hasAcceptedConfiguredList() ? Stage.ACCEPTED : Stage.PROPOSED;
         }
         boolean holding =
-                knowsUnprotectedNode()
+                mayAnyNodeBypassVotes()
                         || view.liveHeartbeats().stream().anyMatch(this::isDifferingMember);
         return holding ? Stage.HOLDING : Stage.SETTLED;
     }
 
     private SortedSet<NodeName> unaccountedNodes() {
-        SortedSet<NodeName> nodes = ledger.nodes();
+        SortedSet<NodeName> nodes = ledger.trackedNodes();
         nodes.removeIf(node -> !isUnaccounted(node));
         return nodes;
     }
@@ -359,12 +361,13 @@ public final class MemberChange {
     public void onMemberReleased(NodeName node) {
         PeerRecord known = ledger.peerRecord(node);
         if (known.activity() == Activity.ACTIVE && !ledger.isChanging()) {
-            ledger.record(node, known.with(Activity.IDLE));
+            ledger.putPeerRecord(node, known.withActivity(Activity.IDLE));
         }
     }
 
     /** Adds the generations of the unaccounted nodes: fencing an earlier one proves nothing. */
-    public SortedMap<NodeName, Generation> withUnaccounted(SortedMap<NodeName, Generation> known) {
+    public SortedMap<NodeName, Generation> withUnaccountedGenerations(
+            SortedMap<NodeName, Generation> known) {
         SortedMap<NodeName, Generation> generations = new TreeMap<>(known);
         unaccountedNodes()
                 .forEach(
@@ -384,8 +387,8 @@ public final class MemberChange {
     }
 
     /** Applies an operator's confirmation that a removed node is off. */
-    public CommandResult confirmRemovedNode(NodeName node) {
-        if (view.liveHeartbeat(node).filter(it -> isRecent(it.receivedAt())).isPresent()) {
+    public CommandResult confirmRemovedNodeOff(NodeName node) {
+        if (view.liveHeartbeat(node).filter(it -> isWithinHoldTime(it.receivedAt())).isPresent()) {
             return CommandResult.refused(
                     "%s is still sending heartbeats; stop heartbeat there".formatted(node));
         }
@@ -396,7 +399,9 @@ public final class MemberChange {
 
     /** Discards the stored lists and stops waiting for silent nodes. */
     public CommandResult acceptByOperator() {
-        if (!ledger.isChanging() && !ledger.hasForeignPeer() && ledger.omittingPeers().isEmpty()) {
+        if (!ledger.isChanging()
+                && !ledger.hasOwnerWithOtherSettings()
+                && ledger.peersOmittingThisNode().isEmpty()) {
             return CommandResult.refused(
                     "this node remembers no other cluster settings than those in ha.cf");
         }
@@ -410,8 +415,11 @@ public final class MemberChange {
         }
         unaccountedNodes().stream()
                 .filter(node -> view.liveHeartbeat(node).isEmpty())
-                .forEach(node -> ledger.record(node, ledger.peerRecord(node).with(Activity.IDLE)));
-        List.copyOf(ledger.omittingPeers()).forEach(ledger::removeOmittingPeer);
+                .forEach(
+                        node ->
+                                ledger.putPeerRecord(
+                                        node, ledger.peerRecord(node).withActivity(Activity.IDLE)));
+        List.copyOf(ledger.peersOmittingThisNode()).forEach(ledger::removeOmittingPeer);
         acceptedByOperator = true;
         return CommandResult.accepted();
     }
@@ -419,8 +427,8 @@ public final class MemberChange {
     // ---- queries ----
 
     /** Whether a later generation of the peer is on record than the one that is being received. */
-    public boolean isSuperseded(Peer peer) {
-        return view.isSuperseded(peer.name(), peer.generation());
+    public boolean isGenerationSuperseded(Peer peer) {
+        return view.isGenerationSuperseded(peer.name(), peer.generation());
     }
 
     /** Whether ha.cf differs from the settings that are in force. */
@@ -428,19 +436,19 @@ public final class MemberChange {
         return ledger.isChanging();
     }
 
-    private boolean isUnsettled() {
-        return ledger.isChanging() || knowsUnprotectedNode() || view.hasUnsettledMember();
+    private boolean hasChangeOrMismatch() {
+        return ledger.isChanging() || mayAnyNodeBypassVotes() || view.hasMemberWithMismatch();
     }
 
     /** M1, M6 and M7: whether some node may run groups without regard to this node's votes. */
-    private boolean knowsUnprotectedNode() {
-        return ledger.hasForeignPeer()
+    private boolean mayAnyNodeBypassVotes() {
+        return ledger.hasOwnerWithOtherSettings()
                 || !view.unlistedOwners().isEmpty()
-                || !ledger.omittingPeers().isEmpty();
+                || !ledger.peersOmittingThisNode().isEmpty();
     }
 
     /** Whether a live node that ha.cf does not list reports running groups. */
-    public boolean hasRemovedOwner() {
+    public boolean isRemovedNodeRunningGroups() {
         return report.stage() != Stage.SETTLED
                 && (!view.unlistedOwners().isEmpty()
                         || view.liveHeartbeats().stream()
@@ -452,12 +460,13 @@ public final class MemberChange {
 
     /**
      * M1: whether no group may start. The block lasts until the last backing (see {@link
-     * #supportedAt}) has expired, because backing lets a group continue without an election.
+     * #majoritySupportedAt}) has expired, because backing lets a group continue without an
+     * election.
      */
     public boolean blocksStarts() {
         return report.stage() != Stage.SETTLED
-                || view.hasUnsettledMember()
-                || isRecent(view.lastBackedAt());
+                || view.hasMemberWithMismatch()
+                || isWithinHoldTime(view.lastBackedAt());
     }
 
     /** Whether the node may run groups that neither votes nor this node's settings protect. */
@@ -468,16 +477,16 @@ public final class MemberChange {
     }
 
     /** Whether that live node's ha.cf no longer lists this node, so that it ignores its claims. */
-    public boolean isIgnoredBy(NodeName node) {
-        return view.liveHeartbeat(node).filter(it -> it.omits(policy.self())).isPresent();
+    public boolean isOmittedBy(NodeName node) {
+        return view.liveHeartbeat(node).filter(it -> it.omitsMember(policy.self())).isPresent();
     }
 
     /** While starts are held, the node's newest heartbeat, unless it may be a replay. */
-    public Optional<MemberHeartbeat> currentHeartbeat(NodeName node) {
-        return view.liveHeartbeat(node).filter(it -> blocksStarts() && view.isCurrent(it));
+    public Optional<MemberHeartbeat> heartbeatWhileStartsBlocked(NodeName node) {
+        return view.liveHeartbeat(node).filter(it -> blocksStarts() && view.isHeartbeatCurrent(it));
     }
 
-    public boolean evictsGroups() {
+    public boolean mustReleaseAllGroups() {
         return evictsGroups;
     }
 
@@ -488,13 +497,13 @@ public final class MemberChange {
      * @param votedAt the same for the ordinary vote of one peer
      * @return {@link Moment#NEVER} if no list needs a majority
      */
-    public Moment supportedAt(Function<NodeName, Moment> votedAt) {
+    public Moment majoritySupportedAt(Function<NodeName, Moment> votedAt) {
         return majorityAnsweredAt(node -> Moment.later(view.backedAt(node), votedAt.apply(node)));
     }
 
     private Moment majorityAnsweredAt(Function<NodeName, Moment> answeredAt) {
         Moment oldest = Moment.NEVER;
-        for (MemberList list : ledger.lists()) {
+        for (MemberList list : ledger.effectiveLists()) {
             if (list.quorum()) {
                 List<Moment> answers =
                         list.nodes().stream()
@@ -505,19 +514,22 @@ public final class MemberChange {
                                                         : answeredAt.apply(node))
                                 .sorted(Collections.reverseOrder())
                                 .toList();
-                oldest = Moment.earlier(oldest, answers.get(list.majority() - 1));
+                oldest = Moment.earlier(oldest, answers.get(list.majoritySize() - 1));
             }
         }
         return oldest;
     }
 
-    /** Whether running groups may rely on {@link #supportedAt} instead of ordinary votes alone. */
+    /**
+     * Whether running groups may rely on {@link #majoritySupportedAt} instead of ordinary votes
+     * alone.
+     */
     public boolean reliesOnBacking() {
-        return ledger.isChanging() || isRecent(view.lastBackedAt());
+        return ledger.isChanging() || isWithinHoldTime(view.lastBackedAt());
     }
 
     /** Whether the peer is silent, and last reported groups under other or changing settings. */
-    public boolean isSilentForeignOwner(NodeName peer) {
+    public boolean isSilentMismatchedOwner(NodeName peer) {
         return view.liveHeartbeat(peer).isEmpty()
                 && ledger.peerRecord(peer).activity() == Activity.FOREIGN;
     }
@@ -528,7 +540,7 @@ public final class MemberChange {
      */
     public boolean mayFence(NodeName node) {
         if (node.equals(policy.self()) && ledger.isChanging()) {
-            return isRecent(
+            return isWithinHoldTime(
                     majorityAnsweredAt(
                             peer ->
                                     view.liveHeartbeat(peer)
@@ -537,15 +549,16 @@ public final class MemberChange {
         }
         Predicate<MemberHeartbeat> changing =
                 heartbeat ->
-                        heartbeat.stage().isChanging() && !ledger.isRemoved(heartbeat.sender());
-        return !isUnsettled()
+                        heartbeat.changeStage().isChanging()
+                                && !ledger.isRemoved(heartbeat.sender());
+        return !hasChangeOrMismatch()
                 || view.liveHeartbeat(node).filter(changing).isPresent()
                 || (!ledger.isChanging() && view.liveHeartbeats().stream().noneMatch(changing));
     }
 
     /** M4: a live node that would stop its groups if this node fell silent during the change. */
-    public Optional<NodeName> findDependentOwner() {
-        if (!isUnsettled()) {
+    public Optional<NodeName> findOwnerNeedingOwnVote() {
+        if (!hasChangeOrMismatch()) {
             return Optional.empty();
         }
         List<NodeName> others =
@@ -555,33 +568,33 @@ public final class MemberChange {
                 .map(MemberHeartbeat::sender)
                 .filter(
                         owner ->
-                                ledger.lists().stream()
+                                ledger.effectiveLists().stream()
                                         .anyMatch(
                                                 list ->
                                                         list.quorum()
-                                                                && list.mayOwn(owner)
+                                                                && list.mayOwnGroups(owner)
                                                                 && !list.isMajority(others)))
                 .findFirst();
     }
 
     /** The member report for this node's next heartbeat. */
-    public MemberReport report() {
+    public MemberReport memberReport() {
         return report;
     }
 
     /** Why no group starts, for operators; empty while all nodes agree. */
-    public List<MemberObstacle> obstacles() {
-        return isUnsettled()
+    public List<MemberObstacle> startObstacles() {
+        return hasChangeOrMismatch()
                 ? new MemberObstacles(policy.self(), ledger, view)
-                        .list(unaccountedNodes(), selfAndPeersMatching(this::agrees))
+                        .list(unaccountedNodes(), selfAndPeersMatching(this::hasPeerAgreed))
                 : List.of();
     }
 
     public Moment wakeAt() {
-        Moment wake = isUnsettled() ? view.wakeAt(now) : Moment.NEVER;
+        Moment wake = hasChangeOrMismatch() ? view.wakeAt(now) : Moment.NEVER;
         Moment backedAt = view.lastBackedAt();
-        return isRecent(backedAt)
-                ? Moment.earlier(wake, backedAt.plus(policy.tiebreakHold()))
+        return isWithinHoldTime(backedAt)
+                ? Moment.earlier(wake, backedAt.plus(policy.voteHoldTime()))
                 : wake;
     }
 }

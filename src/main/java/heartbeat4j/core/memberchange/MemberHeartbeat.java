@@ -35,16 +35,17 @@ public record MemberHeartbeat(
         Moment firstReceivedAt,
         Body.Status status) {
     /** Absent from Heartbeat 3 and from releases up to 4.1.0. */
-    Optional<MemberReport> report() {
+    Optional<MemberReport> memberReport() {
         return status.members();
     }
 
-    Stage stage() {
-        return report().map(MemberReport::stage).orElse(Stage.SETTLED);
+    Stage changeStage() {
+        return memberReport().map(MemberReport::stage).orElse(Stage.SETTLED);
     }
 
     Set<NodeName> unaccountedNodes() {
-        return report().<Set<NodeName>>map(MemberReport::unaccounted)
+        return memberReport()
+                .<Set<NodeName>>map(MemberReport::unaccounted)
                 .orElse(Collections.emptySet());
     }
 
@@ -59,7 +60,7 @@ public record MemberHeartbeat(
         };
     }
 
-    boolean isGuarded() {
+    boolean hasAnyFencing() {
         return hasProtection(Protection.FENCE_DEVICE) || hasProtection(Protection.SELF_FENCE);
     }
 
@@ -67,8 +68,8 @@ public record MemberHeartbeat(
     boolean mayHoldGroups() {
         if (status.ownership().isEmpty()) {
             // A witness that has completed its change of role has stopped everything.
-            return stage().isChanging()
-                    || report().map(it -> it.members().mayOwn(sender)).orElse(true);
+            return changeStage().isChanging()
+                    || memberReport().map(it -> it.members().mayOwnGroups(sender)).orElse(true);
         }
         return status.admin().filter(AdminReport::hasUnprobedTargets).isPresent()
                 || status.files().held().filter(held -> !held.runs().isEmpty()).isPresent()
@@ -76,7 +77,7 @@ public record MemberHeartbeat(
     }
 
     boolean reportsRunningGroups() {
-        return reportsStance(Stance::mayRun);
+        return reportsStance(Stance::mayBeRunning);
     }
 
     /** Whether the sender owns a group, and has none that it has merely found running. */
@@ -103,13 +104,13 @@ public record MemberHeartbeat(
     }
 
     /** Whether the sender reports an ha.cf that does not list the node. */
-    public boolean omits(NodeName node) {
-        return report().filter(it -> it.omits(node)).isPresent();
+    public boolean omitsMember(NodeName node) {
+        return memberReport().filter(it -> it.omitsMember(node)).isPresent();
     }
 
     /** False for Heartbeat 3, whose heartbeats name no generation of a peer. */
     boolean canAcknowledge() {
-        return report().isPresent()
+        return memberReport().isPresent()
                 || status.reception().isPresent()
                 || status.ownership().isPresent()
                 || status.claim().isPresent();
@@ -119,7 +120,7 @@ public record MemberHeartbeat(
     boolean acknowledges(NodeName node, Generation ofGeneration) {
         return acknowledgedSequence(node, ofGeneration) > 0
                 || (status.ownership().isEmpty()
-                        && !omits(node)
+                        && !omitsMember(node)
                         && status.claim()
                                 .filter(it -> it.heard().equals(ofGeneration))
                                 .isPresent());
@@ -128,7 +129,7 @@ public record MemberHeartbeat(
     /** The newest heartbeat of that generation of a node that the sender has received, or 0. */
     long acknowledgedSequence(NodeName node, Generation ofGeneration) {
         return Stream.concat(
-                        report().stream().flatMap(it -> it.echoes().stream()),
+                        memberReport().stream().flatMap(it -> it.echoes().stream()),
                         status.ownership().stream().flatMap(it -> it.echoes().stream()))
                 .filter(echo -> echo.node().equals(node) && echo.generation().equals(ofGeneration))
                 .mapToLong(OwnershipReport.Echo::beat)
@@ -149,7 +150,7 @@ public record MemberHeartbeat(
         return order > 0 || (order == 0 && otherSequence > sequence);
     }
 
-    OwnershipReport.Echo echo() {
+    OwnershipReport.Echo toEcho() {
         return new OwnershipReport.Echo(sender, generation, sequence);
     }
 }

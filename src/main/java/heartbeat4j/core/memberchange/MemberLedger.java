@@ -37,10 +37,12 @@ final class MemberLedger {
     private MemberList configured;
     private SortedSet<Protection> configuredProtections;
 
-    /** Derived from the fields above by {@link #updateChanging}, because every step needs it. */
+    /**
+     * Derived from the fields above by {@link #updateChangingFlag}, because every step needs it.
+     */
     private boolean changing;
 
-    /** What has been modified since the last {@link #store}. */
+    /** What has been modified since the last {@link #persistIfModified}. */
     private Unstored unstored = Unstored.NOTHING;
 
     private enum Unstored {
@@ -66,7 +68,7 @@ final class MemberLedger {
             protections.addAll(state.protections());
             peers.putAll(state.peers());
             omittingPeers.addAll(state.omittingPeers());
-            updateChanging();
+            updateChangingFlag();
         }
     }
 
@@ -77,17 +79,17 @@ final class MemberLedger {
         if (protections.addAll(configuredProtections)) {
             markModified(Unstored.KNOWLEDGE);
         }
-        updateChanging();
+        updateChangingFlag();
         // M5: once fencing is configured, a timeout no longer proves that a node has stopped,
         // because it may only be hung.
-        for (NodeName node : nodes()) {
-            if (peerRecord(node).activity() == Activity.SILENT && !trustsSilenceOf(node)) {
-                record(node, peerRecord(node).with(Activity.FOREIGN));
+        for (NodeName node : trackedNodes()) {
+            if (peerRecord(node).activity() == Activity.SILENT && !isSilenceProofOfStop(node)) {
+                putPeerRecord(node, peerRecord(node).withActivity(Activity.FOREIGN));
             }
         }
     }
 
-    private void updateChanging() {
+    private void updateChangingFlag() {
         changing =
                 !lists.isEmpty()
                         && (!lists.equals(List.of(configured)) || !droppedProtections().isEmpty());
@@ -101,7 +103,7 @@ final class MemberLedger {
     }
 
     /** The lists under which groups may be started, here or on other nodes. */
-    List<MemberList> lists() {
+    List<MemberList> effectiveLists() {
         return lists.isEmpty() ? List.of(configured) : Collections.unmodifiableList(lists);
     }
 
@@ -113,7 +115,8 @@ final class MemberLedger {
     /** The protections that were removed from ha.cf. Those of a witness protect no group. */
     SortedSet<Protection> droppedProtections() {
         SortedSet<Protection> dropped = new TreeSet<>(protections);
-        dropped.removeIf(it -> configuredProtections.contains(it) || !configured.mayOwn(self));
+        dropped.removeIf(
+                it -> configuredProtections.contains(it) || !configured.mayOwnGroups(self));
         return dropped;
     }
 
@@ -123,29 +126,29 @@ final class MemberLedger {
     }
 
     /** Whether this node has never taken part in a cluster, so that it has nothing to leave. */
-    boolean isEmpty() {
+    boolean hasNoStoredLists() {
         return lists.isEmpty();
     }
 
-    boolean hasAccepted() {
+    boolean hasAcceptedConfiguredList() {
         return lists.contains(configured);
     }
 
     /** Records that the list in ha.cf may come into force. */
-    void accept() {
-        if (!hasAccepted() && lists.size() < LISTS_MAX) {
+    void acceptConfiguredList() {
+        if (!hasAcceptedConfiguredList() && lists.size() < LISTS_MAX) {
             markModified(lists.isEmpty() ? Unstored.KNOWLEDGE : Unstored.PROMISE);
             lists.add(configured);
-            updateChanging();
+            updateChangingFlag();
         }
     }
 
     /** Leaves only the settings in ha.cf in force. */
-    void complete() {
+    void completeChange() {
         lists.clear();
         lists.add(configured);
         protections.retainAll(configuredProtections);
-        omittingPeers.removeIf(node -> !needsListingBy(node));
+        omittingPeers.removeIf(node -> !mustBeListedBy(node));
         // A member that has missed the change will ask whether the removed nodes have stopped.
         peers.entrySet().removeIf(it -> isRemoved(it.getKey()) && !isStopped(it.getValue()));
         peers.entrySet().stream()
@@ -156,7 +159,7 @@ final class MemberLedger {
                 .toList()
                 .forEach(node -> peers.remove(node));
         markModified(Unstored.PROMISE);
-        updateChanging();
+        updateChangingFlag();
     }
 
     // ---- the peers ----
@@ -174,7 +177,7 @@ final class MemberLedger {
     }
 
     /** All nodes that this ledger {@link #tracks}. */
-    SortedSet<NodeName> nodes() {
+    SortedSet<NodeName> trackedNodes() {
         SortedSet<NodeName> nodes = new TreeSet<>(configured.nodes());
         lists.forEach(list -> nodes.addAll(list.nodes()));
         nodes.addAll(peers.keySet());
@@ -194,12 +197,12 @@ final class MemberLedger {
         // A node that is only being added has had no part in the cluster yet.
         boolean mayOwn =
                 (formerLists().isEmpty() ? lists : formerLists())
-                        .stream().anyMatch(list -> list.mayOwn(node));
+                        .stream().anyMatch(list -> list.mayOwnGroups(node));
         return new PeerRecord(
                 mayOwn ? Activity.ACTIVE : Activity.IDLE, Generation.UNKNOWN, /* guarded= */ false);
     }
 
-    void record(NodeName node, PeerRecord changed) {
+    void putPeerRecord(NodeName node, PeerRecord changed) {
         boolean wasIdle = !peerRecord(node).activity().mayRunGroups();
         if (!changed.equals(peers.put(node, changed))) {
             // After a power cut, a stale idle record would let a change complete while the node
@@ -212,12 +215,12 @@ final class MemberLedger {
     }
 
     /** See {@link MemberState#omittingPeers}. */
-    SortedSet<NodeName> omittingPeers() {
+    SortedSet<NodeName> peersOmittingThisNode() {
         return Collections.unmodifiableSortedSet(omittingPeers);
     }
 
     void addOmittingPeer(NodeName node) {
-        if (needsListingBy(node) && omittingPeers.add(node)) {
+        if (mustBeListedBy(node) && omittingPeers.add(node)) {
             markModified(Unstored.PROMISE);
         }
     }
@@ -229,11 +232,11 @@ final class MemberLedger {
     }
 
     /** With quorum, a node that was removed finds no majority; see rule M3. */
-    private boolean needsListingBy(NodeName node) {
+    private boolean mustBeListedBy(NodeName node) {
         return !configured.quorum() && !isRemoved(node);
     }
 
-    boolean hasForeignPeer() {
+    boolean hasOwnerWithOtherSettings() {
         for (PeerRecord peer : peers.values()) {
             if (peer.activity() == Activity.FOREIGN) {
                 return true;
@@ -243,7 +246,7 @@ final class MemberLedger {
     }
 
     /** Whether silence can prove that the node runs nothing, as it does without any fencing. */
-    boolean trustsSilenceOf(NodeName node) {
+    boolean isSilenceProofOfStop(NodeName node) {
         return protections.isEmpty() && !peerRecord(node).guarded();
     }
 
@@ -265,9 +268,9 @@ final class MemberLedger {
     }
 
     /** Stores any modification; call before the next heartbeat is sent. */
-    void store(Outbox outbox) {
+    void persistIfModified(Outbox outbox) {
         if (unstored != Unstored.NOTHING) {
-            outbox.addBeforeEnd(
+            outbox.addBeforeExitOrRejoin(
                     new Action.StoreMembers(
                             new MemberState(lists, protections, peers, omittingPeers),
                             unstored == Unstored.PROMISE));

@@ -23,27 +23,27 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
      */
     List<MemberObstacle> list(SortedSet<NodeName> unaccounted, SortedSet<NodeName> agreeing) {
         List<MemberObstacle> obstacles = new ArrayList<>();
-        for (NodeName node : ledger.nodes()) {
+        for (NodeName node : ledger.trackedNodes()) {
             obstacleOf(node, unaccounted.contains(node)).ifPresent(obstacles::add);
         }
-        view.unlistedOwners().forEach(node -> obstacles.add(removedButAlive(node)));
+        view.unlistedOwners().forEach(node -> obstacles.add(removedNodeObstacle(node)));
         if (obstacles.isEmpty()) {
             view.liveHeartbeats().stream()
                     .filter(
                             heartbeat ->
                                     !ledger.isRemoved(heartbeat.sender())
                                             && blocksStarts(heartbeat))
-                    .forEach(heartbeat -> obstacles.add(blockedByPeer(heartbeat)));
+                    .forEach(heartbeat -> obstacles.add(blockingPeerObstacle(heartbeat)));
         }
         if (obstacles.isEmpty() && ledger.isChanging()) {
-            obstacles.add(pendingChange(agreeing));
+            obstacles.add(pendingChangeObstacle(agreeing));
         }
         return obstacles;
     }
 
     private Optional<MemberObstacle> obstacleOf(NodeName node, boolean unaccounted) {
         Optional<MemberHeartbeat> live = view.liveHeartbeat(node);
-        if (ledger.omittingPeers().contains(node)
+        if (ledger.peersOmittingThisNode().contains(node)
                 && !ledger.isRemoved(node)
                 && live.filter(view::hasDifferentSettings).isEmpty()) {
             String text = "%s has reported an ha.cf that does not list this node";
@@ -60,7 +60,8 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
             boolean needsNoMajority =
                     ledger.formerLists().stream()
                             .anyMatch(it -> !it.quorum() && it.nodes().contains(node));
-            return Optional.of(removedButAlive(node)).filter(_ -> unaccounted || needsNoMajority);
+            return Optional.of(removedNodeObstacle(node))
+                    .filter(_ -> unaccounted || needsNoMajority);
         }
         return live.filter(view::hasDifferentSettings)
                 .map(
@@ -69,7 +70,7 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
                                         Kind.MEMBERS_DIFFER, node, describeDifference(heartbeat)));
     }
 
-    private static MemberObstacle removedButAlive(NodeName node) {
+    private static MemberObstacle removedNodeObstacle(NodeName node) {
         return new MemberObstacle(
                 Kind.REMOVED_NODE_ALIVE,
                 node,
@@ -77,17 +78,17 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
     }
 
     private String describeDifference(MemberHeartbeat heartbeat) {
-        if (!view.hasOtherList(heartbeat)) {
+        if (!view.hasDifferentMemberList(heartbeat)) {
             return "%s still has %s, which was removed from this node's ha.cf"
                     .formatted(
                             heartbeat.sender(),
-                            view.keptProtection(heartbeat).orElseThrow().description());
+                            view.protectionKeptOnlyByPeer(heartbeat).orElseThrow().description());
         }
         return "%s has %s, but this node has \"%s\""
                 .formatted(
                         heartbeat.sender(),
                         heartbeat
-                                .report()
+                                .memberReport()
                                 .map(it -> "\"" + it.members() + "\"")
                                 .orElse("other node, witness or quorum directives"),
                         ledger.configuredList());
@@ -96,11 +97,11 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
     /** While both nodes are changing, they wait for the same thing unless the peer names a node. */
     private boolean blocksStarts(MemberHeartbeat heartbeat) {
         return ledger.isChanging()
-                ? !awaitedBy(heartbeat).isEmpty()
-                : heartbeat.stage() != Stage.SETTLED;
+                ? !nodesAwaitedBy(heartbeat).isEmpty()
+                : heartbeat.changeStage() != Stage.SETTLED;
     }
 
-    private List<NodeName> awaitedBy(MemberHeartbeat heartbeat) {
+    private List<NodeName> nodesAwaitedBy(MemberHeartbeat heartbeat) {
         return heartbeat.unaccountedNodes().stream()
                 .filter(
                         node ->
@@ -111,22 +112,22 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
                 .toList();
     }
 
-    private MemberObstacle blockedByPeer(MemberHeartbeat heartbeat) {
+    private MemberObstacle blockingPeerObstacle(MemberHeartbeat heartbeat) {
         String cause =
-                heartbeat.stage().isChanging()
+                heartbeat.changeStage().isChanging()
                         ? "has not completed a change of the cluster settings"
                         : "reports a node with other cluster settings";
         String awaited =
-                awaitedBy(heartbeat).isEmpty()
+                nodesAwaitedBy(heartbeat).isEmpty()
                         ? ""
-                        : "; it waits for " + joinNames(awaitedBy(heartbeat).stream());
+                        : "; it waits for " + joinNames(nodesAwaitedBy(heartbeat).stream());
         return new MemberObstacle(
                 Kind.PEER_HOLDS_STARTS,
                 heartbeat.sender(),
                 heartbeat.sender() + " " + cause + awaited);
     }
 
-    private MemberObstacle pendingChange(SortedSet<NodeName> agreeing) {
+    private MemberObstacle pendingChangeObstacle(SortedSet<NodeName> agreeing) {
         String change =
                 ledger.formerLists().isEmpty()
                         ? "the removal of "
@@ -140,7 +141,7 @@ record MemberObstacles(NodeName self, MemberLedger ledger, MemberView view) {
                                                 .collect(Collectors.joining("\" and \"")),
                                         ledger.configuredList());
         String missing =
-                joinNames(ledger.nodes().stream().filter(node -> !agreeing.contains(node)));
+                joinNames(ledger.trackedNodes().stream().filter(node -> !agreeing.contains(node)));
         return new MemberObstacle(
                 Kind.MEMBER_CHANGE_PENDING,
                 self,

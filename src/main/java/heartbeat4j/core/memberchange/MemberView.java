@@ -62,7 +62,7 @@ final class MemberView {
         live.keySet().retainAll(newest.keySet());
         backedAt.keySet().retainAll(newest.keySet());
         unsettled.clear();
-        live.values().forEach(this::updateUnsettled);
+        live.values().forEach(this::updateMismatchedNodes);
     }
 
     // ---- input ----
@@ -94,14 +94,14 @@ final class MemberView {
     private void applyHeartbeat(MemberHeartbeat heartbeat) {
         newest.put(heartbeat.sender(), heartbeat);
         live.put(heartbeat.sender(), heartbeat);
-        updateUnsettled(heartbeat);
-        recordOmission(heartbeat);
+        updateMismatchedNodes(heartbeat);
+        recordWhetherListedByPeer(heartbeat);
         recordActivity(heartbeat);
         if (heartbeat.unaccountedNodes().contains(policy.self())) {
             backedAt.merge(heartbeat.sender(), acknowledgedAt(heartbeat), Moment::later);
         }
         heartbeat
-                .report()
+                .memberReport()
                 .ifPresent(report -> report.stopped().forEach(this::recordStoppedIfRemoved));
     }
 
@@ -114,7 +114,9 @@ final class MemberView {
                 ledger.stoppedGeneration(heartbeat.sender())
                         .filter(it -> it.compareTo(heartbeat.generation()) >= 0)
                         .isPresent();
-        if (!ended && heartbeat.report().isPresent() && !heartbeat.omits(policy.self())) {
+        if (!ended
+                && heartbeat.memberReport().isPresent()
+                && !heartbeat.omitsMember(policy.self())) {
             unlisted.onHeartbeat(heartbeat, heartbeat.receivedAt().plus(voteTimeout()));
         }
     }
@@ -123,19 +125,20 @@ final class MemberView {
      * M7: records whether the sender's ha.cf omits this node. A change of the node list begins a
      * new generation, so an omission by an older generation is ignored.
      */
-    private void recordOmission(MemberHeartbeat heartbeat) {
-        if (heartbeat.omits(policy.self())) {
+    private void recordWhetherListedByPeer(MemberHeartbeat heartbeat) {
+        if (heartbeat.omitsMember(policy.self())) {
             if (heartbeat.generation().compareTo(ledger.peerRecord(heartbeat.sender()).generation())
                     >= 0) {
                 ledger.addOmittingPeer(heartbeat.sender());
             }
-        } else if (ledger.omittingPeers().contains(heartbeat.sender()) && isCurrent(heartbeat)) {
+        } else if (ledger.peersOmittingThisNode().contains(heartbeat.sender())
+                && isHeartbeatCurrent(heartbeat)) {
             ledger.removeOmittingPeer(heartbeat.sender());
         }
     }
 
-    private void updateUnsettled(MemberHeartbeat heartbeat) {
-        if (heartbeat.stage() != Stage.SETTLED || hasDifferentSettings(heartbeat)) {
+    private void updateMismatchedNodes(MemberHeartbeat heartbeat) {
+        if (heartbeat.changeStage() != Stage.SETTLED || hasDifferentSettings(heartbeat)) {
             unsettled.add(heartbeat.sender());
         } else {
             unsettled.remove(heartbeat.sender());
@@ -145,14 +148,15 @@ final class MemberView {
     /** A heartbeat that may be delayed or replayed can only make the record more cautious. */
     private void recordActivity(MemberHeartbeat heartbeat) {
         boolean idleWitness =
-                !ledger.configuredList().mayOwn(heartbeat.sender()) && !heartbeat.mayHoldGroups();
+                !ledger.configuredList().mayOwnGroups(heartbeat.sender())
+                        && !heartbeat.mayHoldGroups();
         Activity activity = idleWitness ? Activity.IDLE : Activity.ACTIVE;
-        if (heartbeat.stage().isChanging() || hasDifferentSettings(heartbeat)) {
+        if (heartbeat.changeStage().isChanging() || hasDifferentSettings(heartbeat)) {
             activity = heartbeat.mayHoldGroups() ? Activity.FOREIGN : Activity.IDLE;
         }
         PeerRecord known = ledger.peerRecord(heartbeat.sender());
         PeerRecord reported =
-                new PeerRecord(activity, heartbeat.generation(), heartbeat.isGuarded());
+                new PeerRecord(activity, heartbeat.generation(), heartbeat.hasAnyFencing());
         // Heartbeats follow a shutdown notice, and may be in flight when a node is powered off.
         boolean ended =
                 known.activity() == Activity.STOPPED
@@ -161,16 +165,16 @@ final class MemberView {
                 || (ended && !(activity.mayRunGroups() && heartbeat.mayHoldGroups()))) {
             return;
         }
-        if (isCurrent(heartbeat)) {
-            ledger.record(heartbeat.sender(), reported);
+        if (isHeartbeatCurrent(heartbeat)) {
+            ledger.putPeerRecord(heartbeat.sender(), reported);
         } else {
             boolean moreCautious = activity == Activity.FOREIGN || !known.activity().mayRunGroups();
-            ledger.record(
+            ledger.putPeerRecord(
                     heartbeat.sender(),
                     new PeerRecord(
                             moreCautious ? activity : known.activity(),
                             newerOf(known.generation(), heartbeat.generation()),
-                            known.guarded() || heartbeat.isGuarded()));
+                            known.guarded() || heartbeat.hasAnyFencing()));
         }
     }
 
@@ -179,20 +183,21 @@ final class MemberView {
      * generation, or its sender has been reporting for a vote timeout. The latter does not suffice
      * for a superseded generation that is able to acknowledge.
      */
-    boolean isCurrent(MemberHeartbeat heartbeat) {
+    boolean isHeartbeatCurrent(MemberHeartbeat heartbeat) {
         return heartbeat.acknowledges(policy.self(), transmitter.generation())
                 || (heartbeat
                                 .receivedAt()
                                 .hasReached(heartbeat.firstReceivedAt().plus(voteTimeout()))
                         && !(heartbeat.canAcknowledge()
-                                && isSuperseded(heartbeat.sender(), heartbeat.generation())));
+                                && isGenerationSuperseded(
+                                        heartbeat.sender(), heartbeat.generation())));
     }
 
     /**
      * Whether a later generation of the node is on record. A node that was restored from a backup
      * corrects the record with its first current heartbeat.
      */
-    boolean isSuperseded(NodeName node, Generation generation) {
+    boolean isGenerationSuperseded(NodeName node, Generation generation) {
         return generation.compareTo(ledger.peerRecord(node).generation()) < 0;
     }
 
@@ -206,8 +211,8 @@ final class MemberView {
             return false;
         }
         return heartbeat.canAcknowledge()
-                ? !isCurrent(heartbeat)
-                : isSuperseded(heartbeat.sender(), heartbeat.generation());
+                ? !isHeartbeatCurrent(heartbeat)
+                : isGenerationSuperseded(heartbeat.sender(), heartbeat.generation());
     }
 
     private void recordStoppedIfRemoved(NodeName node, Generation generation) {
@@ -220,7 +225,8 @@ final class MemberView {
     void recordStopped(NodeName node, Generation generation) {
         PeerRecord known = ledger.peerRecord(node);
         if (generation.compareTo(known.generation()) >= 0) {
-            ledger.record(node, new PeerRecord(Activity.STOPPED, generation, known.guarded()));
+            ledger.putPeerRecord(
+                    node, new PeerRecord(Activity.STOPPED, generation, known.guarded()));
         }
     }
 
@@ -231,7 +237,7 @@ final class MemberView {
     // ---- silence ----
 
     /** Forgets the heartbeats that have expired; silence counts from this node's last stall. */
-    void expire(Moment now, Moment stallFreeSince) {
+    void expireHeartbeats(Moment now, Moment stallFreeSince) {
         listeningSince = stallFreeSince;
         live.values().removeIf(heartbeat -> now.hasReached(expiresAt(heartbeat)));
         unsettled.retainAll(live.keySet());
@@ -244,7 +250,7 @@ final class MemberView {
             boolean voteCounts =
                     ledger.configuredList().quorum() && !ledger.isRemoved(heartbeat.sender());
             return voteCounts
-                    ? heartbeat.receivedAt().plus(policy.tiebreakHold())
+                    ? heartbeat.receivedAt().plus(policy.voteHoldTime())
                     : heartbeat.receivedAt();
         }
         return Moment.later(heartbeat.receivedAt(), listeningSince)
@@ -259,7 +265,7 @@ final class MemberView {
 
     /** Whether a heartbeat of every live peer should have arrived since this generation began. */
     boolean hasListenedLongEnough(Moment now) {
-        return now.hasReached(startedAt.plus(policy.timing().keepalives(2)));
+        return now.hasReached(startedAt.plus(policy.timing().keepaliveIntervals(2)));
     }
 
     private Moment initialWaitEnd() {
@@ -272,7 +278,7 @@ final class MemberView {
      * three nodes.
      */
     private Duration voteTimeout() {
-        return policy.tiebreakWait();
+        return policy.enforcedVoteTimeout();
     }
 
     /** The next time after now at which silence changes something. */
@@ -300,24 +306,24 @@ final class MemberView {
     }
 
     /** Whether a live member has other settings or reports a difference. */
-    boolean hasUnsettledMember() {
+    boolean hasMemberWithMismatch() {
         return !unsettled.isEmpty() && unsettled.stream().anyMatch(node -> !ledger.isRemoved(node));
     }
 
     /** Whether the sender has another member list, or a protection that this node has dropped. */
     boolean hasDifferentSettings(MemberHeartbeat heartbeat) {
-        return hasOtherList(heartbeat)
-                || (ledger.isChanging() && keptProtection(heartbeat).isPresent());
+        return hasDifferentMemberList(heartbeat)
+                || (ledger.isChanging() && protectionKeptOnlyByPeer(heartbeat).isPresent());
     }
 
     /**
      * An earlier release sends only a checksum, which also covers the order of the nodes. A
      * mismatch may therefore be harmless, and counts only while this node changes its list.
      */
-    boolean hasOtherList(MemberHeartbeat heartbeat) {
-        if (heartbeat.report().isPresent()) {
+    boolean hasDifferentMemberList(MemberHeartbeat heartbeat) {
+        if (heartbeat.memberReport().isPresent()) {
             return ledger.isRemoved(heartbeat.sender())
-                    || !heartbeat.report().get().members().equals(ledger.configuredList());
+                    || !heartbeat.memberReport().get().members().equals(ledger.configuredList());
         }
         return ledger.isRemoved(heartbeat.sender())
                 || (ledger.isChanging()
@@ -326,12 +332,12 @@ final class MemberView {
     }
 
     /** A protection that the sender's groups rely on, and that this node no longer has. */
-    Optional<Protection> keptProtection(MemberHeartbeat heartbeat) {
+    Optional<Protection> protectionKeptOnlyByPeer(MemberHeartbeat heartbeat) {
         return ledger.droppedProtections().stream()
                 .filter(
                         it ->
                                 heartbeat.hasProtection(it)
-                                        && ledger.configuredList().mayOwn(heartbeat.sender()))
+                                        && ledger.configuredList().mayOwnGroups(heartbeat.sender()))
                 .findFirst();
     }
 

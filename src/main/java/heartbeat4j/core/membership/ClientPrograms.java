@@ -28,7 +28,7 @@ public final class ClientPrograms {
         names = List.copyOf(signedOn);
     }
 
-    public Body.ClientAnswer answer(Body.ClientQuery query) {
+    public Body.ClientAnswer answerClientQuery(Body.ClientQuery query) {
         String state = names.contains(query.client()) ? ONLINE : OFFLINE;
         return new Body.ClientAnswer(query.client(), query.asker(), state);
     }
@@ -37,7 +37,7 @@ public final class ClientPrograms {
         if (message.body().isSequenced()) {
             boolean changed =
                     !(message.body() instanceof Body.Status status)
-                            || updateState(message.header().source(), status.state());
+                            || updateNodeState(message.header().source(), status.state());
             outbox.add(new Action.NotifyClients(new ClientEvent.Received(message, changed)));
         }
     }
@@ -47,7 +47,7 @@ public final class ClientPrograms {
         outbox.add(new Action.NotifyClients(new ClientEvent.NodeDied(node, "")));
     }
 
-    private boolean updateState(NodeName node, String state) {
+    private boolean updateNodeState(NodeName node, String state) {
         return !state.equals(lastStates.put(node, state));
     }
 }

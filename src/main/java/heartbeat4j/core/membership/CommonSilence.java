@@ -25,20 +25,20 @@ public final class CommonSilence {
     }
 
     /** Called when no input is waiting. */
-    public void check(Moment now) {
+    public void recordIfAllSilent(Moment now) {
         boolean silent = now.hasReached(allSilentAt());
         if (silent && !noticed) {
-            stallDetector.health().recordAllSilent(now);
+            stallDetector.localHealth().recordAllSilent(now);
         }
         noticed = silent;
     }
 
     /** When every live peer and ping node will have been silent for half of its timeout. */
     private Moment allSilentAt() {
-        List<Moment> missedFrom = new ArrayList<>(pings.suspectFrom());
+        List<Moment> missedFrom = new ArrayList<>(pings.suspicionTimes());
         for (Peer peer : membership.peers()) {
             if (peer.isAlive()) {
-                missedFrom.add(peer.suspectFrom());
+                missedFrom.add(peer.becomesSuspectAt());
             }
         }
         return missedFrom.size() < WATCHED_MIN

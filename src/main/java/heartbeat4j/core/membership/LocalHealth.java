@@ -48,7 +48,7 @@ public final class LocalHealth {
     }
 
     /** The deadtime that this node advertises, and by which it evaluates its own delays. */
-    public Duration deadtime(Duration configured) {
+    public Duration deadtimeWithWarmUp(Duration configured) {
         return warmUpEndsAt.isPresent()
                 ? Durations.longer(configured, WARM_UP_DEADTIME)
                 : configured;
@@ -58,15 +58,15 @@ public final class LocalHealth {
 
     /** Records an event loop delay long enough to affect peers or address leases. */
     void recordStall(Moment now, Duration delay) {
-        raise(now, "event loop was %s late".formatted(Formats.tenths(delay)));
+        recordLocalFault(now, "event loop was %s late".formatted(Formats.roundedDuration(delay)));
     }
 
     /** Records that all peers and ping nodes have fallen silent at once. */
     void recordAllSilent(Moment now) {
-        raise(now, "all other nodes fell silent at once");
+        recordLocalFault(now, "all other nodes fell silent at once");
     }
 
-    private void raise(Moment now, String reason) {
+    private void recordLocalFault(Moment now, String reason) {
         steps = Math.min(steps + 1, WORST);
         since = now;
         lastFaultAt = now;
@@ -91,7 +91,7 @@ public final class LocalHealth {
     // ---- derived state ----
 
     /** Lowers the level for each period that has passed without a fault. */
-    public void decay(Moment now, Timing timing) {
+    public void decayScore(Moment now, Timing timing) {
         if (warmUpEndsAt.isPresent() && now.hasReached(warmUpEndsAt.get())) {
             warmUpEndsAt = Optional.empty();
         }
@@ -117,7 +117,7 @@ public final class LocalHealth {
 
     /** Why the peer is a worse place for a group than this node, if its score is higher. */
     public Optional<String> degradedPeerReason(Peer peer) {
-        int peerScore = peer.health().health();
+        int peerScore = peer.healthReport().health();
         return peerScore > score()
                 ? Optional.of(
                         "the local health of %s is degraded (level %d, here %d)"
@@ -129,13 +129,13 @@ public final class LocalHealth {
      * One link without a carrier says nothing about the other links. If none has one, that counts
      * as one step only: the peer at the other end of the only cable may have lost power.
      */
-    private int extensionSteps() {
+    private int timeoutExtensionSteps() {
         return Math.min(steps + (noCarrier ? 1 : 0), WORST);
     }
 
     /** The timeout for peers, extended according to local health. */
     Duration extendTimeout(Duration timeout) {
-        return extendTimeout(deadtime(timeout), extensionSteps());
+        return extendTimeout(deadtimeWithWarmUp(timeout), timeoutExtensionSteps());
     }
 
     private static Duration extendTimeout(Duration timeout, int steps) {
@@ -160,7 +160,7 @@ public final class LocalHealth {
     }
 
     /** A log message if the score has changed since the last call. */
-    public Optional<String> pollChange(Moment now, Timing timing) {
+    public Optional<String> pollScoreChangeMessage(Moment now, Timing timing) {
         if (score() == loggedScore) {
             return Optional.empty();
         }
@@ -176,12 +176,12 @@ public final class LocalHealth {
         }
         List<String> signs = new ArrayList<>();
         if (steps > 0) {
-            String ago = Formats.ago(now.since(lastFaultAt));
+            String ago = Formats.timeAgo(now.since(lastFaultAt));
             signs.add(lastFault + (ago.isEmpty() ? "" : " " + ago));
         }
         withoutCarrier.forEach(link -> signs.add(link + " has no carrier"));
         String extended =
-                extensionSteps() == 0
+                timeoutExtensionSteps() == 0
                         ? ""
                         : "; deadtime %s instead of %s"
                                 .formatted(

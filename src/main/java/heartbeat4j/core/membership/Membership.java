@@ -115,25 +115,27 @@ public final class Membership {
     }
 
     /** What each known peer last advertised, for this node's next generation. */
-    public SortedMap<NodeName, PreviousGeneration.PeerMemory> peerMemories() {
+    public SortedMap<NodeName, PreviousGeneration.PeerMemory> peerSnapshotsForRejoin() {
         SortedMap<NodeName, PreviousGeneration.PeerMemory> all = new TreeMap<>();
-        peers().stream().filter(Peer::isKnown).forEach(peer -> all.put(peer.name(), peer.memory()));
+        peers().stream()
+                .filter(Peer::wasSeenByAnyGeneration)
+                .forEach(peer -> all.put(peer.name(), peer.snapshotForRejoin()));
         return all;
     }
 
-    public void setHealth(LocalHealth own) {
+    public void setLocalHealth(LocalHealth own) {
         health = own;
     }
 
     public void checkInvariants() {
         for (Peer peer : peers.values()) {
-            int missing = peer.window().missingCount();
+            int missing = peer.receiveWindow().missingCount();
             check(missing <= ReceiveWindow.MISSING_MAX, "%d missing sequence numbers", missing);
         }
     }
 
     /** Whether all peers have advertised that they probe for addresses before acquiring them. */
-    public boolean allPeersProbe() {
+    public boolean allPeersProbeAddresses() {
         for (Peer peer : peers.values()) {
             if (!peer.probesAddresses()) {
                 return false;
@@ -154,7 +156,7 @@ public final class Membership {
     }
 
     /** Unknown until a message from that node is received. */
-    public NodeUuid uuid(NodeName name) {
+    public NodeUuid uuidOf(NodeName name) {
         Peer peer = peers.get(name);
         if (name.equals(policy.self())) {
             return transmitter.uuid();
@@ -163,14 +165,14 @@ public final class Membership {
     }
 
     /** Accepts messages from a node that is not in ha.cf, or from one that was dismissed. */
-    void admit(Moment now, NodeName name) {
+    void addPeer(Moment now, NodeName name) {
         dismissed.remove(name);
         Jitter jitter = new Jitter(transmitter.generation().number() + peers.size());
         peers.putIfAbsent(name, new Peer(name, now, policy.timing().deadtime(), jitter));
     }
 
     /** Ignores a dead node from now on; if it is in ha.cf, it stays in the table as dead. */
-    void dismiss(NodeName name) {
+    void removeOrIgnorePeer(NodeName name) {
         if (policy.nodes().contains(name)) {
             dismissed.add(name);
         } else {
@@ -185,7 +187,7 @@ public final class Membership {
     }
 
     public Arrival receive(Moment now, Message message, LinkName link) {
-        Arrival arrival = classify(now, message, link);
+        Arrival arrival = filterAndApplyMessage(now, message, link);
         if (arrival instanceof Arrival.Ignored(String reason)) {
             ignoredCounts.merge(reason, 1L, Long::sum);
         }
@@ -193,11 +195,11 @@ public final class Membership {
     }
 
     /** The number of discarded messages, by reason. */
-    public SortedMap<String, Long> ignoredCounts() {
+    public SortedMap<String, Long> ignoredMessageCounts() {
         return new TreeMap<>(ignoredCounts);
     }
 
-    private Arrival classify(Moment now, Message message, LinkName link) {
+    private Arrival filterAndApplyMessage(Moment now, Message message, LinkName link) {
         Message.Header header = message.header();
         if (header.source().equals(policy.self())) {
             return new Arrival.Ignored(OWN_PACKET);
@@ -222,12 +224,12 @@ public final class Membership {
             outbox.add(new Action.NotifyLink(peer.name(), link, /* up= */ true));
         }
         if (receipt.classification() == Peer.Classification.HEARTBEAT) {
-            logSilence(peer, silence, receipt.change());
-            reportState(peer, state, message);
+            logLateOrReturningPeer(peer, silence, receipt.change());
+            reportStateChange(peer, state, message);
         }
         return switch (receipt.classification()) {
             case HEARTBEAT, MESSAGE ->
-                    accept(peer, message, isAddressedToUs(header, byName), receipt.change());
+                    acceptMessage(peer, message, isAddressedToUs(header, byName), receipt.change());
             case OLD_GENERATION -> rejectReplay(peer, header);
             case BEFORE_A_HEARTBEAT ->
                     new Arrival.Ignored("before the first heartbeat of its life");
@@ -236,11 +238,11 @@ public final class Membership {
         };
     }
 
-    private Arrival accept(Peer peer, Message message, boolean toUs, PeerChange change) {
-        acknowledge(peer, message.header().sequence());
+    private Arrival acceptMessage(Peer peer, Message message, boolean toUs, PeerChange change) {
+        sendAckIfDue(peer, message.header().sequence());
         if (toUs && message.body() instanceof Body.ShutdownDone && peer.recordShutdown()) {
-            outbox.record(new StateChange.PeerLeft(peer.name()));
-            reportGone(peer);
+            outbox.recordStateChange(new StateChange.PeerLeft(peer.name()));
+            runDeadStatusHandler(peer);
         }
         return new Arrival.Accepted(peer, toUs, change);
     }
@@ -271,15 +273,15 @@ public final class Membership {
                 : byName;
     }
 
-    private void acknowledge(Peer peer, long sequence) {
+    private void sendAckIfDue(Peer peer, long sequence) {
         if (sequence % ackEvery == transmitter.generation().number() % ackEvery) {
-            peer.window()
+            peer.receiveWindow()
                     .takeDueAcknowledgement()
                     .ifPresent(upTo -> transmitter.sendTo(peer, new Body.Ack(upTo)));
         }
     }
 
-    private void logSilence(Peer peer, Duration silence, PeerChange change) {
+    private void logLateOrReturningPeer(Peer peer, Duration silence, PeerChange change) {
         if (change == PeerChange.RETURNED) {
             outbox.logDecision(
                     CRIT,
@@ -295,13 +297,13 @@ public final class Membership {
         }
     }
 
-    private void reportState(Peer peer, String before, Message heartbeat) {
+    private void reportStateChange(Peer peer, String before, Message heartbeat) {
         if (!peer.state().equals(before)) {
             outbox.logDecision(
                     INFO,
                     "Status update for node %s: status %s".formatted(peer.name(), peer.state()),
                     "");
-            outbox.record(new StateChange.PeerStatus(peer.name(), peer.state()));
+            outbox.recordStateChange(new StateChange.PeerStatus(peer.name(), peer.state()));
             outbox.add(new Action.RunHandler("status", heartbeat));
         }
     }
@@ -310,22 +312,23 @@ public final class Membership {
     public List<Peer> detectFailures(Moment now, StallDetector stallDetector) {
         List<Peer> died = new ArrayList<>();
         for (Peer peer : peers.values()) {
-            if (!peer.isDead() && now.hasReached(deadlineOf(peer, stallDetector))) {
+            if (!peer.isDead() && now.hasReached(failureDeadlineOf(peer, stallDetector))) {
                 declareDead(now, peer);
                 died.add(peer);
             }
-            checkLinks(now, peer, stallDetector);
+            detectDeadLinks(now, peer, stallDetector);
         }
         return died;
     }
 
     /** When the peer will be declared dead if it stays silent. */
-    public Moment deadlineOf(Peer peer, StallDetector stallDetector) {
+    public Moment failureDeadlineOf(Peer peer, StallDetector stallDetector) {
         return Moment.later(
-                peer.lastHeartbeatAt().plus(timeoutFor(peer)), stallDetector.detectionResumesAt());
+                peer.lastHeartbeatAt().plus(failureTimeoutFor(peer)),
+                stallDetector.detectionResumesAt());
     }
 
-    public Duration timeoutFor(Peer peer) {
+    public Duration failureTimeoutFor(Peer peer) {
         Duration initial = communicationUp ? Duration.ZERO : peer.startupWait(initialTimeout);
         return health.extendTimeout(Durations.longer(initial, peer.deadtime()));
     }
@@ -338,32 +341,33 @@ public final class Membership {
                 "no heartbeat was received for %s; the timeout is %s"
                         .formatted(
                                 Formats.seconds(now.since(peer.lastHeartbeatAt())),
-                                Formats.seconds(timeoutFor(peer))));
+                                Formats.seconds(failureTimeoutFor(peer))));
         if (!announcedShutdown) {
             Optional<Duration> silence =
                     peer.hasBeenSeen()
                             ? Optional.of(now.since(peer.lastHeartbeatAt()))
                             : Optional.empty();
-            outbox.record(new StateChange.PeerDead(peer.name(), silence));
-            reportGone(peer);
+            outbox.recordStateChange(new StateChange.PeerDead(peer.name(), silence));
+            runDeadStatusHandler(peer);
         }
     }
 
     /** Runs rc.d/status once per departure; a clean shutdown is followed by a timeout too. */
-    private void reportGone(Peer peer) {
+    private void runDeadStatusHandler(Peer peer) {
         Body dead =
                 new Body.Status(
                         Peer.DEAD, OptionalLong.empty(), /* protocol= */ false, Optional.empty());
-        outbox.add(new Action.RunHandler("status", Transmitter.synthetic(peer.name(), dead)));
+        outbox.add(
+                new Action.RunHandler("status", Transmitter.syntheticMessage(peer.name(), dead)));
     }
 
-    private void checkLinks(Moment now, Peer peer, StallDetector stallDetector) {
+    private void detectDeadLinks(Moment now, Peer peer, StallDetector stallDetector) {
         if (!now.hasReached(stallDetector.detectionResumesAt())) {
             return;
         }
         for (Map.Entry<LinkName, Peer.LinkState> link : peer.links().entrySet()) {
             Peer.LinkState reception = link.getValue();
-            if (reception.isUp() && reception.isSilentFor(now, timeoutFor(peer))) {
+            if (reception.isUp() && reception.isSilentFor(now, failureTimeoutFor(peer))) {
                 reception.markDown();
                 outbox.log(WARN, "Link %s:%s dead.".formatted(peer.name(), link.getKey()));
                 outbox.add(new Action.NotifyLink(peer.name(), link.getKey(), /* up= */ false));
@@ -372,7 +376,7 @@ public final class Membership {
     }
 
     /** Requests the retransmission of missing messages. */
-    public void requestMissing(Moment now) {
+    public void requestRetransmissions(Moment now) {
         Duration delay = policy.timing().retransmitDelay();
         Duration deadtime = policy.timing().deadtime();
         Duration timeout = deadtime.plus(deadtime);
@@ -380,7 +384,7 @@ public final class Membership {
             if (peer.isDead()) {
                 continue;
             }
-            for (long sequence : peer.window().takeDueRequests(now, delay, timeout)) {
+            for (long sequence : peer.receiveWindow().takeDueRequests(now, delay, timeout)) {
                 transmitter.sendTo(peer, new Body.Retransmit(sequence, sequence));
             }
         }
@@ -402,12 +406,12 @@ public final class Membership {
         Moment wake = Moment.NEVER;
         for (Peer peer : peers.values()) {
             if (!peer.isDead()) {
-                wake = Moment.earlier(wake, deadlineOf(peer, stallDetector));
-                wake = Moment.earlier(wake, peer.window().wakeAt());
+                wake = Moment.earlier(wake, failureDeadlineOf(peer, stallDetector));
+                wake = Moment.earlier(wake, peer.receiveWindow().wakeAt());
             }
             for (Peer.LinkState link : peer.links().values()) {
                 if (link.isUp()) {
-                    Moment lost = link.lastReceived().plus(timeoutFor(peer));
+                    Moment lost = link.lastReceived().plus(failureTimeoutFor(peer));
                     wake =
                             Moment.earlier(
                                     wake, Moment.later(lost, stallDetector.detectionResumesAt()));

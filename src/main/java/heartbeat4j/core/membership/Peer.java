@@ -122,12 +122,12 @@ public final class Peer {
     }
 
     /** Marks it dead from the start, as the daemon before a planned restart knew it to be. */
-    public void inherit(RestartState.AbsentPeer absent) {
+    public void restoreAsDead(RestartState.AbsentPeer absent) {
         beginGeneration(absent.generation());
         lastHeartbeatSequence = absent.beat();
         lastHeartbeatAt = absent.silentSince();
         departed = absent.reason() == RestartState.Reason.SHUT_DOWN;
-        enter(DEAD);
+        setState(DEAD);
     }
 
     /** Waits at most this long for its first heartbeat, even if initdead is longer. */
@@ -144,7 +144,7 @@ public final class Peer {
     }
 
     /** What this node's next generation must know about the peer. */
-    PreviousGeneration.PeerMemory memory() {
+    PreviousGeneration.PeerMemory snapshotForRejoin() {
         return new PreviousGeneration.PeerMemory(deadtime, addresses, endpoints);
     }
 
@@ -178,22 +178,22 @@ public final class Peer {
     }
 
     /** Whether this or an earlier generation has received its heartbeats. */
-    public boolean isKnown() {
+    public boolean wasSeenByAnyGeneration() {
         return seen || remembered;
     }
 
     /** It reassembles segments and reports rollbacks, according to its last heartbeat. */
-    public boolean advertisesReception() {
+    public boolean sendsReceptionReports() {
         return advertisesReception;
     }
 
     /** From its last heartbeat; Heartbeat 3 and earlier releases send none. */
-    public Optional<AdminReport> admin() {
+    public Optional<AdminReport> adminReport() {
         return admin;
     }
 
     /** From its last heartbeat. */
-    public Optional<ServiceReport> services() {
+    public Optional<ServiceReport> serviceReport() {
         return services;
     }
 
@@ -215,17 +215,17 @@ public final class Peer {
     }
 
     /** Whether it has shut down cleanly. */
-    public boolean hasDeparted() {
+    public boolean hasShutDownCleanly() {
         return departed || shutdownAnnounced;
     }
 
     /** Records whether the peer reports receiving this generation's heartbeats. */
-    public void setReceivesUs(Moment now, boolean receivesUs) {
+    public void setReceivesOurHeartbeats(Moment now, boolean receivesUs) {
         oneWaySince = receivesUs ? Moment.NEVER : Moment.earlier(oneWaySince, now);
     }
 
     /** Whether it has reported for that long that it receives no heartbeats of this generation. */
-    public boolean isOneWayFor(Moment now, Duration timeout) {
+    public boolean hasOneWayLinkFor(Moment now, Duration timeout) {
         return !oneWaySince.equals(Moment.NEVER) && now.hasReached(oneWaySince.plus(timeout));
     }
 
@@ -234,7 +234,7 @@ public final class Peer {
         return shutdownAnnounced;
     }
 
-    public ReceiveWindow window() {
+    public ReceiveWindow receiveWindow() {
         return window;
     }
 
@@ -247,14 +247,14 @@ public final class Peer {
     }
 
     /** This node's claim on resource sets, which acknowledges the peer's newest heartbeat. */
-    public Body.Claim claim(Holdings held, boolean stable) {
+    public Body.Claim buildOwnClaim(Holdings held, boolean stable) {
         return isAlive()
                 ? new Body.Claim(held, stable, generation, lastHeartbeatSequence)
                 : new Body.Claim(held, stable, Generation.UNKNOWN, 0);
     }
 
     /** Whether a heartbeat with that generation and sequence number is newer than any received. */
-    public boolean isNewer(Generation otherGeneration, long sequence) {
+    public boolean isNewerHeartbeat(Generation otherGeneration, long sequence) {
         int generationOrder = otherGeneration.compareTo(generation);
         return generationOrder > 0 || (generationOrder == 0 && sequence > lastHeartbeatSequence);
     }
@@ -265,7 +265,7 @@ public final class Peer {
     }
 
     /** The lease of its addresses in seconds, from its last heartbeat. */
-    OptionalInt lease() {
+    OptionalInt addressLeaseSeconds() {
         return addresses.lease();
     }
 
@@ -276,8 +276,8 @@ public final class Peer {
 
     /** The time after its last heartbeat by which its addresses have expired; empty for never. */
     public Optional<Duration> addressExpiryDelay() {
-        return lease().isPresent()
-                ? Optional.of(AddressLease.expiredAfter(lease().getAsInt()))
+        return addressLeaseSeconds().isPresent()
+                ? Optional.of(AddressLease.worstCaseExpiryDelay(addressLeaseSeconds().getAsInt()))
                 : Optional.empty();
     }
 
@@ -287,18 +287,18 @@ public final class Peer {
     }
 
     /** The health report from its last heartbeat. */
-    public HealthReport health() {
+    public HealthReport healthReport() {
         return health;
     }
 
     /** When it becomes suspect: half of its deadtime after its last heartbeat. */
-    Moment suspectFrom() {
+    Moment becomesSuspectAt() {
         return lastHeartbeatAt.plus(Durations.divide(deadtime, 2));
     }
 
     /** Whether it is alive and has been silent for less than half of its deadtime. */
     public boolean wasRecentlySeen(Moment now) {
-        return isAlive() && !now.hasReached(suspectFrom());
+        return isAlive() && !now.hasReached(becomesSuspectAt());
     }
 
     /** Whether it has never sent a heartbeat, is dead, or has been silent for that long. */
@@ -311,7 +311,7 @@ public final class Peer {
     }
 
     /** Records the source address of its newest heartbeat, which arrives once on each link. */
-    public void recordSource(Message.Header header, String source) {
+    public void recordSourceAddress(Message.Header header, String source) {
         if (seen
                 && header.sequence() == lastHeartbeatSequence
                 && header.source().equals(name)
@@ -376,7 +376,7 @@ public final class Peer {
         departed = false;
         lastHeartbeatAt = now;
         lastHeartbeatSequence = sequence;
-        enter(status.state());
+        setState(status.state());
         status.deadtimeMillis().ifPresent(millis -> deadtime = Duration.ofMillis(millis));
         addresses = status.addresses();
         fencingState = status.fence();
@@ -386,7 +386,7 @@ public final class Peer {
         services = status.services();
     }
 
-    private void enter(String next) {
+    private void setState(String next) {
         state = next;
         dead = next.equals(DEAD);
     }
@@ -396,16 +396,16 @@ public final class Peer {
      * nothing from any node.
      */
     public void restartTimeout(Moment now) {
-        window.forgetGaps(now);
+        window.forgetOldGaps(now);
         lastHeartbeatAt = now;
     }
 
     /** Whether it is alive and too far behind with its acknowledgements. */
-    public boolean isLagging(long lastSent) {
+    public boolean isBehindWithAcks(long lastSent) {
         return isAlive() && lastSent - acknowledgedSequence > UNACKNOWLEDGED_MAX;
     }
 
-    public void acknowledge(long sequence, long lastSent) {
+    public void recordAcknowledgement(long sequence, long lastSent) {
         if (sequence > acknowledgedSequence && sequence <= lastSent) {
             acknowledgedSequence = sequence;
         }
@@ -434,11 +434,11 @@ public final class Peer {
     /** Marks it dead; returns true if it had announced its shutdown. */
     public boolean markDead(Moment now) {
         boolean announced = shutdownAnnounced;
-        enter(DEAD);
+        setState(DEAD);
         departed = shutdownAnnounced;
         shutdownAnnounced = false;
         oneWaySince = Moment.NEVER;
-        window.forgetGaps(now);
+        window.forgetOldGaps(now);
         return announced;
     }
 

@@ -31,7 +31,7 @@ public record PeerEndpoints(List<String> macs, List<String> sources) {
     }
 
     /** The heartbeat fields that advertise these MAC addresses. */
-    public static List<Message.Text> advertise(Collection<String> macs) {
+    public static List<Message.Text> macAddressFields(Collection<String> macs) {
         String value = String.join(",", macs.stream().limit(MACS_MAX).toList());
         return macs.isEmpty() ? List.of() : List.of(new Message.Text(FIELD, value));
     }

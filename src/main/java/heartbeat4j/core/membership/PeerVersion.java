@@ -16,11 +16,11 @@ public final class PeerVersion {
     private PeerVersion() {}
 
     /** Whether a peer's version is Heartbeat 3 or a release that advertises none. */
-    public static boolean predatesAdvertising(String version) {
+    public static boolean predatesVersionField(String version) {
         return version.equals(UNADVERTISED) || version.equals(HEARTBEAT_3);
     }
 
-    public static Message.Text advertise(String version) {
+    public static Message.Text toMessageField(String version) {
         return new Message.Text(FIELD, version);
     }
 

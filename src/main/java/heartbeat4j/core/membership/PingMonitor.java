@@ -80,15 +80,15 @@ public final class PingMonitor {
     }
 
     /** Pings each node with a message in that node's name, which the reply echoes. */
-    public void ping(Moment now) {
+    public void pingAll(Moment now) {
         for (PingNodes.PingNode node : policy.nodes()) {
-            outbox.add(new Action.Ping(request(now, node.name(), node.kind())));
+            outbox.add(new Action.Ping(buildPingRequest(now, node.name(), node.kind())));
         }
     }
 
     /** Builds a ping request that carries its send time, so that the reply does too. */
-    static Message request(Moment now, NodeName to, String kind) {
-        Message body = Transmitter.unsequenced(to, new Body.PingStatus(PING, kind));
+    static Message buildPingRequest(Moment now, NodeName to, String kind) {
+        Message body = Transmitter.unsequencedMessage(to, new Body.PingStatus(PING, kind));
         return new Message(
                 body.header(),
                 body.body(),
@@ -96,8 +96,8 @@ public final class PingMonitor {
     }
 
     /** The send time echoed in a reply; long ago if it is missing or invalid. */
-    public static Moment sentAt(Moment now, List<Message.Text> echo) {
-        String nanos = Message.text(echo, SENT_AT).orElse("");
+    public static Moment parseEchoedSendTime(Moment now, List<Message.Text> echo) {
+        String nanos = Message.findFieldValue(echo, SENT_AT).orElse("");
         if (!NANOS.matcher(nanos).matches()) {
             return Moment.LONG_AGO;
         }
@@ -106,7 +106,7 @@ public final class PingMonitor {
     }
 
     /** When each replying ping node becomes suspect: half of deadping after its last reply. */
-    List<Moment> suspectFrom() {
+    List<Moment> suspicionTimes() {
         Duration half = Durations.divide(policy.deadping(), 2);
         List<Moment> suspectFrom = new ArrayList<>();
         for (Watched node : watched.values()) {
@@ -135,22 +135,23 @@ public final class PingMonitor {
                 "Status update for node %s: status ping".formatted(name),
                 first ? "it replies to ping" : "it replies to ping again");
         Body body = new Body.PingStatus(PING, node.node.kind());
-        outbox.add(new Action.RunHandler("NS_st", Transmitter.synthetic(name, body)));
+        outbox.add(new Action.RunHandler("NS_st", Transmitter.syntheticMessage(name, body)));
         notifyClients(
-                new ClientEvent.Received(Transmitter.unsequenced(name, body), /* changed= */ true));
+                new ClientEvent.Received(
+                        Transmitter.unsequencedMessage(name, body), /* changed= */ true));
     }
 
     /** Declares ping nodes dead whose timeout has expired; called when no input is waiting. */
     public void detectFailures(Moment now, StallDetector stallDetector) {
         for (Watched node : watched.values()) {
-            if (!node.isDead() && now.hasReached(deadlineOf(node, stallDetector))) {
+            if (!node.isDead() && now.hasReached(failureDeadlineOf(node, stallDetector))) {
                 declareDead(now, node, stallDetector);
             }
         }
     }
 
-    private Moment deadlineOf(Watched node, StallDetector stallDetector) {
-        Duration timeout = stallDetector.health().extendTimeout(timeout());
+    private Moment failureDeadlineOf(Watched node, StallDetector stallDetector) {
+        Duration timeout = stallDetector.localHealth().extendTimeout(timeout());
         return Moment.later(node.lastReply.plus(timeout), stallDetector.detectionResumesAt());
     }
 
@@ -177,7 +178,8 @@ public final class PingMonitor {
                 "no ping reply was received for %s; the timeout is %s"
                         .formatted(
                                 Formats.seconds(now.since(node.lastReply)),
-                                Formats.seconds(stallDetector.health().extendTimeout(timeout()))));
+                                Formats.seconds(
+                                        stallDetector.localHealth().extendTimeout(timeout()))));
         if (answeredBefore) {
             outbox.log(INFO, "Link %s:%s dead.".formatted(name, name));
             outbox.add(new Action.NotifyLink(name, new LinkName(name.text()), /* up= */ false));
@@ -187,7 +189,7 @@ public final class PingMonitor {
                         Peer.DEAD, OptionalLong.empty(), /* protocol= */ false, Optional.empty());
         Message.Text kind = new Message.Text("info", node.node.kind());
         Message message =
-                new Message(Transmitter.synthetic(name, dead).header(), dead, List.of(kind));
+                new Message(Transmitter.syntheticMessage(name, dead).header(), dead, List.of(kind));
         outbox.add(new Action.RunHandler("status", message));
         notifyClients(new ClientEvent.NodeDied(name, node.node.kind()));
     }
@@ -197,19 +199,19 @@ public final class PingMonitor {
     }
 
     /** Records when each ping node has replied or is dead. */
-    public void updateAllKnown() {
+    public void updateAllRepliedOrDied() {
         allKnown |= watched.values().stream().noneMatch(n -> n.state.equals(Peer.INIT));
     }
 
     /**
-     * True once {@link #updateAllKnown} has found every ping node known; stays true. As in
+     * True once {@link #updateAllRepliedOrDied} has found every ping node known; stays true. As in
      * Heartbeat, a node does not join earlier.
      */
-    public boolean areAllKnown() {
+    public boolean haveAllRepliedOrDied() {
         return allKnown;
     }
 
-    public int count() {
+    public int pingNodeCount() {
         return watched.size();
     }
 
@@ -238,7 +240,7 @@ public final class PingMonitor {
         Moment wake = Moment.NEVER;
         for (Watched node : watched.values()) {
             if (!node.isDead()) {
-                wake = Moment.earlier(wake, deadlineOf(node, stallDetector));
+                wake = Moment.earlier(wake, failureDeadlineOf(node, stallDetector));
             }
         }
         return wake;

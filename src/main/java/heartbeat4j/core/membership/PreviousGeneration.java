@@ -19,7 +19,7 @@ import java.util.TreeMap;
 public record PreviousGeneration(
         boolean joined, SortedMap<NodeName, PeerMemory> peers, Duration takeoverWait) {
     /** The daemon has just started. */
-    public static final PreviousGeneration NONE = stored(Duration.ZERO);
+    public static final PreviousGeneration NONE = ofStoredTakeoverWait(Duration.ZERO);
 
     /**
      * What a peer last advertised; a planned restart lengthens its deadtime and lease.
@@ -33,7 +33,7 @@ public record PreviousGeneration(
     }
 
     /** The daemon has just started, and has read this wait from the disk. */
-    public static PreviousGeneration stored(Duration takeoverWait) {
+    public static PreviousGeneration ofStoredTakeoverWait(Duration takeoverWait) {
         return new PreviousGeneration(/* joined= */ false, new TreeMap<>(), takeoverWait);
     }
 }

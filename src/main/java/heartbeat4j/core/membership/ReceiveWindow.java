@@ -79,7 +79,7 @@ public final class ReceiveWindow {
      * Stops requesting what a sender sent during a long silence. Recent gaps are kept: a reordered
      * message may still arrive, and be the only one that shows that the sender is back.
      */
-    void forgetGaps(Moment now) {
+    void forgetOldGaps(Moment now) {
         missing.values().removeIf(it -> now.hasReached(it.since().plus(REORDER_MAX)));
         resynchronise = true;
     }
@@ -116,7 +116,7 @@ public final class ReceiveWindow {
     }
 
     /** Gives up a number that the sender cannot retransmit. */
-    public void giveUp(long sequence) {
+    public void stopRequesting(long sequence) {
         missing.remove(sequence);
     }
 
@@ -167,7 +167,7 @@ public final class ReceiveWindow {
         return wake;
     }
 
-    public long highest() {
+    public long highestSequence() {
         return highest;
     }
 
@@ -176,7 +176,7 @@ public final class ReceiveWindow {
         return missing.higherKey(sequence) != null;
     }
 
-    boolean isComplete() {
+    boolean hasNoGaps() {
         return missing.isEmpty();
     }
 

@@ -63,7 +63,7 @@ public final class RollbackDetector {
             Collection<Peer> peers, List<OwnershipReport.Echo> used) {
         List<OwnershipReport.Echo> absent = new ArrayList<>(used);
         for (Peer peer : peers) {
-            if (peer.hasDeparted() && !peer.hasBeenSeen()) {
+            if (peer.hasShutDownCleanly() && !peer.hasBeenSeen()) {
                 // The previous daemon received the shutdown notice.
                 shutDown.put(peer.name(), peer.generation());
             }
@@ -72,7 +72,10 @@ public final class RollbackDetector {
                 absent.add(
                         new OwnershipReport.Echo(peer.name(), peer.generation(), Long.MAX_VALUE));
             } else if (peer.isDead() && !peer.generation().equals(Generation.UNKNOWN)) {
-                long highest = Math.max(peer.window().highest(), peer.lastHeartbeatSequence());
+                long highest =
+                        Math.max(
+                                peer.receiveWindow().highestSequence(),
+                                peer.lastHeartbeatSequence());
                 absent.add(new OwnershipReport.Echo(peer.name(), peer.generation(), highest));
             }
         }
@@ -82,7 +85,8 @@ public final class RollbackDetector {
     /**
      * Examines a message for this node that has passed the replay filter.
      *
-     * @return why this node must rejoin above {@link #floor}, if the message proves a rollback
+     * @return why this node must rejoin above {@link #generationFloor}, if the message proves a
+     *     rollback
      */
     public Optional<String> detectRollback(Moment now, Peer peer, Message message) {
         if (!(message.body() instanceof Body.Status status)) {
@@ -93,9 +97,9 @@ public final class RollbackDetector {
             return Optional.empty();
         }
         unresponsiveSince.putIfAbsent(peer.name(), now);
-        for (OwnershipReport.Echo echo : echoes(status)) {
+        for (OwnershipReport.Echo echo : echoesOfThisNode(status)) {
             int order = echo.generation().compareTo(transmitter.generation());
-            if (order > 0 || (order == 0 && echo.beat() > transmitter.lastSent())) {
+            if (order > 0 || (order == 0 && echo.beat() > transmitter.lastSentSequence())) {
                 floor = echo.generation();
                 return Optional.of(
                         ("%s has already seen generation %s of this node: hb_generation was"
@@ -110,13 +114,13 @@ public final class RollbackDetector {
     }
 
     /** Everything in a heartbeat that names a generation of this node. */
-    private List<OwnershipReport.Echo> echoes(Body.Status status) {
+    private List<OwnershipReport.Echo> echoesOfThisNode(Body.Status status) {
         List<OwnershipReport.Echo> all = new ArrayList<>();
         status.reception().ifPresent(it -> all.addAll(it.absent()));
         status.ownership().ifPresent(it -> all.addAll(it.echoes()));
         // A claim names no node: it refers to the other node of the sender's pair.
         status.claim()
-                .filter(_ -> status.members().stream().noneMatch(it -> it.omits(self)))
+                .filter(_ -> status.members().stream().noneMatch(it -> it.omitsMember(self)))
                 .ifPresent(
                         it ->
                                 all.add(
@@ -131,11 +135,12 @@ public final class RollbackDetector {
 
     /** The peer cannot report a rollback, and has ignored this node ever since it started. */
     public boolean suspectsRollback(Moment now, Peer peer, Timing timing) {
-        if (!isUndecided(peer)) {
+        if (!mayRejectUsSilently(peer)) {
             return false;
         }
         Moment since = unresponsiveSince.get(peer.name());
-        Duration wait = Durations.longer(timing.deadtime(), timing.keepalives(RESPONSE_KEEPALIVES));
+        Duration wait =
+                Durations.longer(timing.deadtime(), timing.keepaliveIntervals(RESPONSE_KEEPALIVES));
         return since != null && peer.isAlive() && now.hasReached(since.plus(wait));
     }
 
@@ -143,15 +148,15 @@ public final class RollbackDetector {
      * Whether the peer has not responded to this generation, and runs a version that cannot report
      * that it rejects it.
      */
-    boolean isUndecided(Peer peer) {
-        return !peer.advertisesReception() && !responded.contains(peer.name());
+    boolean mayRejectUsSilently(Peer peer) {
+        return !peer.sendsReceptionReports() && !responded.contains(peer.name());
     }
 
     /**
      * Acts on a suspicion. Generations start at the Unix time and grow by one with each start, so
      * the peer's clock is above all that were used.
      *
-     * @return why this node should rejoin above {@link #floor}, if that may help
+     * @return why this node should rejoin above {@link #generationFloor}, if that may help
      */
     public Optional<String> assumeRollback(Message.Header heartbeat) {
         if (heartbeat.sentAt() <= Math.max(startedAtSeconds, transmitter.generation().number())) {
@@ -164,7 +169,7 @@ public final class RollbackDetector {
     }
 
     /** The next generation must be higher than this one. */
-    public Generation floor() {
+    public Generation generationFloor() {
         return floor;
     }
 }

@@ -50,7 +50,7 @@ public final class Roster {
     }
 
     /** The answer to {@code reqnodes}. */
-    public Body.ReplyNodes reply() {
+    public Body.ReplyNodes nodeListReply() {
         return new Body.ReplyNodes(
                 nodes.stream().map(NodeName::text).toList(),
                 deleted.stream().map(NodeName::text).toList());
@@ -64,7 +64,7 @@ public final class Roster {
         return sites.getOrDefault(node, "");
     }
 
-    public void apply(Moment now, String type, List<Message.Text> texts) {
+    public void applyChange(Moment now, String type, List<Message.Text> texts) {
         switch (type) {
             case "addnode" -> add(now, parseNodeList(type, texts));
             case "delnode" -> delete(parseNodeList(type, texts));
@@ -74,20 +74,23 @@ public final class Roster {
                                     node ->
                                             setWeight(
                                                     node,
-                                                    Message.text(texts, "weight").orElse("")));
+                                                    Message.findFieldValue(texts, "weight")
+                                                            .orElse("")));
             case "setsite" ->
                     findMember(texts)
                             .ifPresent(
                                     node ->
                                             sites.put(
-                                                    node, Message.text(texts, "site").orElse("")));
+                                                    node,
+                                                    Message.findFieldValue(texts, "site")
+                                                            .orElse("")));
             default -> throw new IllegalArgumentException(type);
         }
     }
 
     private List<NodeName> parseNodeList(String type, List<Message.Text> texts) {
         List<NodeName> names = new ArrayList<>();
-        for (String word : Message.text(texts, "nodelist").orElse("").split("[ \t]+")) {
+        for (String word : Message.findFieldValue(texts, "nodelist").orElse("").split("[ \t]+")) {
             if (NodeName.isValid(word)) {
                 names.add(NodeName.of(word));
             } else if (!word.isEmpty()) {
@@ -111,7 +114,7 @@ public final class Roster {
             } else {
                 nodes.add(name);
                 deleted.remove(name);
-                membership.admit(now, name);
+                membership.addPeer(now, name);
                 outbox.logDecision(
                         INFO,
                         "node %s is a member that owns no resources".formatted(name),
@@ -143,14 +146,14 @@ public final class Roster {
         outbox.log(INFO, "Removing node [%s] from configuration.".formatted(name));
         if (nodes.remove(name)) {
             deleted.add(name);
-            membership.dismiss(name);
+            membership.removeOrIgnorePeer(name);
         } else {
             outbox.log(ERROR, "hb_remove_one_node: node %s not found in config".formatted(name));
         }
     }
 
     private Optional<NodeName> findMember(List<Message.Text> texts) {
-        String word = Message.text(texts, "node").orElse("");
+        String word = Message.findFieldValue(texts, "node").orElse("");
         Optional<NodeName> node =
                 Optional.of(word)
                         .filter(NodeName::isValid)

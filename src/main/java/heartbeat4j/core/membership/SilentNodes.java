@@ -67,7 +67,7 @@ public final class SilentNodes {
                     && peer.name().equals(header.source())
                     && message.body() instanceof Body.Status
                     // A second copy of its last heartbeat is not outdated.
-                    && !peer.isNewer(header.generation(), header.sequence() + 1)) {
+                    && !peer.isNewerHeartbeat(header.generation(), header.sequence() + 1)) {
                 recordEvidence(
                         now,
                         peer.name(),
@@ -96,13 +96,14 @@ public final class SilentNodes {
     }
 
     private Optional<String> diagnose(Moment now, Peer peer, Timing timing) {
-        Duration timeout = timing.keepalives(MISSED_HEARTBEATS_MAX);
+        Duration timeout = timing.keepaliveIntervals(MISSED_HEARTBEATS_MAX);
         if (rollback.suspectsRollback(now, peer, timing)) {
             return Optional.of(IGNORES);
         }
         if (peer.isAlive()) {
-            return !rollback.isUndecided(peer)
-                            && peer.isOneWayFor(now, Durations.longer(timeout, timing.deadtime()))
+            return !rollback.mayRejectUsSilently(peer)
+                            && peer.hasOneWayLinkFor(
+                                    now, Durations.longer(timeout, timing.deadtime()))
                     ? Optional.of(ONE_WAY)
                     : Optional.empty();
         }
@@ -115,15 +116,15 @@ public final class SilentNodes {
                 .stream()
                 .filter(
                         evidence ->
-                                !peer.hasDeparted()
+                                !peer.hasShutDownCleanly()
                                         || evidence.getKey() == HostEvidence.OLD_GENERATION)
-                .filter(evidence -> isRelevant(now, evidence.getValue(), peer))
+                .filter(evidence -> isEvidenceCurrent(now, evidence.getValue(), peer))
                 .map(evidence -> evidence.getKey().describe(evidence.getValue().detail()))
                 .findFirst();
     }
 
     /** Evidence from before the peer's last heartbeat says nothing about the silence since. */
-    private static boolean isRelevant(Moment now, Seen evidence, Peer peer) {
+    private static boolean isEvidenceCurrent(Moment now, Seen evidence, Peer peer) {
         return !now.hasReached(evidence.at().plus(EVIDENCE_VALIDITY))
                 && !peer.lastHeartbeatAt().hasReached(evidence.at());
     }

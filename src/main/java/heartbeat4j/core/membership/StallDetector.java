@@ -42,28 +42,28 @@ public final class StallDetector {
     }
 
     /**
-     * As {@link #observe(Moment, Policy)}, and defers failure detection while input is ignored.
+     * As {@link #detectStall(Moment, Policy)}, and defers failure detection while input is ignored.
      *
      * @param ignoringInput this node ignores all messages while it releases groups that peers have
      *     taken over
      */
-    public Lateness observe(Moment now, Policy policy, boolean ignoringInput) {
+    public Lateness detectStall(Moment now, Policy policy, boolean ignoringInput) {
         if (ignoringInput) {
             // After a shutdown request it would otherwise declare the ignored peers dead.
             Duration deadtime = health.extendTimeout(policy.timing().deadtime());
             detectionResumesAt = Moment.later(detectionResumesAt, now.plus(deadtime));
         }
-        return observe(now, policy);
+        return detectStall(now, policy);
     }
 
     /** Called first in each step; {@link #expectWakeAt} was called last in the step before. */
-    public Lateness observe(Moment now, Policy policy) {
+    public Lateness detectStall(Moment now, Policy policy) {
         if (expectedWakeAt.equals(Moment.NEVER) || !now.hasReached(expectedWakeAt)) {
             return Lateness.PUNCTUAL;
         }
         Duration delay = now.since(expectedWakeAt);
         expectedWakeAt = Moment.NEVER;
-        Duration deadtime = health.deadtime(policy.timing().deadtime());
+        Duration deadtime = health.deadtimeWithWarmUp(policy.timing().deadtime());
         if (delay.compareTo(toleratedDelay(policy, deadtime)) <= 0) {
             return Lateness.PUNCTUAL;
         }
@@ -85,7 +85,7 @@ public final class StallDetector {
 
     /** The longest harmless delay. It ignores keepalive: at a high rate, some may be missed. */
     static Duration toleratedDelay(Policy policy, Duration deadtime) {
-        OptionalInt lease = policy.lease().seconds(policy.timing());
+        OptionalInt lease = policy.lease().effectiveSeconds(policy.timing());
         Duration limit =
                 lease.isPresent()
                         ? Durations.shorter(deadtime, Duration.ofSeconds(lease.getAsInt()))
@@ -99,7 +99,7 @@ public final class StallDetector {
     }
 
     /** The reliability of this node's failure detection. */
-    public LocalHealth health() {
+    public LocalHealth localHealth() {
         return health;
     }
 

@@ -32,10 +32,12 @@ public final class TiebreakerMonitor {
     }
 
     /** Pings the tie-breakers, except those that {@link PingMonitor} pings anyway. */
-    public void ping(Moment now) {
+    public void pingAll(Moment now) {
         for (NodeName address : policy().addresses()) {
             if (policy.pings().find(address).isEmpty()) {
-                outbox.add(new Action.Ping(PingMonitor.request(now, address, PingNodes.HOST)));
+                outbox.add(
+                        new Action.Ping(
+                                PingMonitor.buildPingRequest(now, address, PingNodes.HOST)));
             }
         }
     }

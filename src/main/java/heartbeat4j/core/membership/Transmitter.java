@@ -65,40 +65,43 @@ public final class Transmitter {
     }
 
     public void send(Body body) {
-        emit(body, Optional.empty(), NodeUuid.UNKNOWN);
+        sendAndTrackReports(body, Optional.empty(), NodeUuid.UNKNOWN);
     }
 
     /** Returns the sent message, because local handlers receive it too. */
     public Message sendToAll(Body body) {
-        return sendForScript(body, Optional.empty(), NodeUuid.UNKNOWN, List.of());
+        return sendWithExtraFields(body, Optional.empty(), NodeUuid.UNKNOWN, List.of());
     }
 
     /** Returns the sent message, because local handlers receive it too. */
-    public Message sendForScript(
+    public Message sendWithExtraFields(
             Body body, Optional<NodeName> to, NodeUuid toUuid, List<Message.Text> extra) {
-        Message sent = message(body, to, toUuid, extra, sequenceFor(body));
+        Message sent = buildMessage(body, to, toUuid, extra, allocateSequence(body));
         outbox.add(new Action.Send(sent));
         return sent;
     }
 
     public void sendTo(Peer peer, Body body) {
-        emit(body, Optional.of(peer.name()), peer.uuid());
+        sendAndTrackReports(body, Optional.of(peer.name()), peer.uuid());
     }
 
     public void sendTo(Peer peer, Body body, List<Message.Text> extra) {
         Optional<NodeName> to = Optional.of(peer.name());
-        outbox.add(new Action.Send(message(body, to, peer.uuid(), extra, sequenceFor(body))));
+        outbox.add(
+                new Action.Send(
+                        buildMessage(body, to, peer.uuid(), extra, allocateSequence(body))));
     }
 
-    private void emit(Body body, Optional<NodeName> to, NodeUuid toUuid) {
+    private void sendAndTrackReports(Body body, Optional<NodeName> to, NodeUuid toUuid) {
         if (body instanceof Body.ResourceReport || body instanceof Body.Starting) {
             reportSequences.add(lastSent + 1);
             reportSequences.removeIf(sequence -> sequence <= lastSent - HISTORY_MAX);
         }
-        outbox.add(new Action.Send(message(body, to, toUuid, List.of(), sequenceFor(body))));
+        outbox.add(
+                new Action.Send(buildMessage(body, to, toUuid, List.of(), allocateSequence(body))));
     }
 
-    private Message message(
+    private Message buildMessage(
             Body body,
             Optional<NodeName> to,
             NodeUuid toUuid,
@@ -106,21 +109,29 @@ public final class Transmitter {
             long sequence) {
         Message.Header header =
                 new Message.Header(
-                        policy.self(), uuid, sequence, generation, 0, "", policy.ttl(), to, toUuid);
+                        policy.self(),
+                        uuid,
+                        sequence,
+                        generation,
+                        0,
+                        "",
+                        policy.packetTtl(),
+                        to,
+                        toUuid);
         return new Message(header, body, extra);
     }
 
     /** A synthetic message from another node, for handlers; it is never sent. */
-    static Message synthetic(NodeName source, Body body) {
-        return inNameOf(source, 1, body);
+    static Message syntheticMessage(NodeName source, Body body) {
+        return messageFrom(source, 1, body);
     }
 
     /** An unsequenced message in the name of a ping node. */
-    static Message unsequenced(NodeName source, Body body) {
-        return inNameOf(source, 0, body);
+    static Message unsequencedMessage(NodeName source, Body body) {
+        return messageFrom(source, 0, body);
     }
 
-    private static Message inNameOf(NodeName source, long sequence, Body body) {
+    private static Message messageFrom(NodeName source, long sequence, Body body) {
         return new Message(
                 new Message.Header(
                         source,
@@ -136,7 +147,7 @@ public final class Transmitter {
                 List.of());
     }
 
-    private long sequenceFor(Body body) {
+    private long allocateSequence(Body body) {
         return body.isSequenced() ? ++lastSent : 0;
     }
 
@@ -181,7 +192,7 @@ public final class Transmitter {
     }
 
     /** Whether the request covers an earlier report of this node's resources. */
-    public boolean repeatsReport(Body.Retransmit request) {
+    public boolean coversResourceReport(Body.Retransmit request) {
         Long first = reportSequences.ceiling(request.first());
         return first != null && first <= request.last();
     }
@@ -197,7 +208,7 @@ public final class Transmitter {
         return heartbeatTimes.isEmpty() ? 0 : heartbeatTimes.lastEntry().getKey();
     }
 
-    public long lastSent() {
+    public long lastSentSequence() {
         return lastSent;
     }
 }

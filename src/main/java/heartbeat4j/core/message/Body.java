@@ -141,7 +141,7 @@ public sealed interface Body {
                     services);
         }
 
-        public Status withFence(FencingState value) {
+        public Status withFencingState(FencingState value) {
             return new Status(
                     state,
                     deadtimeMillis,
@@ -158,7 +158,7 @@ public sealed interface Body {
                     services);
         }
 
-        public Status withFiles(ConfigDigest value) {
+        public Status withConfigDigest(ConfigDigest value) {
             return new Status(
                     state,
                     deadtimeMillis,

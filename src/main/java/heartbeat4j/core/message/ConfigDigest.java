@@ -44,12 +44,12 @@ public record ConfigDigest(SortedMap<String, String> sums, Optional<Held> held) 
         public static final String MANY = "*";
 
         public Held {
-            runs = bounded(runs);
-            wants = bounded(wants);
-            lines = bounded(lines);
+            runs = wildcardIfOversized(runs);
+            wants = wildcardIfOversized(wants);
+            lines = wildcardIfOversized(lines);
         }
 
-        private static SortedSet<String> bounded(SortedSet<String> all) {
+        private static SortedSet<String> wildcardIfOversized(SortedSet<String> all) {
             check(!all.contains(""), "empty checksum in %s", all);
             TreeSet<String> kept = new TreeSet<>(all);
             if (kept.size() > SUMS_MAX) {

@@ -61,7 +61,7 @@ public record Connectivity(
     }
 
     /** Only those parts whose change is worth an extra heartbeat. */
-    Connectivity urgentParts() {
+    Connectivity partsTriggeringHeartbeat() {
         List<Report> reports =
                 relayed.isEmpty()
                         ? relayed

@@ -41,17 +41,17 @@ public record HealthPenalty(int others, SortedMap<GroupName, Integer> named) {
         return others == 0 && named.isEmpty();
     }
 
-    public int of(GroupName group) {
+    public int penaltyFor(GroupName group) {
         return named.getOrDefault(group, others);
     }
 
     /** Adds a weight; the sum never reaches {@link #UNHEALTHY}. */
-    public static int sum(int points, int weight) {
+    public static int addWeight(int points, int weight) {
         return points == UNHEALTHY ? UNHEALTHY : Math.min(points + weight, UNHEALTHY - 1);
     }
 
     /** How much lower the other node's penalty is; all unhealthy nodes are equal. */
-    public static int advantage(int ownPenalty, int otherPenalty) {
+    public static int penaltyReduction(int ownPenalty, int otherPenalty) {
         return ownPenalty == UNHEALTHY && otherPenalty < UNHEALTHY
                 ? UNHEALTHY
                 : ownPenalty - otherPenalty;

@@ -55,7 +55,7 @@ public record MemberReport(
     }
 
     /** Whether the sender's ha.cf does not list the node. */
-    public boolean omits(NodeName node) {
+    public boolean omitsMember(NodeName node) {
         return !members.nodes().contains(node);
     }
 

@@ -18,7 +18,7 @@ public record Message(Header header, Body body, List<Text> extra) {
     }
 
     /** The last value of that name, as a shell sees the fields of a message. */
-    public static Optional<String> text(List<Text> texts, String name) {
+    public static Optional<String> findFieldValue(List<Text> texts, String name) {
         for (Text field : texts.reversed()) {
             if (field.name().equals(name)) {
                 return Optional.of(field.value());

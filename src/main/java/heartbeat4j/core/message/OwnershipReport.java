@@ -68,7 +68,7 @@ public record OwnershipReport(
             check(all.size() <= ENTRIES_MAX, "%d runs", all.size());
         }
 
-        public int groups() {
+        public int groupCount() {
             return all.stream().mapToInt(Run::groups).sum();
         }
     }
@@ -80,7 +80,7 @@ public record OwnershipReport(
             check(0 < groups && groups <= ENTRIES_MAX, "a run of %d groups", groups);
         }
 
-        public Entry of(GroupName group) {
+        public Entry toEntry(GroupName group) {
             return new Entry(group, stance, vote, handover);
         }
     }
@@ -132,7 +132,7 @@ public record OwnershipReport(
         UNFIT;
 
         /** Whether resources of the group may be running on the node. */
-        public boolean mayRun() {
+        public boolean mayBeRunning() {
             return this == OWNING || this == FOUND || this == RELEASING;
         }
 
@@ -140,11 +140,11 @@ public record OwnershipReport(
          * Whether voters keep their votes for the node, which includes while it stops the group.
          */
         public boolean holdsVotes() {
-            return this == ASKING || mayRun();
+            return this == ASKING || mayBeRunning();
         }
     }
 
-    public Optional<Entry> entry(GroupName group) {
+    public Optional<Entry> findEntry(GroupName group) {
         for (Entry entry : entries) {
             if (entry.group().equals(group)) {
                 return Optional.of(entry);
@@ -153,7 +153,7 @@ public record OwnershipReport(
         return Optional.empty();
     }
 
-    public Optional<Echo> echo(NodeName node) {
+    public Optional<Echo> findEcho(NodeName node) {
         for (Echo echo : echoes) {
             if (echo.node().equals(node)) {
                 return Optional.of(echo);
@@ -210,11 +210,11 @@ public record OwnershipReport(
                 List.of(),
                 entries,
                 runs,
-                connectivity.map(Connectivity::urgentParts));
+                connectivity.map(Connectivity::partsTriggeringHeartbeat));
     }
 
     /** The groups whose entries differ between two reports. */
-    public static Set<GroupName> differences(
+    public static Set<GroupName> changedGroups(
             Map<GroupName, Entry> before, Map<GroupName, Entry> after) {
         Set<GroupName> groups = new LinkedHashSet<>(before.keySet());
         groups.addAll(after.keySet());

@@ -50,7 +50,7 @@ final class HeartbeatBuilder {
 
     Body.Status build(Moment now, Policy policy, String state) {
         int health = condition.health().score();
-        Duration deadtime = condition.health().deadtime(policy.timing().deadtime());
+        Duration deadtime = condition.health().deadtimeWithWarmUp(policy.timing().deadtime());
         Checks checks = condition.checks();
         HealthReport baseReport =
                 new HealthReport(
@@ -58,23 +58,23 @@ final class HeartbeatBuilder {
                         Holdings.NONE,
                         Optional.empty(),
                         checks.penalty(),
-                        checks.isUndecided(now));
+                        checks.isAnyUndecided(now));
         Body.Status heartbeat =
-                restart.withAnnouncement(
+                restart.withExtendedTimeouts(
                         ownership
                                 .buildHeartbeat(state, deadtime)
                                 .withAddresses(
                                         new AddressReport(
                                                 advertisedLease(lease, configuredLease(policy)),
                                                 policy.probesAddresses()))
-                                .withHealth(ownership.healthReport(baseReport))
-                                .withFence(
+                                .withHealth(ownership.completeHealthReport(baseReport))
+                                .withFencingState(
                                         new FencingState(
                                                 policy.fenceDevice().isPresent(),
-                                                stopFailures.wantsFence(),
-                                                ownership.fences().reportEntries(),
+                                                stopFailures.requestsOwnFencing(),
+                                                ownership.fences().peerFencingStates(),
                                                 condition.selfFence().state()))
-                                .withFiles(configDigest()));
+                                .withConfigDigest(configDigest()));
         heartbeat
                 .deadtimeMillis()
                 .ifPresent(
@@ -87,13 +87,14 @@ final class HeartbeatBuilder {
 
     /** A removed node stops a resource when it learns that the resource also runs here. */
     private ConfigDigest configDigest() {
-        return condition.memberChange().hasRemovedOwner()
-                ? consistency.reportWithResources(resources)
-                : consistency.report(resources);
+        return condition.memberChange().isRemovedNodeRunningGroups()
+                ? consistency.buildDigestWithResources(resources)
+                : consistency.buildHeartbeatDigest(resources);
     }
 
     private OptionalInt configuredLease(Policy policy) {
-        return policy.lease().seconds(policy.timing(), membership.allPeersProbe());
+        return policy.lease()
+                .effectiveSeconds(policy.timing(), membership.allPeersProbeAddresses());
     }
 
     /** Records that a heartbeat was sent, which a lease renewal follows. */
@@ -111,7 +112,7 @@ final class HeartbeatBuilder {
     }
 
     /** The lease to grant after the last heartbeat, which may have advertised a longer one. */
-    OptionalInt lease() {
+    OptionalInt addressLeaseSeconds() {
         return lease;
     }
 }

@@ -55,7 +55,7 @@ final class HeartbeatSender {
         this.stallDetector = stallDetector;
         this.assessment = assessment;
         this.nextHeartbeatAt = now;
-        this.lastMembers = context.condition().memberChange().report();
+        this.lastMembers = context.condition().memberChange().memberReport();
     }
 
     /** Makes the next heartbeat due at once. */
@@ -67,7 +67,7 @@ final class HeartbeatSender {
     boolean sendIfDue(Moment now, Policy policy) {
         // After a rejoin, peers would log this generation's heartbeat as a replay attack.
         boolean replaced = ownership.phase() instanceof Phase.Left left && left.isRejoining();
-        if (ownership.isSilent() || context.outbox().isProcessEnding() || replaced) {
+        if (ownership.areHeartbeatsSuspended() || context.outbox().isProcessEnding() || replaced) {
             return false;
         }
         if (lastHeartbeat.isEmpty()) {
@@ -95,7 +95,7 @@ final class HeartbeatSender {
                 lastHeartbeat.filter(heartbeat::hasSameState).isEmpty()
                         || condition.admin().hasUnsentChanges();
         return (ownership.hasJoined() && changed)
-                || !condition.memberChange().report().hasSameState(lastMembers);
+                || !condition.memberChange().memberReport().hasSameState(lastMembers);
     }
 
     Moment dueAt() {
@@ -107,12 +107,12 @@ final class HeartbeatSender {
     private void send(Moment now, Policy policy, Body.Status heartbeat) {
         lastHeartbeat = Optional.of(heartbeat);
         lastHeartbeatAt = now;
-        lastMembers = context.condition().memberChange().report();
+        lastMembers = context.condition().memberChange().memberReport();
         Body.Status compacted =
                 context.consistency().isIdenticalOnAllPeers()
                         ? compactor.encode(heartbeat)
                         : heartbeat;
-        List<OwnershipReport.Echo> usedGenerations = ownership.fences().usedGenerations();
+        List<OwnershipReport.Echo> usedGenerations = ownership.fences().reusedPeerGenerations();
         context.transmitter()
                 .sendHeartbeat(
                         now,
@@ -120,11 +120,15 @@ final class HeartbeatSender {
                                 .withReceptionAndAdmin(
                                         rollbackDetector.receptionReport(
                                                 membership.peers(), usedGenerations),
-                                        Optional.of(context.condition().admin().report(now)))
+                                        Optional.of(
+                                                context.condition()
+                                                        .admin()
+                                                        .takeHeartbeatReport(now)))
                                 .withMembers(lastMembers)
-                                .withServices(assessment.report(now)));
+                                .withServices(assessment.localServiceReport(now)));
         builder.onHeartbeatSent(policy);
-        context.consistency().onHeartbeatSent(heartbeat.files(), context.transmitter().lastSent());
+        context.consistency()
+                .onHeartbeatSent(heartbeat.files(), context.transmitter().lastSentSequence());
         stallDetector.onHeartbeatSent(now);
     }
 }

@@ -149,12 +149,12 @@ public final class Node implements ClusterView {
         this.pingMonitor = new PingMonitor(policy.pings(), outbox, now, initialTimeout);
         this.stallDetector = new StallDetector(now);
         this.commonSilence = new CommonSilence(membership, pingMonitor, stallDetector);
-        membership.setHealth(stallDetector.health());
+        membership.setLocalHealth(stallDetector.localHealth());
         this.consistency = new ConfigConsistency(policy, membership.peers(), generation);
         this.resources = new ResourceTable(policy, leftRunning, consistency, outbox);
         this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
-        this.condition = newCondition(now);
-        condition.selfFence().inherit(leftRunning, former.takeoverWait());
+        this.condition = newLocalCondition(now);
+        condition.selfFence().restorePreviousState(leftRunning, former.takeoverWait());
         this.isolation = new Isolation(membership.peers(), condition.checks());
         PhaseTracker phaseTracker = new PhaseTracker(transmitter, resources, outbox);
         this.context =
@@ -176,7 +176,7 @@ public final class Node implements ClusterView {
         this.heartbeatBuilder = newHeartbeatBuilder();
         this.assessment =
                 new ClusterAssessment(policy, membership, pingMonitor, ownership, context);
-        this.heartbeatSender = newSender(now);
+        this.heartbeatSender = newHeartbeatSender(now);
         this.scriptMessages = newScriptMessages();
         this.operatorRequests =
                 new OperatorRequests(ownership, /* fencing= */ ownership, context, ipfail);
@@ -188,12 +188,12 @@ public final class Node implements ClusterView {
         stallDetector.expectWakeAt(now);
     }
 
-    private LocalCondition newCondition(Moment now) {
+    private LocalCondition newLocalCondition(Moment now) {
         return LocalCondition.of(
-                now, policy, stallDetector.health(), peers(), resources, transmitter, outbox);
+                now, policy, stallDetector.localHealth(), peers(), resources, transmitter, outbox);
     }
 
-    private HeartbeatSender newSender(Moment now) {
+    private HeartbeatSender newHeartbeatSender(Moment now) {
         return new HeartbeatSender(
                 now,
                 heartbeatBuilder,
@@ -237,19 +237,22 @@ public final class Node implements ClusterView {
     }
 
     /** Restores the persistent state; call before the first step. */
-    public void restore(
+    public void restorePersistentState(
             Moment now,
             SortedMap<NodeName, Generation> peers,
             AdminState admin,
             MemberState members) {
         condition.memberChange().restore(members);
-        ownership.fences().restore(condition.memberChange().withUnaccounted(peers));
+        ownership.fences().restore(condition.memberChange().withUnaccountedGenerations(peers));
         condition.admin().restore(now, admin);
     }
 
-    /** Continues a planned restart; call after {@link #restore} and before the first step. */
-    public void inherit(RestartState state) {
-        restartRules().inherit(state);
+    /**
+     * Continues a planned restart; call after {@link #restorePersistentState} and before the first
+     * step.
+     */
+    public void resumeAfterPlannedRestart(RestartState state) {
+        restartRules().restoreState(state);
         pingMonitor.skipInitialTimeout();
     }
 
@@ -260,27 +263,44 @@ public final class Node implements ClusterView {
     /** Processes one event; the time must not go backwards. */
     public List<Action> step(Moment now, Event event) {
         outbox.beginStep(now);
-        StallDetector.Lateness lateness = stallDetector.observe(now, policy, ownership.isSilent());
+        StallDetector.Lateness lateness =
+                stallDetector.detectStall(now, policy, ownership.areHeartbeatsSuspended());
         ownership.beginStep(now, stallDetector, event);
-        stallResponse.react(
+        stallResponse.warnOrRejoin(
                 lateness, policy.nodes().size() > 1 || condition.memberChange().isChanging());
+        dispatch(now, event);
+        if (shouldDeferEvaluation(now, event)) {
+            Duration delay = Durations.divide(ownership.batchDelay(), EVALUATIONS_PER_BATCH);
+            wake = Moment.earlier(wake, now.plus(delay));
+        } else {
+            evaluate(now);
+            wake = computeNextWake();
+        }
+        // A timer that this step has moved into the past is no sign of a stall.
+        stallDetector.expectWakeAt(Moment.later(wake, now));
+        checkInvariants();
+        return outbox.drainActions();
+    }
+
+    private void dispatch(Moment now, Event event) {
         switch (event) {
             case Event.TimePassed _ -> onTimePassed(now);
             case Event.MessageArrived it -> onMessageArrived(now, it);
             case Event.PingReplied(NodeName node, List<Message.Text> echo) -> {
                 pingMonitor.onReply(now, node);
-                condition.tiebreaker().onReply(node, PingMonitor.sentAt(now, echo));
+                condition.tiebreaker().onReply(node, PingMonitor.parseEchoedSendTime(now, echo));
             }
             case Event.CarrierChanged(LinkName link, boolean present) ->
-                    stallDetector.health().setCarrier(link, present, policy.links());
+                    stallDetector.localHealth().setCarrier(link, present, policy.links());
             case Event.HostSeen(NodeName host, HostEvidence evidence, String detail) ->
                     silentNodes.recordEvidence(now, host, evidence, detail);
             case Event.BuiltInCheck result -> condition.checks().onBuiltInCheck(now, result);
             case Event.AddressInterfaces interfaces ->
                     condition.checks().setInterfaceChecks(now, interfaces);
             case Event.AddressesBuiltIn(BuiltInAddresses addresses) ->
-                    resources.setBuiltIn(addresses);
-            case Event.CheckFinished checkResult -> condition.checks().record(now, checkResult);
+                    resources.setBuiltInAddresses(addresses);
+            case Event.CheckFinished checkResult ->
+                    condition.checks().recordResult(now, checkResult);
             case Event.HostExamined result -> assessment.onHostExamined(result);
             case Event.FailbackWindow(boolean open) ->
                     condition.failbackSchedule().setWindowOpen(open);
@@ -291,7 +311,7 @@ public final class Node implements ClusterView {
             case Event.FenceFinished(FenceId attempt, FenceResult result) ->
                     ownership.fences().onAttemptEnded(now, attempt, result);
             case Event.CommandReceived(RequestId request, Event.OperatorCommand command) ->
-                    operatorRequests.run(now, policy, request, command);
+                    operatorRequests.executeAndReply(now, policy, request, command);
             case Event.RestartRequested(RequestId request, int seconds) -> {
                 plannedRestart.begin(now, request, seconds);
                 heartbeatSender.makeDue(now);
@@ -305,17 +325,6 @@ public final class Node implements ClusterView {
             case Event.NodeListChanging _ -> {}
             case Event.ShutdownRequested(String reason) -> ownership.beginShutdown(reason);
         }
-        if (shouldDeferEvaluation(now, event)) {
-            Duration delay = Durations.divide(ownership.batchDelay(), EVALUATIONS_PER_BATCH);
-            wake = Moment.earlier(wake, now.plus(delay));
-        } else {
-            evaluate(now);
-            wake = nextWake();
-        }
-        // A timer that this step has moved into the past is no sign of a stall.
-        stallDetector.expectWakeAt(Moment.later(wake, now));
-        checkInvariants();
-        return outbox.drain();
     }
 
     /**
@@ -335,9 +344,11 @@ public final class Node implements ClusterView {
         ownership.setPingLimits(ipfail.updatePingLimits(now));
         // Before the ownership protocol, which may let a blocked group continue to run.
         stopFailures.evaluate();
-        condition.memberChange().evaluate(now, stallDetector.stallFreeSince(), localState());
+        condition
+                .memberChange()
+                .evaluate(now, stallDetector.stallFreeSince(), localStateForMemberChange());
         membership.updateCommunicationUp();
-        pingMonitor.updateAllKnown();
+        pingMonitor.updateAllRepliedOrDied();
         ownership.evaluate(mayJoin());
         roleNotifier.notifyChanges(ownership.isLeaving() && !ownership.phase().isRejoining());
         plannedRestart.evaluate(now);
@@ -345,20 +356,20 @@ public final class Node implements ClusterView {
             ipfail.evaluate(now);
         }
         stallResponse.updateHealth(now, policy);
-        if (!ownership.isSilent()) {
+        if (!ownership.areHeartbeatsSuspended()) {
             silentNodes.logDiagnoses(now, membership.peers(), policy.timing());
         }
         consistency.logMismatches(outbox);
         membership.updateCommunicationUp();
-        waits.update(now, Waits.current(membership, ownership));
+        waits.trackAndLogLongWaits(now, Waits.currentWaits(membership, ownership));
         assessment.sampleIfDue(now);
         if (heartbeatSender.sendIfDue(now, policy)) {
-            pingMonitor.ping(now);
-            condition.tiebreaker().ping(now);
+            pingMonitor.pingAll(now);
+            condition.tiebreaker().pingAll(now);
         }
     }
 
-    private MemberChange.LocalState localState() {
+    private MemberChange.LocalState localStateForMemberChange() {
         if (!ownership.hasJoined() || ownership.isLeaving()) {
             return MemberChange.LocalState.IN_TRANSITION;
         }
@@ -373,41 +384,41 @@ public final class Node implements ClusterView {
      */
     private boolean mayJoin() {
         boolean peersKnown = membership.isCommunicationUp();
-        return (peersKnown && pingMonitor.areAllKnown())
+        return (peersKnown && pingMonitor.haveAllRepliedOrDied())
                 || (peersKnown && policy.requiresMajority())
                 || condition.memberChange().isChanging();
     }
 
     private void onTimePassed(Moment now) {
-        if (ownership.isSilent()) {
+        if (ownership.areHeartbeatsSuspended()) {
             return;
         }
-        commonSilence.check(now);
+        commonSilence.recordIfAllSilent(now);
         for (Peer deadPeer : membership.detectFailures(now, stallDetector)) {
             if (ownership.isMember(deadPeer)) {
                 ownership.onPeerDied(deadPeer);
-                ipfail.reset();
+                ipfail.resetPeerState();
             }
             clients.onNodeDied(deadPeer.name());
         }
-        predictor.predict(now, policy, stallDetector, ownership);
+        predictor.prepareLikelyTakeovers(now, policy, stallDetector, ownership);
         pingMonitor.detectFailures(now, stallDetector);
-        membership.requestMissing(now);
+        membership.requestRetransmissions(now);
     }
 
     private void onMessageArrived(Moment now, Event.MessageArrived event) {
-        receive(now, event.message(), event.link());
+        processMessage(now, event.message(), event.link());
         for (Peer peer : peers()) {
-            event.sender().ifPresent(it -> peer.recordSource(event.message().header(), it));
+            event.sender().ifPresent(it -> peer.recordSourceAddress(event.message().header(), it));
         }
     }
 
-    private void receive(Moment now, Message wireMessage, LinkName link) {
-        if (ownership.isSilent()) {
+    private void processMessage(Moment now, Message wireMessage, LinkName link) {
+        if (ownership.areHeartbeatsSuspended()) {
             return;
         }
         condition.memberChange().onMessage(now, wireMessage);
-        if (!condition.memberChange().admit(wireMessage)) {
+        if (!condition.memberChange().passesShutdownReplayCheck(wireMessage)) {
             return;
         }
         switch (membership.receive(now, wireMessage, link)) {
@@ -429,13 +440,14 @@ public final class Node implements ClusterView {
                 if (ownership.isMember(peer)) {
                     ownership.onPeerGenerationChanged(peer, change);
                     ipfail.onPeerGenerationChanged(change);
-                    peer.admin().ifPresent(report -> condition.admin().receive(now, report));
+                    peer.adminReport()
+                            .ifPresent(report -> condition.admin().mergePeerSettings(now, report));
                 }
                 if (toUs) {
                     ipfail.onMessage(now, message);
-                    deliver(now, peer, message);
+                    dispatchByType(now, peer, message);
                     clients.onMessage(wireMessage);
-                    predictor.checkHandover(ownership);
+                    predictor.prepareIncomingHandover(ownership);
                 }
             }
         }
@@ -457,16 +469,18 @@ public final class Node implements ClusterView {
         }
         outbox.logDecision(
                 WARN,
-                "Rejoining with a generation above %s.".formatted(rollbackDetector.floor()),
+                "Rejoining with a generation above %s."
+                        .formatted(rollbackDetector.generationFloor()),
                 reason.get());
         ownership.releaseAndRejoin("peers do not accept generation " + generation());
         return true;
     }
 
     /** Dispatches a message by its type. */
-    private void deliver(Moment now, Peer peer, Message message) {
+    private void dispatchByType(Moment now, Peer peer, Message message) {
         switch (message.body()) {
-            case Body.Ack(long sequence) -> peer.acknowledge(sequence, transmitter.lastSent());
+            case Body.Ack(long sequence) ->
+                    peer.recordAcknowledgement(sequence, transmitter.lastSentSequence());
             case Body.Retransmit request -> {
                 // Its earlier messages claim groups that other nodes may own by now.
                 if (!ownership.phase().isRejoining()) {
@@ -474,9 +488,11 @@ public final class Node implements ClusterView {
                 }
                 forwardToOwnership(peer, message);
             }
-            case Body.CannotRetransmit(long sequence, _) -> peer.window().giveUp(sequence);
-            case Body.RequestNodes _ -> transmitter.sendTo(peer, roster.reply());
-            case Body.ClientQuery query -> transmitter.sendTo(peer, ipfail.answer(query, clients));
+            case Body.CannotRetransmit(long sequence, _) ->
+                    peer.receiveWindow().stopRequesting(sequence);
+            case Body.RequestNodes _ -> transmitter.sendTo(peer, roster.nodeListReply());
+            case Body.ClientQuery query ->
+                    transmitter.sendTo(peer, ipfail.answerClientQuery(query, clients));
             case Body.Status _,
                     Body.Starting _,
                     Body.ResourceReport _,
@@ -484,16 +500,17 @@ public final class Node implements ClusterView {
                     Body.MoveRequest _,
                     Body.ShutdownDone _ ->
                     forwardToOwnership(peer, message);
-            case Body.TakeoverRequest _ -> runHandler("hb_takeover", peer, message);
-            case Body.FenceReport _ -> runHandler("stonith", peer, message);
-            case Body.GroupRequest _ -> runHandler("ip-request", peer, message);
-            case Body.GroupRequestAnswer _ -> runHandler("ip-request-resp", peer, message);
+            case Body.TakeoverRequest _ -> runHandlerAndForward("hb_takeover", peer, message);
+            case Body.FenceReport _ -> runHandlerAndForward("stonith", peer, message);
+            case Body.GroupRequest _ -> runHandlerAndForward("ip-request", peer, message);
+            case Body.GroupRequestAnswer _ ->
+                    runHandlerAndForward("ip-request-resp", peer, message);
             case Body.Custom(String type) -> scriptMessages.dispatch(now, type, message);
             case Body.ReplyNodes _, Body.PingStatus _, Body.ClientAnswer _, Body.Unreadable _ -> {}
         }
     }
 
-    private void runHandler(String handler, Peer peer, Message message) {
+    private void runHandlerAndForward(String handler, Peer peer, Message message) {
         outbox.add(new Action.RunHandler(handler, message));
         forwardToOwnership(peer, message);
     }
@@ -512,7 +529,7 @@ public final class Node implements ClusterView {
                 "the nodes changed from %s to %s",
                 policy.nodes(),
                 configured.nodes());
-        Policy changed = ownership.adapt(configured);
+        Policy changed = ownership.adaptPolicy(configured);
         policy = changed;
         transmitter.setPolicy(changed);
         membership.setPolicy(changed);
@@ -531,18 +548,18 @@ public final class Node implements ClusterView {
     }
 
     /** Whether heartbeats are suspended while this node releases groups that were taken over. */
-    public boolean isSilent() {
-        return ownership.isSilent();
+    public boolean areHeartbeatsSuspended() {
+        return ownership.areHeartbeatsSuspended();
     }
 
     /** The lease to grant after a heartbeat, which may advertise a longer one. */
-    public OptionalInt lease() {
-        return heartbeatBuilder.lease();
+    public OptionalInt addressLeaseSeconds() {
+        return heartbeatBuilder.addressLeaseSeconds();
     }
 
     /** What the last step has changed, for the history. */
-    public List<StateChange> changes() {
-        return outbox.changes();
+    public List<StateChange> lastStepChanges() {
+        return outbox.lastStepChanges();
     }
 
     /** The deadline for the next step. */
@@ -550,8 +567,8 @@ public final class Node implements ClusterView {
         return wake;
     }
 
-    private Moment nextWake() {
-        if (ownership.isSilent()) {
+    private Moment computeNextWake() {
+        if (ownership.areHeartbeatsSuspended()) {
             return ownership.wakeAt();
         }
         Moment next = Moment.earlier(heartbeatSender.dueAt(), membership.wakeAt(stallDetector));
@@ -562,7 +579,7 @@ public final class Node implements ClusterView {
         next = Moment.earlier(next, commonSilence.wakeAt());
         next = Moment.earlier(next, condition.admin().wakeAt());
         next = Moment.earlier(next, condition.memberChange().wakeAt());
-        next = Moment.earlier(next, stallDetector.health().wakeAt(policy.timing()));
+        next = Moment.earlier(next, stallDetector.localHealth().wakeAt(policy.timing()));
         return Moment.earlier(next, ownership.wakeAt());
     }
 
@@ -573,12 +590,14 @@ public final class Node implements ClusterView {
      */
     public PreviousGeneration asPreviousGeneration(boolean joined) {
         return new PreviousGeneration(
-                joined, membership.peerMemories(), condition.selfFence().storedWait());
+                joined,
+                membership.peerSnapshotsForRejoin(),
+                condition.selfFence().storedTakeoverWait());
     }
 
     /** Why this generation cannot pass its groups on to one with other nodes right now. */
-    public Optional<String> nodeChangeObstacle(Policy changed) {
-        return NodeListReload.obstacle(
+    public Optional<String> nodeListChangeObstacle(Policy changed) {
+        return NodeListReload.refusalReason(
                 policy, changed, ownership, resources, condition.selfFence());
     }
 
@@ -588,7 +607,7 @@ public final class Node implements ClusterView {
      */
     public void adoptGroupsFrom(Moment now, Node previous) {
         resources.adoptGroups(previous.resources);
-        inherit(previous.restartRules().captureState(now, now));
+        resumeAfterPlannedRestart(previous.restartRules().captureState(now, now));
     }
 
     /** Continues the role notifications and checks of this process's previous generation. */
@@ -601,16 +620,16 @@ public final class Node implements ClusterView {
     /** The last actions of a daemon that exits because it cannot begin its next generation. */
     public List<Action> abandonRejoin() {
         roleNotifier.notifyExit();
-        return outbox.drain();
+        return outbox.drainActions();
     }
 
     /** Groups may be running, so the watchdog must stay armed if the daemon ends now. */
-    public boolean needsWatchdog() {
-        return condition.selfFence().guardsGroups();
+    public boolean mustKeepWatchdogArmed() {
+        return condition.selfFence().mustStayArmed();
     }
 
     /** Why self-fencing lets this node own nothing. */
-    public Optional<String> unarmedReason() {
+    public Optional<String> watchdogUnarmedReason() {
         return condition.selfFence().unarmedReason();
     }
 
@@ -620,18 +639,18 @@ public final class Node implements ClusterView {
 
     /** Call for a daemon's first generation only: it acts on a suspected rollback, and warms up. */
     public void onDaemonStarted(Moment now, long unixSeconds) {
-        stallDetector.health().onProcessStarted(now);
+        stallDetector.localHealth().onProcessStarted(now);
         rollbackDetector.setDaemonStartTime(unixSeconds);
     }
 
     /** The next generation must also be higher than this one, which peers may have seen. */
     public Generation generationFloor() {
-        return rollbackDetector.floor();
+        return rollbackDetector.generationFloor();
     }
 
     /** False while a peer is not alive: it may return as an earlier release. */
-    public boolean canAllPeersReassemble() {
-        return membership.peers().stream().allMatch(p -> p.isAlive() && p.advertisesReception());
+    public boolean allPeersAcceptSegments() {
+        return membership.peers().stream().allMatch(p -> p.isAlive() && p.sendsReceptionReports());
     }
 
     public Generation generation() {
@@ -639,32 +658,33 @@ public final class Node implements ClusterView {
     }
 
     /** Unknown until a message from that node is received. */
-    public NodeUuid uuid(NodeName node) {
-        return membership.uuid(node);
+    public NodeUuid uuidOf(NodeName node) {
+        return membership.uuidOf(node);
     }
 
     /** Whether so many messages are unacknowledged that client programs should pause. */
-    public boolean isCongested() {
-        return membership.peers().stream().anyMatch(p -> p.isLagging(transmitter.lastSent()));
+    public boolean hasAckBacklog() {
+        return membership.peers().stream()
+                .anyMatch(p -> p.isBehindWithAcks(transmitter.lastSentSequence()));
     }
 
     /** The messages that this generation has discarded, by reason; all are harmless. */
-    public SortedMap<String, Long> ignoredCounts() {
-        return membership.ignoredCounts();
+    public SortedMap<String, Long> ignoredMessageCounts() {
+        return membership.ignoredMessageCounts();
     }
 
     /** What hb_setweight has set; nothing depends on it. */
-    public int weight(NodeName node) {
+    public int weightOf(NodeName node) {
         return roster.weight(node);
     }
 
     /** What hb_setsite has set; nothing depends on it. */
-    public String site(NodeName node) {
+    public String siteOf(NodeName node) {
         return roster.site(node);
     }
 
     /** The status that peers and scripts see: up or active. */
-    public String state() {
+    public String advertisedState() {
         return ownership.hasJoined() ? Peer.ACTIVE : Peer.UP;
     }
 
@@ -674,22 +694,22 @@ public final class Node implements ClusterView {
     }
 
     @Override
-    public boolean wants(GroupName group) {
+    public boolean wantsGroup(GroupName group) {
         return resources.isWanted(group);
     }
 
     @Override
-    public boolean isOnHold(GroupName group) {
-        return resources.isOnHold(group);
+    public boolean isStartOnHold(GroupName group) {
+        return resources.isStartOnHold(group);
     }
 
     /** The groups' local states; much cheaper than a full {@link #status}. */
     @Override
     public List<Status.GroupView> groups() {
-        return resources.views();
+        return resources.groupViews();
     }
 
-    public List<GroupPlacement> placements(Moment now) {
+    public List<GroupPlacement> groupPlacements(Moment now) {
         return GroupPlacements.of(
                 ownership.ownersByGroup(), condition.admin().status(now), peers());
     }
@@ -704,25 +724,27 @@ public final class Node implements ClusterView {
                 stopFailures,
                 ownership,
                 context,
-                waits.describe(now),
+                waits.describeLoggedWaits(now),
                 silentNodes,
                 assessment.findings(now));
     }
 
     /** Whether this node would fence that node automatically now, or why not, as a sentence. */
-    public String fenceAdvice(Moment now, NodeName name) {
-        return FenceLog.refusal(policy, name)
+    public String explainFenceDecision(Moment now, NodeName name) {
+        return FenceLog.manualFenceRefusal(policy, name)
                 .map(reason -> "no: " + reason)
                 .orElseGet(() -> ownership.fences().explainDecision(now, name));
     }
 
     /** Absent with a peer that uses Heartbeat 3's protocol. */
-    public Optional<ClusterSnapshot> snapshot(Moment now) {
-        return ownership.state().map(it -> it.capture(now, ipfail.isBalanced()));
+    public Optional<ClusterSnapshot> clusterSnapshot(Moment now) {
+        return ownership
+                .ownershipState()
+                .map(it -> it.captureSnapshot(now, ipfail.arePingCountsBalanced()));
     }
 
     public Optional<OwnershipState> ownershipState() {
-        return ownership.state();
+        return ownership.ownershipState();
     }
 
     private void checkInvariants() {

@@ -24,7 +24,7 @@ final class NodeListReload {
 
     private NodeListReload() {}
 
-    static Optional<String> obstacle(
+    static Optional<String> refusalReason(
             Policy before,
             Policy after,
             PhaseView ownership,
@@ -37,18 +37,18 @@ final class NodeListReload {
         }
         // Only the generation that has armed the watchdog knows when it may be disarmed.
         if (usesSelfFence(before) != usesSelfFence(after)
-                || (selfFence.guardsGroups() && !usesSelfFence(after))) {
+                || (selfFence.mustStayArmed() && !usesSelfFence(after))) {
             return Optional.of(
                     "the node list and self_fence changed together; change "
                             + "and reload them one after the other");
         }
-        return resources.views().stream()
+        return resources.groupViews().stream()
                 .filter(it -> BUSY.contains(it.state()))
                 .findFirst()
                 .map(it -> BUSY_TEXT.formatted(it.name()));
     }
 
     private static boolean usesSelfFence(Policy policy) {
-        return policy.quorum().selfFence() && MemberList.of(policy).mayOwn(policy.self());
+        return policy.quorum().selfFence() && MemberList.of(policy).mayOwnGroups(policy.self());
     }
 }

@@ -52,7 +52,8 @@ record OperatorRequests(
                 context.outbox());
     }
 
-    void run(Moment now, Policy policy, RequestId request, OperatorCommand operatorCommand) {
+    void executeAndReply(
+            Moment now, Policy policy, RequestId request, OperatorCommand operatorCommand) {
         boolean moves =
                 operatorCommand instanceof OperatorCommand.Standby
                         || operatorCommand instanceof OperatorCommand.Takeover
@@ -70,14 +71,14 @@ record OperatorRequests(
     private Answer dispatch(Moment now, Policy policy, OperatorCommand operatorCommand) {
         return switch (operatorCommand) {
             case OperatorCommand.Standby(Holdings scope) ->
-                    answerMove(
+                    answerAndOverrideIpfail(
                             ownership.beginHandover(
                                     scope, MoveReason.OPERATOR, "an operator requested it"));
             case OperatorCommand.Takeover(String scope) ->
-                    answerMove(ownership.requestTakeover(scope));
+                    answerAndOverrideIpfail(ownership.requestTakeover(scope));
             case OperatorCommand.Move(GroupName name, NodeName to, Duration left, String reason) ->
-                    answerMove(
-                            withGroup(
+                    answerAndOverrideIpfail(
+                            runOnMatchingGroup(
                                     policy,
                                     name,
                                     it ->
@@ -85,43 +86,44 @@ record OperatorRequests(
                                                     new OperatorCommand.Move(
                                                             it, to, left, reason))));
             case OperatorCommand.Clear(GroupName name) ->
-                    answer(withGroup(policy, name, resources::clearFailures));
+                    toAnswer(runOnMatchingGroup(policy, name, resources::clearFailures));
             case OperatorCommand.ConfirmFence(NodeName node) ->
                     members.awaitsRemovedNode(node)
-                            ? answer(members.confirmRemovedNode(node))
-                            : answerMove(fencing.fences().confirm(node));
-            case OperatorCommand.AcceptMembers _ -> answer(members.acceptByOperator());
+                            ? toAnswer(members.confirmRemovedNodeOff(node))
+                            : answerAndOverrideIpfail(fencing.fences().confirmOffByOperator(node));
+            case OperatorCommand.AcceptMembers _ -> toAnswer(members.acceptByOperator());
             case OperatorCommand.Fence(NodeName node) ->
-                    answerMove(fencing.fences().requestByOperator(now, node));
-            case OperatorCommand.Administer command -> administer(now, policy, command);
+                    answerAndOverrideIpfail(fencing.fences().requestByOperator(now, node));
+            case OperatorCommand.Administer command -> runAdminCommand(now, policy, command);
         };
     }
 
     /** A name that matches nothing is passed on: a removed group may still be stopping. */
-    private static CommandResult withGroup(
+    private static CommandResult runOnMatchingGroup(
             Policy policy, GroupName name, Function<GroupName, CommandResult> command) {
         List<Group> found = GroupFinder.findMatches(policy.groups(), name.text());
         return found.size() > 1
-                ? CommandResult.refused(GroupFinder.errorMessage(policy.groups(), name.text()))
+                ? CommandResult.refused(
+                        GroupFinder.noUniqueMatchMessage(policy.groups(), name.text()))
                 : command.apply(found.isEmpty() ? name : found.getFirst().name());
     }
 
     /** An accepted command overrides any move that ipfail has requested so far. */
-    private Answer answerMove(CommandResult result) {
+    private Answer answerAndOverrideIpfail(CommandResult result) {
         if (result.isAccepted()) {
             ipfail.cancelHandover();
         }
-        return answer(result);
+        return toAnswer(result);
     }
 
-    private static Answer answer(CommandResult result) {
+    private static Answer toAnswer(CommandResult result) {
         return switch (result) {
             case CommandResult.Accepted _ -> new Answer(/* accepted= */ true, "request accepted");
             case CommandResult.Refused(String reason) -> new Answer(/* accepted= */ false, reason);
         };
     }
 
-    private Answer administer(Moment now, Policy policy, OperatorCommand.Administer command) {
+    private Answer runAdminCommand(Moment now, Policy policy, OperatorCommand.Administer command) {
         if (!ownership.phase().isStable()) {
             return new Answer(/* accepted= */ false, "this node is " + ownership.phase().label());
         }
@@ -130,7 +132,7 @@ record OperatorRequests(
                     /* accepted= */ false,
                     "this node has no quorum; run the command on one that has");
         }
-        return new AdminCommands(policy, consistency.isAgreed(), admin)
+        return new AdminCommands(policy, consistency.isHaresourcesAgreed(), admin)
                 .run(now, command, ownership.usesLegacyProtocol());
     }
 }

@@ -22,17 +22,17 @@ final class Overlaps {
         List<Status.Overlap> all = new ArrayList<>();
         node.ifPresent(
                 peer -> {
-                    all.add(localStall(policy, peer));
-                    all.add(peerStall(policy, peer));
-                    all.add(partition(policy));
+                    all.add(overlapOnLocalStall(policy, peer));
+                    all.add(overlapOnPeerStall(policy, peer));
+                    all.add(overlapOnPartition(policy));
                 });
         return all;
     }
 
-    private static Status.Overlap localStall(Policy policy, OnlyPeer peer) {
+    private static Status.Overlap overlapOnLocalStall(Policy policy, OnlyPeer peer) {
         String failure = "this node stalls or its daemon dies";
         boolean probed = peer.peer().probesAddresses();
-        OptionalInt lease = policy.lease().seconds(policy.timing(), probed);
+        OptionalInt lease = policy.lease().effectiveSeconds(policy.timing(), probed);
         Duration deadtime = policy.timing().deadtime();
         if (lease.isEmpty()) {
             String reason =
@@ -42,7 +42,7 @@ final class Overlaps {
                                     .formatted(Formats.seconds(deadtime));
             return new Status.Overlap(failure, Optional.empty(), reason);
         }
-        Duration expiry = AddressLease.expiredAfter(lease.getAsInt());
+        Duration expiry = AddressLease.worstCaseExpiryDelay(lease.getAsInt());
         if (probed) {
             return overlapWithProbe(failure, expiry);
         }
@@ -56,7 +56,7 @@ final class Overlaps {
         return overlapWithLease(failure, policy, expiry, deadtime);
     }
 
-    private static Status.Overlap peerStall(Policy policy, OnlyPeer peer) {
+    private static Status.Overlap overlapOnPeerStall(Policy policy, OnlyPeer peer) {
         Optional<Duration> expiry = peer.peer().addressExpiryDelay();
         String failure = "%s stalls or its daemon dies".formatted(peer.name());
         if (expiry.isEmpty()) {
@@ -95,7 +95,7 @@ final class Overlaps {
                                                 .formatted(lost)));
     }
 
-    private static Status.Overlap partition(Policy policy) {
+    private static Status.Overlap overlapOnPartition(Policy policy) {
         String failure = "all links are cut";
         return policy.fenceDevice().isPresent()
                 ? new Status.Overlap(

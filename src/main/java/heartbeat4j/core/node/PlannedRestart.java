@@ -84,7 +84,7 @@ final class PlannedRestart {
             reply(request, CommandResult.refused("a restart is already in progress"));
             return;
         }
-        int bound = AddressLease.restartSeconds(seconds, policy.timing());
+        int bound = AddressLease.maxRestartSeconds(seconds, policy.timing());
         if (bound == 0) {
             reply(
                     request,
@@ -94,11 +94,15 @@ final class PlannedRestart {
             return;
         }
         Duration within = Duration.ofSeconds(bound);
-        selfFence.planRestart(within);
+        selfFence.extendTimeoutForRestart(within);
         announced =
                 Optional.of(
                         new Announced(
-                                request, within, transmitter.lastSent() + 1, hasNoLivePeer(), now));
+                                request,
+                                within,
+                                transmitter.lastSentSequence() + 1,
+                                hasNoLivePeer(),
+                                now));
         outbox.logDecision(
                 INFO,
                 "Announcing a restart to the peers.",
@@ -115,22 +119,22 @@ final class PlannedRestart {
             return;
         }
         Announced restart = announced.get();
-        Optional<Moment> acknowledgedAt = acknowledgedAt(now, restart);
-        Optional<String> refusal = refusal(now, restart, acknowledgedAt.isPresent());
+        Optional<Moment> acknowledgedAt = ackedAnnouncementSentAt(now, restart);
+        Optional<String> refusal = refusalReason(now, restart, acknowledgedAt.isPresent());
         if (refusal.isPresent()) {
             announced = Optional.empty();
-            selfFence.planRestart(Duration.ZERO);
+            selfFence.extendTimeoutForRestart(Duration.ZERO);
             outbox.log(WARN, "Restart refused: " + refusal.get());
             reply(restart.request(), CommandResult.refused(refusal.get()));
         } else if (acknowledgedAt.isPresent()
                 && ownership.isSettled()
-                && selfFence.coversRestart()) {
-            exitLeavingResources(restart, acknowledgedAt.get());
+                && selfFence.isTimeoutEnoughForRestart()) {
+            exitLeavingResourcesRunning(restart, acknowledgedAt.get());
         }
     }
 
     /** The send time of the newest announcing heartbeat that all peers have acknowledged. */
-    private Optional<Moment> acknowledgedAt(Moment now, Announced restart) {
+    private Optional<Moment> ackedAnnouncementSentAt(Moment now, Announced restart) {
         if (hasNoLivePeer()) {
             return announcedAtWithoutPeers(now, restart);
         }
@@ -148,13 +152,13 @@ final class PlannedRestart {
     /** A silent peer may still receive this node's heartbeats, so a few are sent anyway. */
     private Optional<Moment> announcedAtWithoutPeers(Moment now, Announced restart) {
         Duration announcementTime =
-                policy.timing().keepalives(RestartRules.UNACKNOWLEDGED_HEARTBEATS);
+                policy.timing().keepaliveIntervals(RestartRules.UNACKNOWLEDGED_HEARTBEATS);
         return now.hasReached(restart.beganAt().plus(announcementTime))
                 ? Optional.of(restart.beganAt())
                 : Optional.empty();
     }
 
-    private Optional<String> refusal(Moment now, Announced restart, boolean acknowledged) {
+    private Optional<String> refusalReason(Moment now, Announced restart, boolean acknowledged) {
         Optional<NodeName> legacyPeer = ownership.acknowledgements().heartbeat3Peer();
         if (ownership.isLeaving()) {
             return Optional.of("this node is shutting down");
@@ -168,11 +172,11 @@ final class PlannedRestart {
         if (hasNoLivePeer() && !restart.alone()) {
             return Optional.of("the peer has died or shut down meanwhile");
         }
-        Optional<String> obstacle = ownership.restartRules().obstacle(now);
+        Optional<String> obstacle = ownership.restartRules().refusalReason(now);
         if (obstacle.isPresent() || !now.hasReached(restart.deadline())) {
             return obstacle;
         }
-        if (acknowledged && !selfFence.coversRestart()) {
+        if (acknowledged && !selfFence.isTimeoutEnoughForRestart()) {
             return Optional.of("the watchdog timeout could not be extended for the restart");
         }
         return Optional.of(
@@ -184,7 +188,7 @@ final class PlannedRestart {
                                         : "not all peers have acknowledged the restart"));
     }
 
-    private void exitLeavingResources(Announced restart, Moment acknowledgedAt) {
+    private void exitLeavingResourcesRunning(Announced restart, Moment acknowledgedAt) {
         outbox.logDecision(
                 INFO,
                 "Leaving all resources running for the next daemon.",
@@ -200,7 +204,7 @@ final class PlannedRestart {
     }
 
     /** Extends the heartbeat's deadtime and lease to cover an announced restart. */
-    Body.Status withAnnouncement(Body.Status heartbeat) {
+    Body.Status withExtendedTimeouts(Body.Status heartbeat) {
         if (announced.isEmpty()) {
             return heartbeat;
         }
@@ -210,7 +214,7 @@ final class PlannedRestart {
         int leaseSeconds = Math.max((int) within.toSeconds(), addresses.lease().orElse(0));
         OptionalInt lease = leased ? OptionalInt.of(leaseSeconds) : OptionalInt.empty();
         return heartbeat
-                .withToleratedSilence(AddressLease.expiredAfter(within.toSeconds()))
+                .withToleratedSilence(AddressLease.worstCaseExpiryDelay(within.toSeconds()))
                 .withAddresses(new AddressReport(lease, addresses.probes()));
     }
 

@@ -60,16 +60,17 @@ final class ScriptMessages {
 
     /** Handles a local script's message: a request to this node, or a message for other nodes. */
     void onLocalMessage(Moment now, List<Message.Text> texts) {
-        String type = Message.text(texts, "t").orElse("");
+        String type = Message.findFieldValue(texts, "t").orElse("");
         CommandResult result =
                 switch (type) {
                     case "ask_resources" ->
-                            Holdings.parseRequest(Message.text(texts, "rsc_hold").orElse("all"))
+                            Holdings.parseTakeoverScope(
+                                            Message.findFieldValue(texts, "rsc_hold").orElse("all"))
                                     .map(scope -> handleStandbyRequest(scope, texts))
                                     .orElse(CommandResult.refused("unknown resource set"));
                     case "hb_takeover" ->
                             ownership.requestTakeover(
-                                    Message.text(texts, "rsc_hold").orElse("all"));
+                                    Message.findFieldValue(texts, "rsc_hold").orElse("all"));
                     case "resource" -> handleResourceReport(texts);
                     case "starting", "status", "shutdone", "reqnodes", "repnodes" ->
                             CommandResult.refused("only the daemon may send this message type");
@@ -87,8 +88,8 @@ final class ScriptMessages {
     }
 
     private CommandResult handleStandbyRequest(Holdings scope, List<Message.Text> texts) {
-        boolean failback = Message.text(texts, "rsc_hold").orElse("").equals("failback");
-        return Message.text(texts, "info").orElse("").equals("me")
+        boolean failback = Message.findFieldValue(texts, "rsc_hold").orElse("").equals("failback");
+        return Message.findFieldValue(texts, "info").orElse("").equals("me")
                 ? ownership.beginHandover(
                         failback ? Holdings.FOREIGN : scope,
                         MoveReason.OPERATOR,
@@ -99,7 +100,7 @@ final class ScriptMessages {
     /** Handles the final message of mach_down; the daemon has taken over before that script ran. */
     private CommandResult handleResourceReport(List<Message.Text> texts) {
         boolean done = ownership.ownHoldings() == Holdings.ALL && ownership.isSettled();
-        if (Message.text(texts, "info").orElse("").equals("mach_down") && done) {
+        if (Message.findFieldValue(texts, "info").orElse("").equals("mach_down") && done) {
             outbox.log(INFO, "mach_down takeover complete.");
             return CommandResult.accepted();
         }
@@ -108,12 +109,12 @@ final class ScriptMessages {
 
     /** To this node, it requests a group's start; to another, it reports the group's release. */
     private CommandResult handleGroupResponse(Moment now, List<Message.Text> texts) {
-        if (!Message.text(texts, "dest").equals(Optional.of(self.text()))) {
+        if (!Message.findFieldValue(texts, "dest").equals(Optional.of(self.text()))) {
             sendForScript(now, "ip-request-resp", texts);
             return CommandResult.accepted();
         }
-        String group = Message.text(texts, "ipaddr").orElse("");
-        return resources.claims(group)
+        String group = Message.findFieldValue(texts, "ipaddr").orElse("");
+        return resources.claimsGroup(group)
                 ? CommandResult.accepted()
                 : CommandResult.refused(
                         "group %s is not held here; take it with hb_takeover".formatted(group));
@@ -123,9 +124,9 @@ final class ScriptMessages {
         List<Message.Text> extra = new ArrayList<>(texts);
         extra.removeIf(field -> OWN_FIELDS.contains(field.name()));
         Optional<NodeName> to =
-                Message.text(texts, "dest").filter(NodeName::isValid).map(NodeName::of);
-        NodeUuid toUuid = to.map(membership::uuid).orElse(NodeUuid.UNKNOWN);
-        Message sent = transmitter.sendForScript(new Body.Custom(type), to, toUuid, extra);
+                Message.findFieldValue(texts, "dest").filter(NodeName::isValid).map(NodeName::of);
+        NodeUuid toUuid = to.map(membership::uuidOf).orElse(NodeUuid.UNKNOWN);
+        Message sent = transmitter.sendWithExtraFields(new Body.Custom(type), to, toUuid, extra);
         if (to.isEmpty() || to.get().equals(self)) {
             dispatch(now, type, sent);
         }
@@ -134,7 +135,7 @@ final class ScriptMessages {
     /** Handles a script's message from any node: a roster change, or input for a handler. */
     void dispatch(Moment now, String type, Message message) {
         if (Roster.isRosterChange(type)) {
-            roster.apply(now, type, message.extra());
+            roster.applyChange(now, type, message.extra());
         } else {
             outbox.add(new Action.RunHandler(type, message));
         }

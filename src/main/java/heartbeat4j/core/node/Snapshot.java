@@ -47,7 +47,7 @@ final class Snapshot {
         LocalCondition condition = context.condition();
         LocalHealth health = condition.health();
         String state = ownership.hasJoined() ? Peer.ACTIVE : Peer.UP;
-        Status.Node self = self(policy, state, ownership, transmitter);
+        Status.Node self = localNodeStatus(policy, state, ownership, transmitter);
         return new Status(
                 policy.self(),
                 state,
@@ -56,31 +56,35 @@ final class Snapshot {
                 ownership.ownHoldings(),
                 policy.failback(),
                 transmitter.generation(),
-                nodes(now, policy, self, membership, pings, ownership),
+                nodeStatuses(now, policy, self, membership, pings, ownership),
                 ownership.withExplanations(
-                        resources.views().stream().map(stopFailures::withConsequence).toList()),
-                ipfail.describe(),
+                        resources.groupViews().stream()
+                                .map(stopFailures::withFailureActionInReason)
+                                .toList()),
+                ipfail.describePingStatus(),
                 ownership.quorum(),
-                ownership.fences().view(now),
+                ownership.fences().pendingFenceViews(now),
                 Overlaps.of(policy, ownership.onlyPeer()),
                 new Status.Condition(
                         health.score(),
                         health.describe(now, policy.timing()),
                         ownership.describeTiebreakers(),
-                        Stream.concat(waits.stream(), context.consistency().differences().stream())
+                        Stream.concat(
+                                        waits.stream(),
+                                        context.consistency().describeMismatches().stream())
                                 .toList(),
                         silentNodes.diagnoses(),
-                        condition.memberChange().obstacles(),
+                        condition.memberChange().startObstacles(),
                         findings),
                 Stream.concat(
                                 condition.checks().views(now).stream(),
                                 resources.monitorViews(now).stream())
                         .toList(),
                 condition.admin().status(now),
-                context.outbox().decisions());
+                context.outbox().recentDecisions());
     }
 
-    private static List<Status.Node> nodes(
+    private static List<Status.Node> nodeStatuses(
             Moment now,
             Policy policy,
             Status.Node self,
@@ -88,22 +92,22 @@ final class Snapshot {
             PingMonitor pings,
             OwnershipStatus ownership) {
         List<Status.Node> nodes = new ArrayList<>();
-        addPings(now, policy, pings, nodes, 0);
+        addPingNodes(now, policy, pings, nodes, 0);
         for (NodeName name : policy.nodes()) {
             nodes.add(
                     name.equals(policy.self())
                             ? self
-                            : peer(now, policy, find(membership, name), ownership));
-            addPings(now, policy, pings, nodes, policy.nodes().indexOf(name) + 1);
+                            : peerStatus(now, policy, findPeer(membership, name), ownership));
+            addPingNodes(now, policy, pings, nodes, policy.nodes().indexOf(name) + 1);
         }
         membership.peers().stream()
                 .filter(peer -> !policy.nodes().contains(peer.name()))
-                .forEach(peer -> nodes.add(peer(now, policy, peer, ownership)));
+                .forEach(peer -> nodes.add(peerStatus(now, policy, peer, ownership)));
         return nodes;
     }
 
     /** Adds the ping nodes that follow that many cluster members in ha.cf. */
-    private static void addPings(
+    private static void addPingNodes(
             Moment now, Policy policy, PingMonitor pings, List<Status.Node> nodes, int members) {
         for (PingNodes.PingNode ping : policy.pings().nodes()) {
             if (ping.nodesBefore() == members) {
@@ -112,14 +116,14 @@ final class Snapshot {
         }
     }
 
-    private static Peer find(Membership membership, NodeName name) {
+    private static Peer findPeer(Membership membership, NodeName name) {
         return membership.peers().stream()
                 .filter(peer -> peer.name().equals(name))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static Status.Node self(
+    private static Status.Node localNodeStatus(
             Policy policy, String state, OwnershipStatus ownership, Transmitter transmitter) {
         return new Status.Node(
                 policy.self(),
@@ -132,7 +136,7 @@ final class Snapshot {
                 policy.links().stream().map(link -> new Status.Link(link, "up")).toList());
     }
 
-    private static Status.Node peer(
+    private static Status.Node peerStatus(
             Moment now, Policy policy, Peer peer, OwnershipStatus ownership) {
         List<Status.Link> links = new ArrayList<>();
         for (LinkName link : policy.links()) {
@@ -150,7 +154,7 @@ final class Snapshot {
                 peer.state(),
                 peer.generation(),
                 silentMillis,
-                ownership.heldBy(peer),
+                ownership.holdingsOf(peer),
                 links,
                 peer.version());
     }

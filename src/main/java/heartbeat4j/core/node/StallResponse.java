@@ -19,14 +19,16 @@ record StallResponse(StallDetector stallDetector, LeaveCommands ownership, Outbo
      *
      * @param hasPeers another node, also one that is being removed, may have taken over
      */
-    void react(StallDetector.Lateness lateness, boolean hasPeers) {
+    void warnOrRejoin(StallDetector.Lateness lateness, boolean hasPeers) {
         switch (lateness) {
             case PUNCTUAL -> {}
             case STALLED ->
                     outbox.log(
                             WARN,
                             "This node was stalled (%s late): processing the backlog first."
-                                    .formatted(Formats.tenths(stallDetector.lastStallDuration())));
+                                    .formatted(
+                                            Formats.roundedDuration(
+                                                    stallDetector.lastStallDuration())));
             case PAST_DEADTIME -> {
                 if (hasPeers) {
                     outbox.log(ERROR, "No local heartbeat. Forcing restart.");
@@ -38,9 +40,9 @@ record StallResponse(StallDetector stallDetector, LeaveCommands ownership, Outbo
 
     /** Updates the local health score, and logs a change of it. */
     void updateHealth(Moment now, Policy policy) {
-        LocalHealth health = stallDetector.health();
-        health.decay(now, policy.timing());
-        health.pollChange(now, policy.timing())
+        LocalHealth health = stallDetector.localHealth();
+        health.decayScore(now, policy.timing());
+        health.pollScoreChangeMessage(now, policy.timing())
                 .ifPresent(text -> outbox.log(health.score() == 0 ? INFO : WARN, text + "."));
     }
 }

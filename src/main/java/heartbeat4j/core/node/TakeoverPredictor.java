@@ -36,14 +36,15 @@ final class TakeoverPredictor {
     }
 
     /** Called when no input is waiting. */
-    void predict(
+    void prepareLikelyTakeovers(
             Moment now, Policy policy, StallDetector stallDetector, TakeoverForecast ownership) {
         for (Peer peer : membership.peers()) {
-            if (needsPrediction(peer) && now.hasReached(suspectFrom(peer, policy))) {
+            if (needsPrediction(peer) && now.hasReached(becomesSuspectAt(peer, policy))) {
                 predicted.put(peer.name(), peer.lastHeartbeatAt());
                 Moment takeoverAt =
-                        ownership.takeoverAt(peer, membership.deadlineOf(peer, stallDetector));
-                List<GroupName> groups = ownership.takeoverGroups(peer);
+                        ownership.takeoverAt(
+                                peer, membership.failureDeadlineOf(peer, stallDetector));
+                List<GroupName> groups = ownership.groupsToTakeOverFrom(peer);
                 if (!groups.isEmpty() && !takeoverAt.equals(Moment.NEVER)) {
                     outbox.add(new Action.PrepareTakeover(groups, takeoverAt));
                 }
@@ -52,8 +53,8 @@ final class TakeoverPredictor {
     }
 
     /** Checks after each message whether a handover to this node has begun. */
-    void checkHandover(TakeoverForecast ownership) {
-        List<GroupName> incoming = ownership.incomingGroups();
+    void prepareIncomingHandover(TakeoverForecast ownership) {
+        List<GroupName> incoming = ownership.incomingHandoverGroups();
         if (!incoming.isEmpty() && !previousIncoming.containsAll(incoming)) {
             outbox.add(new Action.AwaitHandOver(incoming));
         }
@@ -65,9 +66,9 @@ final class TakeoverPredictor {
     }
 
     /** When the peer becomes more likely dead than late. */
-    private Moment suspectFrom(Peer peer, Policy policy) {
-        Duration half = Durations.divide(membership.timeoutFor(peer), 2);
-        Duration usual = Durations.divide(policy.timing().keepalives(3), 2);
+    private Moment becomesSuspectAt(Peer peer, Policy policy) {
+        Duration half = Durations.divide(membership.failureTimeoutFor(peer), 2);
+        Duration usual = Durations.divide(policy.timing().keepaliveIntervals(3), 2);
         return peer.lastHeartbeatAt().plus(Durations.longer(half, usual));
     }
 
@@ -75,7 +76,7 @@ final class TakeoverPredictor {
         Moment wake = Moment.NEVER;
         for (Peer peer : membership.peers()) {
             if (needsPrediction(peer)) {
-                wake = Moment.earlier(wake, suspectFrom(peer, policy));
+                wake = Moment.earlier(wake, becomesSuspectAt(peer, policy));
             }
         }
         return wake;

@@ -63,8 +63,8 @@ final class TwoNodes extends ForwardingOwnership {
     }
 
     @Override
-    public Optional<OwnershipState> state() {
-        return protocol.state();
+    public Optional<OwnershipState> ownershipState() {
+        return protocol.ownershipState();
     }
 
     // ---- protocol selection ----
@@ -75,8 +75,8 @@ final class TwoNodes extends ForwardingOwnership {
      *
      * @param peerMoves the peer's mode, as far as it is known
      */
-    private void selectProtocol(GroupMoves peerMoves) {
-        GroupMoves next = configuredMoves.combineWith(peerMoves);
+    private void switchProtocolIfNeeded(GroupMoves peerMoves) {
+        GroupMoves next = configuredMoves.stricterOf(peerMoves);
         // A new protocol would not know that an absent peer shut down or was fenced, and fence it.
         if (next == moves || isLeaving() || peer.isDead() || peer.isShuttingDown()) {
             return;
@@ -92,10 +92,10 @@ final class TwoNodes extends ForwardingOwnership {
                             case ALONE -> "Groups move independently.";
                         },
                         switchReason(peerMoves));
-        boolean ordered = protocol.retire();
+        boolean ordered = protocol.stopForProtocolSwitch();
         policy = policy.withMoves(moves);
         context.resources().setPolicy(policy);
-        context.phaseTracker().restart(ordered);
+        context.phaseTracker().resetToInitPhase(ordered);
         protocol = newProtocol();
         stallDetector.ifPresent(it -> protocol.beginStep(now, it, event));
         if (peer.hasBeenSeen()) {
@@ -107,7 +107,7 @@ final class TwoNodes extends ForwardingOwnership {
         if (moves == GroupMoves.AS_HEARTBEAT) {
             return peer.name() + " runs Heartbeat 3 or an earlier heartbeat4j release";
         }
-        return moves.advertised() == peerMoves
+        return moves.advertisedMode() == peerMoves
                 ? "%s advertises the same mode".formatted(peer.name())
                 : "this node's configuration requires it";
     }
@@ -143,21 +143,21 @@ final class TwoNodes extends ForwardingOwnership {
     @Override
     public void onPeerGenerationChanged(Peer changed, PeerChange change) {
         protocol.onPeerGenerationChanged(changed, change);
-        selectProtocol(consistency.groupMovesOf(peer).orElse(moves));
+        switchProtocolIfNeeded(consistency.groupMovesOf(peer).orElse(moves));
     }
 
     @Override
     public void onMessage(Message message) {
         if (consistency.groupMovesOf(peer).isEmpty() && isHeartbeat3Message(message.body())) {
-            selectProtocol(GroupMoves.AS_HEARTBEAT);
+            switchProtocolIfNeeded(GroupMoves.AS_HEARTBEAT);
         }
         protocol.onMessage(message);
     }
 
     @Override
-    public Policy adapt(Policy changed) {
+    public Policy adaptPolicy(Policy changed) {
         configuredMoves = changed.moves();
-        if (configuredMoves.advertised() == moves.advertised()) {
+        if (configuredMoves.advertisedMode() == moves.advertisedMode()) {
             moves = configuredMoves;
         }
         return changed.withMoves(moves);
@@ -179,7 +179,7 @@ final class TwoNodes extends ForwardingOwnership {
 
     @Override
     public void evaluate(boolean communicationUp) {
-        selectProtocol(consistency.groupMovesOf(peer).orElse(moves));
+        switchProtocolIfNeeded(consistency.groupMovesOf(peer).orElse(moves));
         protocol.evaluate(communicationUp);
     }
 }

@@ -30,16 +30,21 @@ final class Waits {
     }
 
     /** The current waits. Nothing is decided until every peer has sent a heartbeat or is dead. */
-    static List<Wait> current(Membership membership, OwnershipStatus ownership) {
+    static List<Wait> currentWaits(Membership membership, OwnershipStatus ownership) {
         if (membership.isCommunicationUp()) {
-            return ownership.waits();
+            return ownership.acquisitionWaits();
         }
         return membership.peers().stream()
-                .filter(peer -> !peer.hasBeenSeen() && !peer.isDead() && !ownership.isSilent())
+                .filter(
+                        peer ->
+                                !peer.hasBeenSeen()
+                                        && !peer.isDead()
+                                        && !ownership.areHeartbeatsSuspended())
                 .map(
                         peer ->
                                 Wait.atMostUntil(
-                                        peer.lastHeartbeatAt().plus(membership.timeoutFor(peer)),
+                                        peer.lastHeartbeatAt()
+                                                .plus(membership.failureTimeoutFor(peer)),
                                         "Groups are not acquired",
                                         peer.name()
                                                 + " has sent no heartbeat so far and will"
@@ -49,7 +54,7 @@ final class Waits {
     }
 
     /** Takes all current waits; called at the end of each step. */
-    void update(Moment now, List<Wait> currentWaits) {
+    void trackAndLogLongWaits(Moment now, List<Wait> currentWaits) {
         if (currentWaits.isEmpty() && beganAt.isEmpty()) {
             return;
         }
@@ -79,7 +84,7 @@ final class Waits {
     }
 
     /** The logged waits that still apply, with their remaining time. */
-    List<String> describe(Moment now) {
+    List<String> describeLoggedWaits(Moment now) {
         List<String> descriptions = new ArrayList<>();
         logged.values()
                 .forEach(wait -> descriptions.add(wait.what() + " yet: " + wait.describe(now)));

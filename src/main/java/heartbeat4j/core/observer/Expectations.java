@@ -37,28 +37,28 @@ final class Expectations {
         Optional<String> uncertainty =
                 uncertaintyReason(preferred).or(() -> uncertaintyReason(other));
         if (uncertainty.isPresent()) {
-            return Expected.nobody(uncertainty.get());
+            return Expected.noOwner(uncertainty.get());
         }
         Optional<Placement.Verdict> verdict =
                 new Placement(
                                 List.of(
-                                        candidate(preferred, Holdings.LOCAL),
-                                        candidate(other, Holdings.FOREIGN)))
-                        .verdict(_ -> reasonToStay(preferred, other, owesFailback));
+                                        toPlacementCandidate(preferred, Holdings.LOCAL),
+                                        toPlacementCandidate(other, Holdings.FOREIGN)))
+                        .chooseOwner(_ -> reasonToStay(preferred, other, owesFailback));
         if (verdict.isEmpty()) {
-            return Expected.nobody(
-                    preferred.isAbsent() && other.isAbsent()
+            return Expected.noOwner(
+                    preferred.isDeadOrShutDown() && other.isDeadOrShutDown()
                             ? "no node is running"
-                            : (preferred.isAbsent() ? other : preferred).name()
+                            : (preferred.isDeadOrShutDown() ? other : preferred).name()
                                     + " is not active yet");
         }
-        if (preferred.isAbsent() || other.isAbsent()) {
+        if (preferred.isDeadOrShutDown() || other.isDeadOrShutDown()) {
             return verdict.get().node().equals(preferred.name())
                     ? expectSurvivor(preferred, other)
                     : expectSurvivor(other, preferred);
         }
         return handover.movesGroupsOf(preferred.name())
-                ? Expected.nobody(handover.describe())
+                ? Expected.noOwner(handover.describe())
                 : expectWithBothAlive(now, verdict.get(), resourceSet, preferred, other);
     }
 
@@ -73,7 +73,8 @@ final class Expectations {
     }
 
     /** Heartbeat 3 reports no health, so the node counts as healthy. */
-    private static Placement.Candidate candidate(ObservedPeer node, Holdings resourceSet) {
+    private static Placement.Candidate toPlacementCandidate(
+            ObservedPeer node, Holdings resourceSet) {
         boolean owns =
                 node.holdings().filter(held -> !held.isDisjointFrom(resourceSet)).isPresent();
         Optional<String> ineligibility =
@@ -101,13 +102,20 @@ final class Expectations {
                                                 lost.name(),
                                                 Formats.seconds(lost.peer().deadtime()))
                                 : lost.name() + " has never sent a heartbeat";
-        if (survivor.since().compareTo(lost.since()) > 0 || !lost.peer().hasBeenSeen()) {
+        if (survivor.presenceChangedAt().compareTo(lost.presenceChangedAt()) > 0
+                || !lost.peer().hasBeenSeen()) {
             return Expected.of(
-                    survivor.name(), reason, survivor.name() + " became active", survivor.since());
+                    survivor.name(),
+                    reason,
+                    survivor.name() + " became active",
+                    survivor.presenceChangedAt());
         }
         if (lost.presence() == ObservedPeer.Presence.GONE) {
             return Expected.of(
-                    survivor.name(), reason, lost.name() + "'s shutdown notice", lost.since());
+                    survivor.name(),
+                    reason,
+                    lost.name() + "'s shutdown notice",
+                    lost.presenceChangedAt());
         }
         return new Expected(
                 Optional.of(survivor.name()),
@@ -125,7 +133,7 @@ final class Expectations {
             ObservedPeer other) {
         NodeName node = verdict.node();
         String reason = verdict.reason();
-        Moment active = Moment.later(preferred.since(), other.since());
+        Moment active = Moment.later(preferred.presenceChangedAt(), other.presenceChangedAt());
         return switch (verdict.rule()) {
             case DUAL_OWNER -> Expected.of(node, reason, "both announced it", now);
             case STAYS -> Expected.of(node, reason, node + " announced it", now);
@@ -133,7 +141,7 @@ final class Expectations {
             case UNOWNED ->
                     missingReportReason(preferred)
                             .or(() -> missingReportReason(other))
-                            .map(Expected::nobody)
+                            .map(Expected::noOwner)
                             .orElseGet(
                                     () ->
                                             resourceSet.isUnheldSince(active)

@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 record Expected(Optional<NodeName> owner, String reason, String event, Moment from, Moment due) {
 
-    static Expected nobody(String reason) {
+    static Expected noOwner(String reason) {
         return new Expected(Optional.empty(), reason, "", Moment.NEVER, Moment.NEVER);
     }
 
@@ -30,7 +30,7 @@ record Expected(Optional<NodeName> owner, String reason, String event, Moment fr
     /** How long after the event heartbeat4j would begin to act, as text. */
     String delayText() {
         Duration wait = due.since(from);
-        return wait.isZero() ? "at once" : "after " + Formats.tenths(wait);
+        return wait.isZero() ? "at once" : "after " + Formats.roundedDuration(wait);
     }
 
     boolean hasSameOwner(Expected other) {

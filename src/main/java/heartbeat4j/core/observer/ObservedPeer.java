@@ -67,7 +67,7 @@ final class ObservedPeer {
     }
 
     /** Whether it is gone or dead. */
-    boolean isAbsent() {
+    boolean isDeadOrShutDown() {
         return presence == Presence.GONE || presence == Presence.DEAD;
     }
 
@@ -86,12 +86,12 @@ final class ObservedPeer {
     }
 
     /** When its liveness last changed, or it became active. */
-    Moment since() {
+    Moment presenceChangedAt() {
         return since;
     }
 
-    Moment deadline() {
-        return isAbsent() ? Moment.NEVER : peer.lastHeartbeatAt().plus(peer.deadtime());
+    Moment failureDeadline() {
+        return isDeadOrShutDown() ? Moment.NEVER : peer.lastHeartbeatAt().plus(peer.deadtime());
     }
 
     boolean wasRecentlySeen(Moment now) {
@@ -130,7 +130,7 @@ final class ObservedPeer {
             clearReport();
         }
         if (newGeneration || presence == Presence.DEAD || presence == Presence.UNHEARD) {
-            enter(now, Presence.LIVE);
+            transitionTo(now, Presence.LIVE);
         } else if (hasJoined() && !wasJoined) {
             since = now;
         }
@@ -144,7 +144,7 @@ final class ObservedPeer {
     }
 
     /** The only place where the liveness changes. */
-    private void enter(Moment now, Presence next) {
+    private void transitionTo(Moment now, Presence next) {
         if (presence != next) {
             presence = next;
             since = now;
@@ -156,13 +156,13 @@ final class ObservedPeer {
     }
 
     void markDead(Moment now) {
-        enter(now, Presence.DEAD);
+        transitionTo(now, Presence.DEAD);
     }
 
     /** Forgets its state after all nodes were silent, since that may have changed unobserved. */
     void resetAfterSilence(Moment now) {
         clearReport();
-        enter(now, Presence.UNHEARD);
+        transitionTo(now, Presence.UNHEARD);
         peer.restartTimeout(now);
     }
 
@@ -176,7 +176,7 @@ final class ObservedPeer {
 
     void onResourceReport(Moment now, long sequence, Body.ResourceReport report) {
         if (report.info().equals("shutdown") && presence == Presence.LIVE) {
-            enter(now, Presence.STOPPING);
+            transitionTo(now, Presence.STOPPING);
         }
         if (report.claim().isPresent()) {
             recordReport(sequence, report.claim().get().holdings(), report.claim().get().stable());
@@ -199,7 +199,7 @@ final class ObservedPeer {
 
     void onShutdownDone(Moment now) {
         if (presence == Presence.LIVE || presence == Presence.STOPPING) {
-            enter(now, Presence.GONE);
+            transitionTo(now, Presence.GONE);
         }
     }
 

@@ -28,7 +28,7 @@ final class ObservedResourceSet {
     private final NodeName preferred;
     private final List<GroupName> groups;
     private final Outbox outbox;
-    private Expected expected = Expected.nobody("no heartbeat was received yet");
+    private Expected expected = Expected.noOwner("no heartbeat was received yet");
     private List<NodeName> holders = List.of();
     private boolean known;
     private boolean disagrees;
@@ -59,7 +59,7 @@ final class ObservedResourceSet {
     }
 
     /** The owner, if exactly one node announces the groups. */
-    Optional<NodeName> holder() {
+    Optional<NodeName> soleHolder() {
         return holders.size() == 1 ? Optional.of(holders.getFirst()) : Optional.empty();
     }
 
@@ -68,14 +68,15 @@ final class ObservedResourceSet {
      *
      * @param isKnown false while a node that could hold them has announced nothing
      */
-    void compare(Moment now, Expected next, List<NodeName> nowHolders, boolean isKnown) {
+    void compareAndLogDifference(
+            Moment now, Expected next, List<NodeName> nowHolders, boolean isKnown) {
         holders = List.copyOf(nowHolders);
         known = isKnown;
         if (!holders.isEmpty()) {
             lastHeld = now;
         }
-        if (disagrees && next.hasSameOwner(expected) && holder().equals(next.owner())) {
-            onExpectationMet(now);
+        if (disagrees && next.hasSameOwner(expected) && soleHolder().equals(next.owner())) {
+            logObservedMoveDuration(now);
         }
         updateExpectation(next);
         if (matchesExpectation()) {
@@ -99,7 +100,7 @@ final class ObservedResourceSet {
                     "Difference: %s %s after %s; heartbeat4j: on %s %s"
                             .formatted(
                                     describeHolders(),
-                                    Formats.tenths(now.since(expected.from())),
+                                    Formats.roundedDuration(now.since(expected.from())),
                                     expected.event(),
                                     expected.owner().get(),
                                     expected.delayText()),
@@ -126,11 +127,11 @@ final class ObservedResourceSet {
     }
 
     private boolean matchesExpectation() {
-        return expected.owner().isEmpty() || !known || holder().equals(expected.owner());
+        return expected.owner().isEmpty() || !known || soleHolder().equals(expected.owner());
     }
 
     /** Logs how long the cluster took, compared with the expectation. */
-    private void onExpectationMet(Moment now) {
+    private void logObservedMoveDuration(Moment now) {
         outbox.logDecision(
                 warned ? WARN : INFO,
                 "%s%s took %s %s after %s; heartbeat4j: %s"
@@ -138,7 +139,7 @@ final class ObservedResourceSet {
                                 warned ? "Difference: " : "",
                                 expected.owner().get(),
                                 describeGroups(),
-                                Formats.tenths(now.since(expected.from())),
+                                Formats.roundedDuration(now.since(expected.from())),
                                 expected.event(),
                                 expected.delayText()),
                 expected.reason());
@@ -155,7 +156,7 @@ final class ObservedResourceSet {
     }
 
     /** The current difference, if it has persisted. */
-    Optional<String> difference() {
+    Optional<String> describeLastingDifference() {
         return warned
                 ? Optional.of(
                         "%s; heartbeat4j: on %s, because %s"

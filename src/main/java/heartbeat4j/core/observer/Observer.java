@@ -62,14 +62,14 @@ public final class Observer {
             nodes.put(name, new ObservedPeer(name, now, policy.timing().deadtime()));
             List<GroupName> groups =
                     policy.groups().stream()
-                            .filter(group -> group.preferred().equals(name))
+                            .filter(group -> group.preferredNode().equals(name))
                             .map(Group::name)
                             .toList();
             if (!groups.isEmpty()) {
                 resourceSets.add(new ObservedResourceSet(name, groups, outbox));
             }
         }
-        wake = nextWake();
+        wake = computeNextWake();
         stallDetector.expectWakeAt(wake);
     }
 
@@ -78,7 +78,7 @@ public final class Observer {
         beginStep(now);
         ObservedPeer node = nodes.get(message.header().source());
         if (node != null) {
-            receive(now, node, message, link);
+            processMessage(now, node, message, link);
         }
         return endStep(now);
     }
@@ -97,20 +97,20 @@ public final class Observer {
 
     private void beginStep(Moment now) {
         outbox.beginStep(now);
-        if (stallDetector.observe(now, policy) != StallDetector.Lateness.PUNCTUAL) {
+        if (stallDetector.detectStall(now, policy) != StallDetector.Lateness.PUNCTUAL) {
             outbox.log(
                     WARN,
                     "The observer was stalled (%s late): processing the backlog first."
-                            .formatted(Formats.tenths(stallDetector.lastStallDuration())));
+                            .formatted(Formats.roundedDuration(stallDetector.lastStallDuration())));
         }
     }
 
     private List<Notice> endStep(Moment now) {
-        compare(now);
-        wake = nextWake();
+        compareOwnersWithExpected(now);
+        wake = computeNextWake();
         stallDetector.expectWakeAt(wake);
         List<Notice> notices = new ArrayList<>();
-        for (Action action : outbox.drain()) {
+        for (Action action : outbox.drainActions()) {
             if (action instanceof Action.Announce(Notice notice)) {
                 notices.add(notice);
             }
@@ -118,10 +118,10 @@ public final class Observer {
         return notices;
     }
 
-    private Moment nextWake() {
+    private Moment computeNextWake() {
         Moment next = handover.wakeAt();
         for (ObservedPeer node : nodes.values()) {
-            next = Moment.earlier(next, Moment.later(node.deadline(), detectionResumesAt()));
+            next = Moment.earlier(next, Moment.later(node.failureDeadline(), detectionResumesAt()));
         }
         for (ObservedResourceSet resourceSet : resourceSets) {
             next = Moment.earlier(next, resourceSet.wakeAt());
@@ -131,7 +131,7 @@ public final class Observer {
 
     // ---- received messages ----
 
-    private void receive(Moment now, ObservedPeer node, Message message, LinkName link) {
+    private void processMessage(Moment now, ObservedPeer node, Message message, LinkName link) {
         ObservedPeer.Presence presenceBefore = node.presence();
         String stateBefore = node.stateText();
         ObservedPeer.Significance significance =
@@ -160,7 +160,7 @@ public final class Observer {
             outbox.logDecision(
                     INFO, "Heartbeats are received again.", "one arrived from " + node.name());
         }
-        dispatch(now, node, message);
+        dispatchByType(now, node, message);
         if (!node.stateText().equals(stateBefore)) {
             outbox.logDecision(
                     INFO,
@@ -182,10 +182,10 @@ public final class Observer {
                         + " node and stop it only on the other node");
     }
 
-    private void dispatch(Moment now, ObservedPeer node, Message message) {
+    private void dispatchByType(Moment now, ObservedPeer node, Message message) {
         long sequence = message.header().sequence();
         switch (message.body()) {
-            case Body.Status status -> checkDeadtime(node, status.deadtimeMillis());
+            case Body.Status status -> warnIfDeadtimeDiffers(node, status.deadtimeMillis());
             case Body.Starting _ -> node.onStarting();
             case Body.ResourceReport report -> onResourceReport(now, node, sequence, report);
             case Body.AskResources request -> onHandoverMessage(now, node, request);
@@ -197,7 +197,7 @@ public final class Observer {
             case Body.ShutdownDone _ -> {
                 handover.abort(now).ifPresent(this::onHandoverEnded);
                 node.onShutdownDone(now);
-                recordOwedFailback(node);
+                recordExpectedFailback(node);
             }
             case Body.Ack _,
                     Body.Retransmit _,
@@ -217,7 +217,7 @@ public final class Observer {
     }
 
     /** Warns of a differing deadtime, with which the nodes would disagree about who is dead. */
-    private void checkDeadtime(ObservedPeer node, OptionalLong announced) {
+    private void warnIfDeadtimeDiffers(ObservedPeer node, OptionalLong announced) {
         long configuredMillis = policy.timing().deadtime().toMillis();
         // Heartbeat 3 adds two seconds during its first five seconds.
         boolean same =
@@ -279,8 +279,8 @@ public final class Observer {
         if (!begins) {
             return;
         }
-        ObservedPeer other = otherThan(node.name());
-        if (other.isAbsent()) {
+        ObservedPeer other = nodeOtherThan(node.name());
+        if (other.isDeadOrShutDown()) {
             outbox.logDecision(
                     WARN,
                     "Difference: %s waits for %s to answer its handover request"
@@ -298,7 +298,7 @@ public final class Observer {
     private void onHandoverEnded(ObservedHandover.Ended ended) {
         String description =
                 "%s handing over [%s]".formatted(ended.releaser(), ended.scope().word());
-        String took = Formats.tenths(ended.duration());
+        String took = Formats.roundedDuration(ended.duration());
         switch (ended.outcome()) {
             case COMPLETED -> {
                 nodes.keySet().stream()
@@ -323,13 +323,16 @@ public final class Observer {
 
     private void detectFailures(Moment now) {
         List<ObservedPeer> silent =
-                nodes.values().stream().filter(node -> now.hasReached(node.deadline())).toList();
+                nodes.values().stream()
+                        .filter(node -> now.hasReached(node.failureDeadline()))
+                        .toList();
         if (silent.isEmpty() || !now.hasReached(detectionResumesAt())) {
             return;
         }
         if (nodes.values().stream().anyMatch(node -> node.wasRecentlySeen(now))) {
             silent.forEach(node -> declareDead(now, node));
-        } else if (nodes.values().stream().allMatch(n -> n.isAbsent() || silent.contains(n))) {
+        } else if (nodes.values().stream()
+                .allMatch(n -> n.isDeadOrShutDown() || silent.contains(n))) {
             suspendComparison(now);
         } else {
             // The other node is overdue as well, so the fault may be local.
@@ -347,10 +350,11 @@ public final class Observer {
         outbox.logDecision(
                 WARN,
                 "node %s: is dead".formatted(node.name()),
-                "no heartbeat for " + Formats.tenths(now.since(node.peer().lastHeartbeatAt())));
+                "no heartbeat for "
+                        + Formats.roundedDuration(now.since(node.peer().lastHeartbeatAt())));
         node.markDead(now);
         if (received) {
-            recordOwedFailback(node);
+            recordExpectedFailback(node);
         }
     }
 
@@ -369,9 +373,12 @@ public final class Observer {
     }
 
     /** Notes that the peer takes this node's groups only because of its absence. */
-    private void recordOwedFailback(ObservedPeer absent) {
+    private void recordExpectedFailback(ObservedPeer absent) {
         boolean heldBefore =
-                otherThan(absent.name()).holdings().map(Holdings::includesForeign).orElse(false);
+                nodeOtherThan(absent.name())
+                        .holdings()
+                        .map(Holdings::includesForeign)
+                        .orElse(false);
         if (!heldBefore) {
             owedFailbacks.add(absent.name());
         }
@@ -379,10 +386,10 @@ public final class Observer {
 
     // ---- comparison ----
 
-    private void compare(Moment now) {
+    private void compareOwnersWithExpected(Moment now) {
         for (ObservedResourceSet resourceSet : resourceSets) {
             ObservedPeer preferred = nodes.get(resourceSet.preferred());
-            ObservedPeer other = otherThan(resourceSet.preferred());
+            ObservedPeer other = nodeOtherThan(resourceSet.preferred());
             List<NodeName> holders = new ArrayList<>();
             if (preferred.holdings().map(Holdings::includesLocal).orElse(false)) {
                 holders.add(preferred.name());
@@ -398,11 +405,11 @@ public final class Observer {
                     expected.owner()
                             .map(owner -> nodes.get(owner).holdings().isPresent())
                             .orElse(false);
-            resourceSet.compare(now, expected, holders, known);
+            resourceSet.compareAndLogDifference(now, expected, holders, known);
         }
     }
 
-    private ObservedPeer otherThan(NodeName name) {
+    private ObservedPeer nodeOtherThan(NodeName name) {
         return nodes.values().stream()
                 .filter(node -> !node.name().equals(name))
                 .findFirst()
@@ -411,6 +418,6 @@ public final class Observer {
 
     public Observation observation(Moment now) {
         return ObserverSnapshot.of(
-                now, policy, nodes, resourceSets, handover.describe(), outbox.decisions());
+                now, policy, nodes, resourceSets, handover.describe(), outbox.recentDecisions());
     }
 }

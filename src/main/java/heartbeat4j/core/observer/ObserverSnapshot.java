@@ -25,12 +25,12 @@ final class ObserverSnapshot {
             String handover,
             List<Status.Decision> decisions) {
         List<Status.Node> seen = new ArrayList<>();
-        policy.nodes().forEach(name -> seen.add(node(now, policy, nodes.get(name))));
+        policy.nodes().forEach(name -> seen.add(toNodeStatus(now, policy, nodes.get(name))));
         List<Observation.GroupView> groups = new ArrayList<>();
         for (Group group : policy.groups()) {
             resourceSets.stream()
-                    .filter(resourceSet -> resourceSet.preferred().equals(group.preferred()))
-                    .forEach(resourceSet -> groups.add(group(group, resourceSet.expected())));
+                    .filter(resourceSet -> resourceSet.preferred().equals(group.preferredNode()))
+                    .forEach(resourceSet -> groups.add(toGroupView(group, resourceSet.expected())));
         }
         return new Observation(
                 policy.failback(),
@@ -39,16 +39,16 @@ final class ObserverSnapshot {
                 groups,
                 decisions,
                 resourceSets.stream()
-                        .flatMap(resourceSet -> resourceSet.difference().stream())
+                        .flatMap(resourceSet -> resourceSet.describeLastingDifference().stream())
                         .toList());
     }
 
-    private static Observation.GroupView group(Group group, Expected expected) {
+    private static Observation.GroupView toGroupView(Group group, Expected expected) {
         return new Observation.GroupView(
-                group.name(), group.preferred(), expected.owner(), expected.reason());
+                group.name(), group.preferredNode(), expected.owner(), expected.reason());
     }
 
-    private static Status.Node node(Moment now, Policy policy, ObservedPeer node) {
+    private static Status.Node toNodeStatus(Moment now, Policy policy, ObservedPeer node) {
         List<Status.Link> links = new ArrayList<>();
         for (LinkName link : policy.links()) {
             Peer.LinkState linkState = node.peer().links().get(link);

@@ -72,8 +72,8 @@ public final class BundleTable {
     }
 
     /** Drops the bundles that haresources no longer has, once they have stopped. */
-    void forgetRemoved() {
-        if (candidacies.forgetRemoved()) {
+    void dropRemovedBundles() {
+        if (candidacies.dropRemovedBundles()) {
             placements.keySet().retainAll(candidacies.byName().keySet());
         }
     }
@@ -98,24 +98,24 @@ public final class BundleTable {
         return placements.get(candidacy.name());
     }
 
-    CandidacyExplanation explain(Candidacy candidacy) {
+    CandidacyExplanation explanationOf(Candidacy candidacy) {
         return new CandidacyExplanation(candidacy, placementOf(candidacy), placementContext);
     }
 
     Map<GroupName, List<NodeName>> ownersByGroup(Moment now) {
         Map<GroupName, List<NodeName>> owners = new LinkedHashMap<>();
         for (Candidacy candidacy : candidacies.all()) {
-            List<NodeName> nodes = electorate.owners(now, candidacy.claim());
+            List<NodeName> nodes = electorate.ownersOf(now, candidacy.claim());
             candidacy
                     .bundle()
                     .groups()
-                    .forEach(line -> owners.put(line.name(), owners(line, nodes)));
+                    .forEach(line -> owners.put(line.name(), ownersUnderAnyName(line, nodes)));
         }
         return owners;
     }
 
     /** A peer with another member list may own the line under a name that this node cannot read. */
-    private List<NodeName> owners(Group line, List<NodeName> byName) {
+    private List<NodeName> ownersUnderAnyName(Group line, List<NodeName> byName) {
         return electorate.memberChange().blocksStarts()
                 ? Stream.concat(
                                 byName.stream(),
@@ -134,12 +134,13 @@ public final class BundleTable {
                 .byName()
                 .forEach(
                         (name, each) ->
-                                annotations.put(name, explain(each).annotation(now, owners)));
+                                annotations.put(
+                                        name, explanationOf(each).groupViewAnnotator(now, owners)));
         return views.stream()
                 .map(
                         it ->
                                 bundles.hasGroup(it.name())
-                                        ? annotations.get(bundles.nameOf(it.name())).apply(it)
+                                        ? annotations.get(bundles.bundleNameOf(it.name())).apply(it)
                                         : it)
                 .toList();
     }

@@ -22,17 +22,19 @@ record CandidacyExplanation(
         Candidacy candidacy, BundlePlacement placement, PlacementContext context) {
 
     /** Adds the explanation to the status of one of its groups. */
-    UnaryOperator<Status.GroupView> annotation(Moment now, Map<GroupName, List<NodeName>> owners) {
+    UnaryOperator<Status.GroupView> groupViewAnnotator(
+            Moment now, Map<GroupName, List<NodeName>> owners) {
         String text = describeStance(now);
         boolean unfit = candidacy.stance() == Stance.UNFIT;
-        boolean damped = placement.preemption().isDamped(now);
+        boolean damped = placement.preemption().isFlapDamped(now);
         Optional<Status.Wanted> wanted = placement.wantedOwner(now);
         return view ->
                 view.withReason(
-                                Formats.clauses(
+                                Formats.joinClauses(
                                         context.voting()
-                                                .admin()
-                                                .explain(view.name(), candidacy.claim()),
+                                                .adminRules()
+                                                .describeRestriction(
+                                                        view.name(), candidacy.claim()),
                                         // Both can report the same failed monitor.
                                         text.contains(view.reason()) ? "" : view.reason(),
                                         text))
@@ -41,7 +43,10 @@ record CandidacyExplanation(
                                         new Status.Ownership(
                                                 owners.get(view.name()), text, unfit, damped)),
                                 wanted.filter(
-                                        _ -> !context.voting().admin().isDisabled(view.name())));
+                                        _ ->
+                                                !context.voting()
+                                                        .adminRules()
+                                                        .isDisabled(view.name())));
     }
 
     /** The reason for the current stance; may be empty. */
@@ -49,20 +54,20 @@ record CandidacyExplanation(
         Electorate electorate = context.voting().electorate();
         return switch (candidacy.stance()) {
             case IDLE ->
-                    Formats.clauses(
+                    Formats.joinClauses(
                             context.voting().watchdog().unarmedReason().orElse(""),
                             electorate.memberChange().blocksStarts()
                                     ? "no group starts while the cluster settings change"
                                     : "",
-                            context.health().healthProblems(candidacy.claim()),
+                            context.health().describeLocalProblems(candidacy.claim()),
                             describeBlockingVotes(now),
                             placement.preemption().dampingMessage(now));
-            case OWNING -> placement.preemption().describe(now);
+            case OWNING -> placement.preemption().describeReasonToStay(now);
             case ASKING ->
-                    Formats.clauses(
+                    Formats.joinClauses(
                             "requesting ownership: %d of %d votes"
                                     .formatted(
-                                            candidacy.voteCount() + 1,
+                                            candidacy.peerVoteCount() + 1,
                                             electorate.majority().votesNeeded()),
                             candidacy.watchdogObstacle(now).orElse(""));
             case FOUND -> "found running on this node; requesting ownership";
@@ -76,7 +81,7 @@ record CandidacyExplanation(
     /** Describes the votes for other nodes; empty if the group has a known owner. */
     private String describeBlockingVotes(Moment now) {
         Electorate electorate = context.voting().electorate();
-        if (!electorate.owners(now, candidacy.claim()).isEmpty()) {
+        if (!electorate.ownersOf(now, candidacy.claim()).isEmpty()) {
             return "";
         }
         GroupName name = candidacy.name();
@@ -85,7 +90,9 @@ record CandidacyExplanation(
                 .map(
                         voter ->
                                 "%s votes for %s"
-                                        .formatted(voter.name(), voter.vote(name).orElseThrow()))
+                                        .formatted(
+                                                voter.name(),
+                                                voter.reportedVote(name).orElseThrow()))
                 .collect(Collectors.joining(", "));
     }
 }

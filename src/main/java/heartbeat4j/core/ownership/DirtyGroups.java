@@ -73,7 +73,7 @@ final class DirtyGroups {
     }
 
     /** Returns whether all groups are evaluated in this step. */
-    boolean beginEvaluation(Moment now, GlobalInputs globalInputs, Timing timing) {
+    boolean beginFullEvaluationIfDue(Moment now, GlobalInputs globalInputs, Timing timing) {
         // Evaluate everything once per keepalive regardless, so that an input which fails to mark
         // its groups takes effect at most that late.
         boolean evaluateAll =

@@ -30,8 +30,8 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     protected abstract OwnershipProtocol delegate();
 
     @Override
-    public boolean retire() {
-        return delegate().retire();
+    public boolean stopForProtocolSwitch() {
+        return delegate().stopForProtocolSwitch();
     }
 
     @Override
@@ -45,13 +45,13 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public List<GroupName> incomingGroups() {
-        return delegate().incomingGroups();
+    public List<GroupName> incomingHandoverGroups() {
+        return delegate().incomingHandoverGroups();
     }
 
     @Override
-    public List<GroupName> takeoverGroups(Peer silent) {
-        return delegate().takeoverGroups(silent);
+    public List<GroupName> groupsToTakeOverFrom(Peer silent) {
+        return delegate().groupsToTakeOverFrom(silent);
     }
 
     @Override
@@ -105,8 +105,8 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public List<Wait> waits() {
-        return delegate().waits();
+    public List<Wait> acquisitionWaits() {
+        return delegate().acquisitionWaits();
     }
 
     @Override
@@ -130,8 +130,8 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public HealthReport healthReport(HealthReport base) {
-        return delegate().healthReport(base);
+    public HealthReport completeHealthReport(HealthReport base) {
+        return delegate().completeHealthReport(base);
     }
 
     @Override
@@ -170,8 +170,8 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public Optional<Holdings> heldBy(Peer peer) {
-        return delegate().heldBy(peer);
+    public Optional<Holdings> holdingsOf(Peer peer) {
+        return delegate().holdingsOf(peer);
     }
 
     @Override

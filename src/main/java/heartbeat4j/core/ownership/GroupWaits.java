@@ -38,19 +38,19 @@ final class GroupWaits {
             }
         }
         table.voting()
-                .relay()
+                .reportRelay()
                 .findUnreachableHolder(now)
                 .filter(_ -> !electorate.memberChange().blocksStarts())
                 .filter(
                         _ ->
                                 candidacies.stream()
                                         .anyMatch(it -> it.claim().hasUnstartedResources()))
-                .map(GroupWaits::waitForUnreachableHolder)
+                .map(GroupWaits::unreachableHolderWait)
                 .ifPresent(waits::add);
         return waits;
     }
 
-    private static Wait waitForUnreachableHolder(NodeName node) {
+    private static Wait unreachableHolderWait(NodeName node) {
         return Wait.atMostUntil(
                 Moment.NEVER,
                 "Resources are not started",
@@ -58,18 +58,16 @@ final class GroupWaits {
     }
 
     private Optional<Wait> waitOf(Candidacy candidacy) {
-        String subject = candidacy.bundle().asSubject() + " not acquired";
+        String subject = candidacy.bundle().asSubjectAndVerb() + " not acquired";
         return switch (candidacy.stance()) {
             case IDLE ->
-                    isNextInLine(candidacy)
-                            ? waitForDeadPeer(candidacy, subject)
-                            : Optional.empty();
+                    isNextInLine(candidacy) ? deadPeerWait(candidacy, subject) : Optional.empty();
             case ASKING, FOUND ->
                     Optional.of(
                             Wait.atMostUntil(
                                     Moment.NEVER,
                                     subject,
-                                    table.explain(candidacy).describeStance(now)));
+                                    table.explanationOf(candidacy).describeStance(now)));
             case OWNING, RELEASING, UNFIT -> Optional.empty();
         };
     }
@@ -77,18 +75,18 @@ final class GroupWaits {
     /** Whether this node is next in line and no live node owns the group. */
     private boolean isNextInLine(Candidacy candidacy) {
         return table.voting().eligibility().isEligible(now, electorate.self(), candidacy.claim())
-                && table.ranking().countEligibleAhead(now, candidacy.claim()) == 0
-                && electorate.owners(now, candidacy.claim()).stream()
+                && table.ranking().countBetterEligibleNodes(now, candidacy.claim()) == 0
+                && electorate.ownersOf(now, candidacy.claim()).stream()
                         .flatMap(owner -> electorate.findPeer(owner).stream())
                         .allMatch(owner -> owner.isAwaitingVoteTimeout(now));
     }
 
-    private Optional<Wait> waitForDeadPeer(Candidacy candidacy, String subject) {
+    private Optional<Wait> deadPeerWait(Candidacy candidacy, String subject) {
         return electorate.peers().stream()
                 .filter(
                         each ->
                                 each.isAwaitingVoteTimeout(now)
-                                        && each.mayRun(now, candidacy.name()))
+                                        && each.mayBeRunning(now, candidacy.name()))
                 .max(Comparator.comparing(PeerOwnershipState::goneAt))
                 .map(
                         dead ->

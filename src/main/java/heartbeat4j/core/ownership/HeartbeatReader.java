@@ -24,7 +24,7 @@ record HeartbeatReader(
         DirtyGroups dirtyGroups,
         RuleContext context) {
 
-    void read(
+    void applyOwnershipReport(
             Policy policy,
             Bundles bundles,
             PeerOwnershipState member,
@@ -32,7 +32,7 @@ record HeartbeatReader(
             Body.Status status) {
         if (status.ownership().isEmpty()) {
             if (status.state().equals(Peer.ACTIVE) && policy.nodes().size() > 2) {
-                reportIncompatible(member);
+                markPeerIncompatible(member);
             }
             return;
         }
@@ -44,35 +44,36 @@ record HeartbeatReader(
                                 || report.entries().stream()
                                         .allMatch(
                                                 entry ->
-                                                        Bundle.matchesPolicy(
+                                                        Bundle.nameMatchesMoveMode(
                                                                 policy, entry.group())));
-        if (voting.electorate().memberChange().isSuperseded(member.peer())) {
+        if (voting.electorate().memberChange().isGenerationSuperseded(member.peer())) {
             member.restartReportingPeriod();
         }
         if (readable) {
             Collection<GroupName> changedGroups =
                     member.applyReport(
                             sequence,
-                            bundles.summarize(report),
+                            bundles.withMergedBundleEntries(report),
                             policy.self(),
                             context.transmitter());
             dirtyGroups.mark(changedGroups);
             if (!changedGroups.isEmpty() && !context.phaseTracker().phase().isRejoining()) {
                 bundles.partsOmittedFromHandover(report, policy.self())
-                        .forEach(moves::requestOmittedPart);
+                        .forEach(moves::requestOmittedBundlePart);
             }
         }
         if (sequence == member.peer().lastHeartbeatSequence()) {
             status.claim().ifPresent(resourceSets::onPeerClaim);
-            member.applyDigest(status.files(), readable);
-            dirtyGroups.mark(voting.relay().receive(member));
+            member.applyConfigDigest(status.files(), readable);
+            dirtyGroups.mark(voting.reportRelay().applyRelayedReports(member));
             if (report.connectivity().filter(Connectivity::renewing).isPresent()) {
-                voting.renewal().scheduleAnswer(voting.electorate().nextSequence());
+                voting.voteRenewal()
+                        .scheduleReplyHeartbeat(voting.electorate().nextMessageSequence());
             }
         }
     }
 
-    private void reportIncompatible(PeerOwnershipState member) {
+    private void markPeerIncompatible(PeerOwnershipState member) {
         if (!member.isHeartbeat3()) {
             context.outbox()
                     .log(

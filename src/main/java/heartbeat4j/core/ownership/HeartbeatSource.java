@@ -12,7 +12,7 @@ public interface HeartbeatSource extends PhaseView, FenceSource {
     Body.Status buildHeartbeat(String state, Duration deadtime);
 
     /** Adds this protocol's fields to the node's health report. */
-    default HealthReport healthReport(HealthReport base) {
+    default HealthReport completeHealthReport(HealthReport base) {
         return base;
     }
 

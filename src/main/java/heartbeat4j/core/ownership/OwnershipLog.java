@@ -42,19 +42,19 @@ final class OwnershipLog implements ClaimListener {
 
     /** Remembers the peer that holds the bundle, since its report is discarded when it fails. */
     @Override
-    public void onPeerMayRun(Moment now) {
-        if (previousHolder.isPresent() && holds(now, previousHolder.get())) {
+    public void onPossiblyRunningOnPeer(Moment now) {
+        if (previousHolder.isPresent() && mayPeerRunBundle(now, previousHolder.get())) {
             return;
         }
         for (PeerOwnershipState member : electorate.peers()) {
-            if (holds(now, member)) {
+            if (mayPeerRunBundle(now, member)) {
                 previousHolder = Optional.of(member);
             }
         }
     }
 
-    private boolean holds(Moment now, PeerOwnershipState member) {
-        return member.stance(now, claim.name()).mayRun();
+    private boolean mayPeerRunBundle(Moment now, PeerOwnershipState member) {
+        return member.stance(now, claim.name()).mayBeRunning();
     }
 
     @Override
@@ -63,7 +63,7 @@ final class OwnershipLog implements ClaimListener {
         String detail =
                 handover.isPresent()
                         ? "handed over to this node" + majoritySuffix()
-                        : describe(now, transition);
+                        : describeAcquisition(now, transition);
         logDecision("Taking " + claim.bundle(), detail);
         recordOwnerChange(
                 /* acquired= */ true,
@@ -73,7 +73,7 @@ final class OwnershipLog implements ClaimListener {
         previousHolder = Optional.empty();
     }
 
-    private String describe(Moment now, Transition transition) {
+    private String describeAcquisition(Moment now, Transition transition) {
         return switch (transition) {
             case WIN -> placementReason(now) + majoritySuffix();
             case ADOPT -> "already running on this node" + majoritySuffix();
@@ -118,10 +118,10 @@ final class OwnershipLog implements ClaimListener {
             return OwnershipReason.UNOWNED;
         }
         PeerOwnershipState owner = previousHolder.get();
-        if (owner.hasShutDown() || owner.peer().hasDeparted()) {
+        if (owner.hasShutDown() || owner.peer().hasShutDownCleanly()) {
             return OwnershipReason.SHUTDOWN;
         }
-        return owner.isPresent() && !owner.isGone(now)
+        return owner.isLiveMember() && !owner.isGone(now)
                 ? OwnershipReason.UNOWNED
                 : OwnershipReason.NODE_FAILURE;
     }
@@ -134,11 +134,11 @@ final class OwnershipLog implements ClaimListener {
     }
 
     @Override
-    public void onLeftToOthers() {
+    public void onReleasedAfterFailedStart() {
         String failed = claim.failedGroupNames();
         Bundle bundle = claim.bundle();
         String detail = (bundle.groups().size() == 1 ? "it" : failed) + " failed to start here";
-        outbox.logDecision(WARN, bundle.asSubject() + " left to another node", detail);
+        outbox.logDecision(WARN, bundle.asSubjectAndVerb() + " left to another node", detail);
         recordOwnerChange(
                 /* acquired= */ false, Optional.empty(), OwnershipReason.FAILED_START, detail);
     }
@@ -147,7 +147,7 @@ final class OwnershipLog implements ClaimListener {
     @Override
     public void onDualOwnership(NodeName otherOwner) {
         Bundle bundle = claim.bundle();
-        String resourceSet = bundle.preferred().equals(electorate.self()) ? "our" : "foreign";
+        String resourceSet = bundle.preferredNode().equals(electorate.self()) ? "our" : "foreign";
         outbox.log(
                 ERROR,
                 electorate.onlyPeer().isPresent()
@@ -159,7 +159,7 @@ final class OwnershipLog implements ClaimListener {
     public void onKeptAfterFailedStop() {
         outbox.logDecision(
                 WARN,
-                claim.bundle().asSubject() + " kept on this node",
+                claim.bundle().asSubjectAndVerb() + " kept on this node",
                 "a resource failed to stop");
     }
 
@@ -172,7 +172,7 @@ final class OwnershipLog implements ClaimListener {
 
     private void recordOwnerChange(
             boolean acquired, Optional<NodeName> peer, OwnershipReason reason, String detail) {
-        outbox.record(
+        outbox.recordStateChange(
                 new StateChange.OwnerChanged(
                         claim.bundle().groupNames(), acquired, peer, reason, detail));
     }

@@ -27,10 +27,10 @@ public interface OwnershipProtocol
      *
      * @return whether an operator had moved foreign groups to this node
      */
-    boolean retire();
+    boolean stopForProtocolSwitch();
 
     /** Adapts a changed configuration to this protocol. */
-    default Policy adapt(Policy changed) {
+    default Policy adaptPolicy(Policy changed) {
         return changed;
     }
 

@@ -59,7 +59,7 @@ public final class OwnershipState {
     }
 
     /** Changes nothing; the result is immutable, so another thread may serialize it. */
-    public ClusterSnapshot capture(Moment now, boolean pingsBalanced) {
+    public ClusterSnapshot captureSnapshot(Moment now, boolean pingsBalanced) {
         Set<String> obstacles = new LinkedHashSet<>();
         addLocalObstacles(now, obstacles);
         List<Member> members = new ArrayList<>();
@@ -72,13 +72,13 @@ public final class OwnershipState {
                 obstacles.add(name + " has no armed watchdog");
             }
         }
-        obstacles.addAll(context.consistency().differences());
+        obstacles.addAll(context.consistency().describeMismatches());
         List<Claim> claims = new ArrayList<>();
         for (Candidacy candidacy : candidacies.all()) {
             claims.add(captureClaim(now, candidacy, obstacles));
         }
-        addProgressObstacles(now, obstacles);
-        Moment recently = now.plus(Durations.multiply(policy.tiebreakHold(), -1));
+        addPendingWorkObstacles(now, obstacles);
+        Moment recently = now.plus(Durations.multiply(policy.voteHoldTime(), -1));
         return new ClusterSnapshot(
                 policy,
                 members,
@@ -95,11 +95,11 @@ public final class OwnershipState {
         } else if (!electorate.hasQuorum(now)) {
             obstacles.add(
                     "%s has no quorum (%s)"
-                            .formatted(policy.self(), electorate.majority().describe(now)));
+                            .formatted(policy.self(), electorate.majority().describeQuorum(now)));
         }
-        for (Status.Fence fence : ownership.fences().view(now)) {
+        for (Status.Fence fence : ownership.fences().pendingFenceViews(now)) {
             obstacles.add(
-                    Formats.clauses(fence.node() + " has yet to be fenced", fence.waitsFor()));
+                    Formats.joinClauses(fence.node() + " has yet to be fenced", fence.waitsFor()));
         }
     }
 
@@ -110,16 +110,17 @@ public final class OwnershipState {
                 Presence.UP,
                 policy.fenceDevice().isPresent(),
                 checks.penalty(),
-                checks.isUndecided(now));
+                checks.isAnyUndecided(now));
     }
 
     private static Member capturePeer(PeerOwnershipState member) {
         Presence absent =
                 member.hasShutDown() || member.isConfirmedOff() ? Presence.OFF : Presence.SILENT;
-        HealthReport health = member.isPresent() ? member.peer().health() : HealthReport.HEALTHY;
+        HealthReport health =
+                member.isLiveMember() ? member.peer().healthReport() : HealthReport.HEALTHY;
         return new Member(
                 member.name(),
-                member.isPresent() ? Presence.UP : absent,
+                member.isLiveMember() ? Presence.UP : absent,
                 member.peer().fencingState().hasDevice(),
                 health.penalty(),
                 health.undecided());
@@ -127,7 +128,7 @@ public final class OwnershipState {
 
     private Optional<String> peerObstacle(Moment now, PeerOwnershipState member) {
         NodeName name = member.name();
-        if (!member.isPresent()) {
+        if (!member.isLiveMember()) {
             return member.isGone(now)
                     ? Optional.empty()
                     : Optional.of(name + " is silent and may still be running its groups");
@@ -135,7 +136,7 @@ public final class OwnershipState {
         if (!member.peer().wasRecentlySeen(now)) {
             return Optional.of("the heartbeats of " + name + " are late");
         }
-        if (member.isInContact() && policy.quorum().witnesses().contains(name)) {
+        if (member.hasTwoWayContact() && policy.quorum().witnesses().contains(name)) {
             return connectivityObstacle(member);
         }
         return member.notReadyReason()
@@ -150,7 +151,7 @@ public final class OwnershipState {
     private Optional<String> connectivityObstacle(PeerOwnershipState member) {
         OwnershipReport report = member.ownershipReport().orElseThrow();
         for (PeerOwnershipState other : electorate.peers()) {
-            boolean reaches = report.echo(other.name()).isPresent();
+            boolean reaches = report.findEcho(other.name()).isPresent();
             if (!other.name().equals(member.name()) && reaches != other.peer().isAlive()) {
                 return Optional.of(
                         "%s and %s disagree on whether %s is alive"
@@ -165,7 +166,7 @@ public final class OwnershipState {
         List<NodeName> failedOn = new ArrayList<>();
         boolean moving = table.ranking().pendingHandover(candidacy.claim()).isPresent();
         for (NodeName node : policy.nodes()) {
-            Stance stance = electorate.stance(now, node, candidacy.claim());
+            Stance stance = electorate.stanceOf(now, node, candidacy.claim());
             if (stance == Stance.OWNING) {
                 owners.add(node);
             } else if (stance == Stance.UNFIT) {
@@ -192,7 +193,7 @@ public final class OwnershipState {
         return !failedOn.isEmpty() || table.placementOf(candidacy).wantedOwner(now).isPresent();
     }
 
-    private void addProgressObstacles(Moment now, Set<String> obstacles) {
+    private void addPendingWorkObstacles(Moment now, Set<String> obstacles) {
         AdminStatus admin = context.condition().admin().status(now);
         for (NodeName node : admin.ignoring()) {
             obstacles.add(node + " runs Heartbeat 3 or an earlier heartbeat4j release");
@@ -207,7 +208,7 @@ public final class OwnershipState {
                         "group %s is in state %s on %s".formatted(it.group(), state, it.node()));
             }
         }
-        for (Wait wait : ownership.waits()) {
+        for (Wait wait : ownership.acquisitionWaits()) {
             obstacles.add(wait.what() + " yet: " + wait.describe(now));
         }
         if (obstacles.isEmpty() && !ownership.isSettled()) {
@@ -218,14 +219,15 @@ public final class OwnershipState {
     private boolean owns(Moment now, NodeName node, GroupName group) {
         return candidacies
                 .find(group)
-                .filter(it -> electorate.stance(now, node, it.claim()) == Stance.OWNING)
+                .filter(it -> electorate.stanceOf(now, node, it.claim()) == Stance.OWNING)
                 .isPresent();
     }
 
     /** Why each allowed owner of the group would not take it, as in "bob is dead". */
     public List<String> ineligibilityReasons(Moment now, GroupName group) {
         return candidacies.find(group).stream()
-                .flatMap(it -> table.ranking().placement(now, it.claim()).candidates().stream())
+                .flatMap(
+                        it -> table.ranking().buildPlacement(now, it.claim()).candidates().stream())
                 .flatMap(
                         it ->
                                 it

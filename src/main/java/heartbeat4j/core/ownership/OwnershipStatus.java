@@ -12,7 +12,7 @@ public interface OwnershipStatus extends OwnershipView, FenceSource {
     List<Status.GroupView> withExplanations(List<Status.GroupView> views);
 
     /** What prevents this node from taking the groups that it should own. */
-    List<Wait> waits();
+    List<Wait> acquisitionWaits();
 
     /** The state of the tie-breakers, for status output; may be empty. */
     default String describeTiebreakers() {
@@ -20,7 +20,7 @@ public interface OwnershipStatus extends OwnershipView, FenceSource {
     }
 
     /** Absent with a peer that uses Heartbeat 3's protocol. */
-    default Optional<OwnershipState> state() {
+    default Optional<OwnershipState> ownershipState() {
         return Optional.empty();
     }
 }

@@ -24,7 +24,7 @@ public interface OwnershipView extends PhaseView {
     Optional<OnlyPeer> onlyPeer();
 
     /** The resource sets that the peer reports holding, in a two-node cluster. */
-    Optional<Holdings> heldBy(Peer peer);
+    Optional<Holdings> holdingsOf(Peer peer);
 
     /** The owners of each group, according to the nodes' reports. */
     Map<GroupName, List<NodeName>> ownersByGroup();

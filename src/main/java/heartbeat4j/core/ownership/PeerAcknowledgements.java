@@ -24,11 +24,14 @@ public record PeerAcknowledgements(long acknowledged, Optional<NodeName> heartbe
     /** The acknowledgements of the peers that are alive and have not shut down. */
     static PeerAcknowledgements of(Electorate electorate) {
         List<PeerOwnershipState> presentPeers =
-                electorate.peers().stream().filter(PeerOwnershipState::isPresent).toList();
+                electorate.peers().stream().filter(PeerOwnershipState::isLiveMember).toList();
         return new PeerAcknowledgements(
                 presentPeers.stream()
                         .mapToLong(
-                                member -> member.isInContact() ? member.acknowledgedSequence() : 0)
+                                member ->
+                                        member.hasTwoWayContact()
+                                                ? member.acknowledgedSequence()
+                                                : 0)
                         .min()
                         .orElse(NO_LIVE_PEER),
                 presentPeers.stream()

@@ -47,15 +47,15 @@ public final class PhaseTracker {
         return phase;
     }
 
-    public void enter(Phase next, String reason) {
+    public void transitionTo(Phase next, String reason) {
         phase = next;
         next.logMessage().ifPresent(line -> outbox.logDecision(INFO, line, reason));
     }
 
     /** Returns to the initial phase to determine ownership again; the node remains a member. */
-    public void restart(boolean manuallyMoved) {
+    public void resetToInitPhase(boolean manuallyMoved) {
         keepsManualMoves = manuallyMoved;
-        enter(new Phase.Init(), "");
+        transitionTo(new Phase.Init(), "");
     }
 
     void inheritManualMoves(Map<GroupName, Moment> moves) {
@@ -76,10 +76,10 @@ public final class PhaseTracker {
     }
 
     /** Marks this generation as joined and enters the next phase. */
-    void join(Phase next) {
+    void markJoined(Phase next) {
         inheritedMoves.clear();
         if (everJoined) {
-            enter(next, "the way groups move between nodes has changed");
+            transitionTo(next, "the way groups move between nodes has changed");
             return;
         }
         everJoined = true;
@@ -89,7 +89,7 @@ public final class PhaseTracker {
                 "the startup wait for peers has ended; resources found running: "
                         + resources.heldSets().word());
         outbox.add(new Action.Joined());
-        enter(next, "communication is up");
+        transitionTo(next, "communication is up");
     }
 
     /** Whether a requested shutdown has begun, or everything is already released. */
@@ -105,15 +105,15 @@ public final class PhaseTracker {
      */
     void advanceLeaving(Moment now, Phase.Leaving leaving, boolean peersAlive) {
         if (leaving.rejoin()) {
-            if (resources.isSettled(Holdings.ALL)) {
-                enter(
+            if (resources.hasNoPendingWork(Holdings.ALL)) {
+                transitionTo(
                         new Phase.Left(Moment.NEVER, /* rejoin= */ true, leaving.reason()),
                         "all resources that can be stopped are stopped");
                 outbox.add(new Action.Rejoin(leaving.joined(), leaving.reason()));
             }
         } else if (resources.isReleased(Holdings.ALL)) {
             transmitter.send(new Body.ShutdownDone());
-            enter(
+            transitionTo(
                     new Phase.Left(
                             peersAlive ? now.plus(LINGER) : now,
                             /* rejoin= */ false,

@@ -18,7 +18,7 @@ public interface PhaseView {
      * Whether no heartbeats are sent or read. Heartbeat 3's protocol cannot report "still stopping"
      * to a peer that has taken over, and that peer would restart.
      */
-    default boolean isSilent() {
+    default boolean areHeartbeatsSuspended() {
         return phase().isRejoining() && usesLegacyProtocol();
     }
 

@@ -43,7 +43,7 @@ public final class ReportCompactor {
     public void setPolicy(Policy changed) {
         Map<String, GroupName> sorted = new TreeMap<>();
         Bundle.of(changed, changed.groups())
-                .forEach(it -> sorted.put(it.spreadOrder() + " " + it.name(), it.name()));
+                .forEach(it -> sorted.put(it.loadSpreadOwnerOrder() + " " + it.name(), it.name()));
         groupNames = List.copyOf(sorted.values());
         checksum = ConfigChecksums.checksum(groupNames.toString());
         cache.clear();
@@ -80,7 +80,7 @@ public final class ReportCompactor {
             OwnershipReport.Entry entry =
                     Objects.requireNonNullElse(
                             remaining.remove(group), OwnershipReport.Entry.idle(group));
-            boolean continuesRun = !runs.isEmpty() && runs.getLast().of(group).equals(entry);
+            boolean continuesRun = !runs.isEmpty() && runs.getLast().toEntry(group).equals(entry);
             int runLength = continuesRun ? runs.removeLast().groups() : 0;
             runs.add(
                     new OwnershipReport.Run(
@@ -106,7 +106,7 @@ public final class ReportCompactor {
                         .filter(
                                 it ->
                                         it.list().equals(checksum)
-                                                && it.groups() == groupNames.size());
+                                                && it.groupCount() == groupNames.size());
         if (runs.isEmpty()) {
             return message;
         }
@@ -129,7 +129,7 @@ public final class ReportCompactor {
         for (OwnershipReport.Run run : runs.all()) {
             groupNames
                     .subList(entries.size(), entries.size() + run.groups())
-                    .forEach(group -> entries.add(run.of(group)));
+                    .forEach(group -> entries.add(run.toEntry(group)));
         }
         entries.removeIf(OwnershipReport.Entry::isEmpty);
         return List.copyOf(entries);

@@ -62,18 +62,18 @@ public final class ResourceSets {
      */
     public List<Candidacy> candidaciesIn(Holdings scope) {
         return candidacies.stream()
-                .filter(each -> !resourceSet(each).isDisjointFrom(scope))
+                .filter(each -> !resourceSetOf(each).isDisjointFrom(scope))
                 .toList();
     }
 
-    public Holdings resourceSet(Candidacy candidacy) {
+    public Holdings resourceSetOf(Candidacy candidacy) {
         List<Group> lines = candidacy.bundle().groups();
         if (lines.size() > 1 && !electorate.hasLegacyPeer()) {
             // An address may tie lines of different nodes together.
-            Predicate<Group> local = line -> line.preferred().equals(electorate.self());
+            Predicate<Group> local = line -> line.preferredNode().equals(electorate.self());
             return Holdings.of(lines.stream().anyMatch(local), !lines.stream().allMatch(local));
         }
-        return candidacy.bundle().preferred().equals(electorate.self())
+        return candidacy.bundle().preferredNode().equals(electorate.self())
                 ? Holdings.LOCAL
                 : Holdings.FOREIGN;
     }
@@ -81,8 +81,8 @@ public final class ResourceSets {
     public Holdings setsMatching(Predicate<Candidacy> filter) {
         Holdings sets = Holdings.NONE;
         for (Candidacy candidacy : candidacies) {
-            if (resourceSet(candidacy).minus(sets) != Holdings.NONE && filter.test(candidacy)) {
-                sets = sets.plus(resourceSet(candidacy));
+            if (resourceSetOf(candidacy).minus(sets) != Holdings.NONE && filter.test(candidacy)) {
+                sets = sets.plus(resourceSetOf(candidacy));
             }
         }
         return sets;
@@ -94,40 +94,44 @@ public final class ResourceSets {
         }
         return electorate.peers().isEmpty()
                 ? Holdings.ALL
-                : setsMatching(each -> each.stance().mayRun());
+                : setsMatching(each -> each.stance().mayBeRunning());
     }
 
     /** The sets that the only peer holds, from its viewpoint. */
-    Optional<Holdings> heldBy(Moment now, Peer peer) {
+    Optional<Holdings> holdingsOf(Moment now, Peer peer) {
         return electorate
                 .onlyPeer()
-                .filter(other -> other.peer() == peer && other.isInContact())
+                .filter(other -> other.peer() == peer && other.hasTwoWayContact())
                 .map(
                         other ->
-                                setsMatching(each -> other.stance(now, each.name()).mayRun())
-                                        .swapped());
+                                setsMatching(each -> other.stance(now, each.name()).mayBeRunning())
+                                        .fromOtherViewpoint());
     }
 
     /**
      * Lines of a pair that fail over together may depend on each other, so none starts here while
      * the peer is still stopping another line of the same node.
      */
-    Predicate<GroupName> startCondition(Moment now, GroupMoves moves) {
+    Predicate<GroupName> linkedGroupStartFilter(Moment now, GroupMoves moves) {
         if (moves != GroupMoves.LINKED || electorate.onlyPeer().isEmpty()) {
             return _ -> true;
         }
         Holdings stopping =
-                setsMatching(each -> peer().stance(now, each.name()) == Stance.RELEASING);
-        return group -> resources.holds(group) || !resources.isWithin(group, stopping);
+                setsMatching(each -> onlyPeer().stance(now, each.name()) == Stance.RELEASING);
+        return group ->
+                resources.mayHoldResourcesOf(group) || !resources.isInResourceSets(group, stopping);
     }
 
     /** The claim for a legacy peer, which takes no part of a set that is partly active here. */
     Optional<Body.Claim> buildClaim(boolean stable) {
-        return electorate.onlyPeer().map(other -> other.peer().claim(claimedSets(), stable));
+        return electorate
+                .onlyPeer()
+                .map(other -> other.peer().buildOwnClaim(claimedSets(), stable));
     }
 
     private Holdings claimedSets() {
-        return setsMatching(each -> each.stance().mayRun() && !each.hasWithdrawableClaim())
+        return setsMatching(
+                        each -> each.stance().mayBeRunning() && !each.isWithdrawableAfterFailure())
                 .plus(resources.heldSets());
     }
 
@@ -143,11 +147,11 @@ public final class ResourceSets {
     boolean isPeerSettled(Moment now) {
         return electorate
                 .onlyPeer()
-                .map(other -> other.isGone(now) || (other.isReady() && peerStable))
+                .map(other -> other.isGone(now) || (other.isReadyToOwnGroups() && peerStable))
                 .orElse(true);
     }
 
-    public PeerOwnershipState peer() {
+    public PeerOwnershipState onlyPeer() {
         return electorate.onlyPeer().orElseThrow();
     }
 
@@ -155,7 +159,7 @@ public final class ResourceSets {
 
     /** Logs the loss of the peer; called before the groups are evaluated. */
     void logPeerLoss(Moment now, PeerOwnershipState other) {
-        if (!other.isPresent() && loggedOutgoing.plus(loggedIncoming) != Holdings.NONE) {
+        if (!other.isLiveMember() && loggedOutgoing.plus(loggedIncoming) != Holdings.NONE) {
             outbox.logDecision(
                     INFO,
                     "Cancelling pending standby operation",
@@ -165,7 +169,7 @@ public final class ResourceSets {
         }
         if (other.isGone(now)
                 && !peerWasGone
-                && setsMatching(each -> !each.stance().mayRun()) != Holdings.NONE) {
+                && setsMatching(each -> !each.stance().mayBeRunning()) != Holdings.NONE) {
             outbox.logDecision(
                     WARN,
                     "Resources being acquired from %s.".formatted(other.name()),
@@ -186,23 +190,23 @@ public final class ResourceSets {
         }
         loggedOutgoing = outgoing;
         Holdings incoming =
-                other.isReady()
-                        ? setsMatching(each -> other.handover(each.name()).isPresent())
+                other.isReadyToOwnGroups()
+                        ? setsMatching(each -> other.reportedHandover(each.name()).isPresent())
                         : Holdings.NONE;
         if (incoming.minus(loggedIncoming) != Holdings.NONE) {
             loggedIncoming = loggedIncoming.plus(incoming);
-            logStandby(other.name(), loggedIncoming.swapped());
+            logStandby(other.name(), loggedIncoming.fromOtherViewpoint());
         } else if (loggedIncoming != Holdings.NONE
                 && incoming == Holdings.NONE
                 && settled.getAsBoolean()) {
             boolean taken =
-                    loggedIncoming.minus(setsMatching(each -> each.stance().mayRun()))
+                    loggedIncoming.minus(setsMatching(each -> each.stance().mayBeRunning()))
                             == Holdings.NONE;
             outbox.log(
                     taken ? INFO : WARN,
                     taken
                             ? "Standby resource acquisition done [%s]."
-                                    .formatted(loggedIncoming.swapped().word())
+                                    .formatted(loggedIncoming.fromOtherViewpoint().word())
                             : "Standby request cancelled.");
             loggedIncoming = Holdings.NONE;
         }

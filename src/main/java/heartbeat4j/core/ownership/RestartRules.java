@@ -57,7 +57,7 @@ public final class RestartRules {
     // ---- refusals ----
 
     /** Why a restart would stop a group or leave it unmanaged, and what to do about it. */
-    public Optional<String> obstacle(Moment now) {
+    public Optional<String> refusalReason(Moment now) {
         if (!context.phaseTracker().phase().isStable()) {
             return Optional.empty();
         }
@@ -72,7 +72,7 @@ public final class RestartRules {
                         () ->
                                 electorate
                                         .memberChange()
-                                        .findDependentOwner()
+                                        .findOwnerNeedingOwnVote()
                                         .map(RestartRules::describeUnfinishedChange));
     }
 
@@ -80,7 +80,11 @@ public final class RestartRules {
     public boolean isLastPossibleOwner(Moment now) {
         List<Candidacy> stopped =
                 candidacies.all().stream()
-                        .filter(it -> holdsGroups(it) && !voting.admin().isPinned(it.claim()))
+                        .filter(
+                                it ->
+                                        holdsGroups(it)
+                                                && !voting.adminRules()
+                                                        .isPinnedByMaintenance(it.claim()))
                         .toList();
         return !stopped.isEmpty()
                 && stopped.stream()
@@ -88,7 +92,7 @@ public final class RestartRules {
     }
 
     private static boolean holdsGroups(Candidacy candidacy) {
-        return candidacy.stance().mayRun() && !candidacy.bundle().isEmpty();
+        return candidacy.stance().mayBeRunning() && !candidacy.bundle().isEmpty();
     }
 
     private Optional<String> majorityObstacle(Moment now, PeerOwnershipState owner) {
@@ -126,10 +130,10 @@ public final class RestartRules {
     private boolean keepsVoting(Moment now, PeerOwnershipState voter, OwnershipReport ownerReport) {
         Peer peer = voter.peer();
         boolean leaves =
-                !voter.isPresent()
+                !voter.isLiveMember()
                         || !peer.wasRecentlySeen(now)
-                        || AddressLease.announcesRestart(peer.deadtime(), policy.timing());
-        return ownerReport.echo(voter.name()).isPresent() && !(peer.isAlive() && leaves);
+                        || AddressLease.isPlannedRestartDeadtime(peer.deadtime(), policy.timing());
+        return ownerReport.findEcho(voter.name()).isPresent() && !(peer.isAlive() && leaves);
     }
 
     /**
@@ -137,10 +141,10 @@ public final class RestartRules {
      * that peer, and meanwhile monitor no group.
      */
     private Optional<String> silentPeerObstacle(Moment now, PeerOwnershipState member) {
-        if (!member.peer().isDead() || absenceReason(now, member).isPresent()) {
+        if (!member.peer().isDead() || knownInactiveReason(now, member).isPresent()) {
             return Optional.empty();
         }
-        boolean awaitsOperator = voting.watchdog().awaitsOperator(member);
+        boolean awaitsOperator = voting.watchdog().needsManualFenceConfirm(member);
         if (!awaitsOperator && candidacies.all().stream().noneMatch(RestartRules::holdsGroups)) {
             return Optional.empty();
         }
@@ -164,21 +168,23 @@ public final class RestartRules {
     public RestartState captureState(Moment now, Moment until) {
         // Without a live peer, "until" counts from the first announcement, but a peer that boots
         // now waits from the last one.
-        boolean alone = !electorate.anyPeerMatches(PeerOwnershipState::isPresent);
+        boolean alone = !electorate.anyPeerMatches(PeerOwnershipState::isLiveMember);
         return new RestartState(
-                alone ? until.plus(policy.timing().keepalives(UNACKNOWLEDGED_HEARTBEATS)) : until,
+                alone
+                        ? until.plus(policy.timing().keepaliveIntervals(UNACKNOWLEDGED_HEARTBEATS))
+                        : until,
                 electorate.majority().isRequired(),
                 electorate.peers().stream()
                         .flatMap(
                                 it ->
-                                        absenceReason(now, it)
+                                        knownInactiveReason(now, it)
                                                 .map(reason -> toAbsentPeer(it, reason))
                                                 .stream())
                         .toList(),
-                manualMoves());
+                manualMoveEndTimes());
     }
 
-    private Map<GroupName, Moment> manualMoves() {
+    private Map<GroupName, Moment> manualMoveEndTimes() {
         Map<GroupName, Moment> moves = new TreeMap<>();
         for (Candidacy candidacy : candidacies.all()) {
             table.placementOf(candidacy)
@@ -193,7 +199,7 @@ public final class RestartRules {
         return moves;
     }
 
-    private Optional<Reason> absenceReason(Moment now, PeerOwnershipState member) {
+    private Optional<Reason> knownInactiveReason(Moment now, PeerOwnershipState member) {
         if (fences.isKnownStopped(member)) {
             return Optional.of(member.isConfirmedOff() ? Reason.OFF : Reason.SHUT_DOWN);
         }
@@ -201,7 +207,7 @@ public final class RestartRules {
                 || member.isConfirmedOff()
                 || !member.isGone(now)
                 || electorate.isReachableElsewhere(member)
-                || voting.watchdog().awaitsOperator(member)) {
+                || voting.watchdog().needsManualFenceConfirm(member)) {
             return Optional.empty();
         }
         // With a device, a pair does not count a peer as gone that could have acquired a group.
@@ -223,35 +229,40 @@ public final class RestartRules {
                 peer.lastHeartbeatSequence(),
                 peer.lastHeartbeatAt(),
                 member.voteTimeout(),
-                member.isConfirmedOff() ? member.offUpTo() : member.generation());
+                member.isConfirmedOff()
+                        ? member.lastGenerationKnownOff()
+                        : member.newestKnownGeneration());
     }
 
     /** Applies the previous daemon's state; names that are no longer members are ignored. */
-    public void inherit(RestartState state) {
+    public void restoreState(RestartState state) {
         context.phaseTracker().inheritManualMoves(state.manualMoves());
         boolean sameRules =
                 electorate.majority().isRequired()
                         ? state.majorityDecided()
                         : !state.majorityDecided() && electorate.onlyPeer().isPresent();
         for (AbsentPeer absent : state.peers()) {
-            electorate.findPeer(absent.name()).ifPresent(it -> inherit(it, absent, sameRules));
+            electorate
+                    .findPeer(absent.name())
+                    .ifPresent(it -> restoreAbsentPeer(it, absent, sameRules));
         }
     }
 
-    private void inherit(PeerOwnershipState member, AbsentPeer absent, boolean sameRules) {
+    private void restoreAbsentPeer(
+            PeerOwnershipState member, AbsentPeer absent, boolean sameRules) {
         boolean idle = absent.reason() == Reason.IDLE && sameRules;
         boolean ended = absent.reason() == Reason.SHUT_DOWN || absent.reason() == Reason.OFF;
         if (!ended && !idle && !(sameRules && policy.quorum().selfFence())) {
             // Nothing has stopped it: it may run groups behind a partition that has just healed.
-            member.assumeWithoutReport(member.peer().deadtime());
+            member.assumeVoteTimeout(member.peer().deadtime());
             member.peer().limitStartupWait(member.peer().deadtime());
             return;
         }
-        member.peer().inherit(absent);
-        if (absent.upTo().compareTo(member.generation()) > 0) {
+        member.peer().restoreAsDead(absent);
+        if (absent.upTo().compareTo(member.newestKnownGeneration()) > 0) {
             member.restoreGeneration(absent.upTo());
         }
-        member.assumeWithoutReport(absent.voteTimeout());
+        member.assumeVoteTimeout(absent.voteTimeout());
         if (idle) {
             member.assumeIdle();
         }

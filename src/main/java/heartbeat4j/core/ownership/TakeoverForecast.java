@@ -9,10 +9,10 @@ import java.util.List;
 /** Predicts which groups this node is about to take over, and when. */
 public interface TakeoverForecast {
     /** The groups that peers are about to hand over to this node. */
-    List<GroupName> incomingGroups();
+    List<GroupName> incomingHandoverGroups();
 
     /** The groups that this node would take over if the peer were dead. */
-    List<GroupName> takeoverGroups(Peer silent);
+    List<GroupName> groupsToTakeOverFrom(Peer silent);
 
     /**
      * The earliest time at which this node may take over from the peer.

@@ -133,7 +133,7 @@ public final class VotingOwnership implements OwnershipProtocol {
                         outbox,
                         now);
         BooleanSupplier peerRunsNothing =
-                () -> fences.runsNothing(electorate.onlyPeer().orElseThrow());
+                () -> fences.isKnownToRunNothing(electorate.onlyPeer().orElseThrow());
         this.tiebreak =
                 new Tiebreak(
                         policy, onlyPeer(), peerRunsNothing, condition.tiebreaker(), outbox, now);
@@ -145,7 +145,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         if (candidacies.syncWithConfig(now, policy, phase())) {
             checks.updateColocation(policy);
             dirtyGroups.markAll();
-            updateFences();
+            reportHeldGroupsToFences();
         }
     }
 
@@ -171,8 +171,8 @@ public final class VotingOwnership implements OwnershipProtocol {
                             .toList());
         }
         // Expire votes first: the end of one script must not start the next without a majority.
-        if (election.expireVotes(now)) {
-            applyTargets();
+        if (election.releaseIfVotesExpired(now)) {
+            applyTargetStates();
         }
     }
 
@@ -182,7 +182,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public boolean retire() {
+    public boolean stopForProtocolSwitch() {
         fences.cancelAll();
         return resourceSets.candidaciesIn(Holdings.FOREIGN).stream()
                 .flatMap(it -> table.placementOf(it).manualMoveEnd().stream())
@@ -212,7 +212,7 @@ public final class VotingOwnership implements OwnershipProtocol {
             case RETURNED -> {
                 electorate.findPeer(peer.name()).orElseThrow().clearConfirmedOff();
                 // The peer may still be serving groups that this node has taken over.
-                voting.renewal().scheduleAnswer(electorate.nextSequence());
+                voting.voteRenewal().scheduleReplyHeartbeat(electorate.nextMessageSequence());
             }
             case FIRST_SEEN, RESTARTED -> {
                 PeerOwnershipState member = electorate.findPeer(peer.name()).orElseThrow();
@@ -223,19 +223,20 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public List<GroupName> incomingGroups() {
-        return candidacies.bundles().groupsOf(electorate.incomingBundles());
+    public List<GroupName> incomingHandoverGroups() {
+        return candidacies.bundles().groupsOf(electorate.incomingHandoverBundles());
     }
 
     @Override
-    public List<GroupName> takeoverGroups(Peer silent) {
+    public List<GroupName> groupsToTakeOverFrom(Peer silent) {
         return candidacies.all().stream()
                 .filter(
                         each ->
                                 isMember(silent)
                                         && !isLeaving()
                                         && table.ranking()
-                                                .isSuccessor(now, each.claim(), silent.name()))
+                                                .isNextInLineAfter(
+                                                        now, each.claim(), silent.name()))
                 .flatMap(each -> each.bundle().groupNames().stream())
                 .toList();
     }
@@ -253,7 +254,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         PeerOwnershipState member = electorate.findPeer(message.header().source()).orElseThrow();
         switch (message.body()) {
             case Body.Status status ->
-                    heartbeatReader.read(
+                    heartbeatReader.applyOwnershipReport(
                             policy,
                             candidacies.bundles(),
                             member,
@@ -293,16 +294,16 @@ public final class VotingOwnership implements OwnershipProtocol {
 
     /** Handles hb_takeover in a pair; larger clusters request each group by name. */
     private void onTakeoverRequested(String scope) {
-        Optional<Holdings> requested = Holdings.parseRequest(scope);
+        Optional<Holdings> requested = Holdings.parseTakeoverScope(scope);
         if (requested.isPresent() && electorate.onlyPeer().isPresent()) {
             moves.onTakeoverRequested(
-                    now, phase(), resourceSets.candidaciesIn(requested.get().swapped()));
+                    now, phase(), resourceSets.candidaciesIn(requested.get().fromOtherViewpoint()));
             dirtyGroups.markAll();
         }
     }
 
     private void onShutdownNotice(PeerOwnershipState member) {
-        if (member.generation().compareTo(member.peer().generation()) > 0) {
+        if (member.newestKnownGeneration().compareTo(member.peer().generation()) > 0) {
             // The notice is delayed: another node has relayed the report of a later generation.
             return;
         }
@@ -344,7 +345,8 @@ public final class VotingOwnership implements OwnershipProtocol {
     @Override
     public CommandResult requestTakeover(String scope) {
         List<Candidacy> groups =
-                resourceSets.candidaciesIn(Holdings.parseRequest(scope).orElse(Holdings.NONE));
+                resourceSets.candidaciesIn(
+                        Holdings.parseTakeoverScope(scope).orElse(Holdings.NONE));
         return CommandResult.runUnless(
                 Moves.unknownScopeRefusal(scope),
                 () ->
@@ -363,22 +365,23 @@ public final class VotingOwnership implements OwnershipProtocol {
         if (phaseTracker.isShuttingDown()) {
             return;
         }
-        phaseTracker.enter(
+        phaseTracker.transitionTo(
                 new Phase.Leaving(/* rejoin= */ false, phase().joined(), reason), reason);
     }
 
     @Override
     public void releaseAndRejoin(String reason) {
-        resources.abortAll(reason);
+        resources.abortAllScripts(reason);
         if (isLeaving()) {
             return;
         }
-        phaseTracker.enter(new Phase.Leaving(/* rejoin= */ true, phase().joined(), reason), reason);
+        phaseTracker.transitionTo(
+                new Phase.Leaving(/* rejoin= */ true, phase().joined(), reason), reason);
         outbox.add(new Action.DropAddresses());
         fences.stopReporting();
-        electorate.updateSelf(/* willing= */ false, checks.penalty());
+        electorate.updateLocalView(/* willing= */ false, checks.penalty());
         election.releaseAll(now);
-        applyTargets();
+        applyTargetStates();
     }
 
     @Override
@@ -395,7 +398,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     public void evaluate(boolean communicationUp) {
         syncBundles();
         joinIfReady(communicationUp);
-        electorate.updateSelf(isWilling(), checks.penalty());
+        electorate.updateLocalView(isWillingToOwnGroups(), checks.penalty());
         evaluateTiebreak();
         applyAdminSettings();
         if (phase() instanceof Phase.Init
@@ -403,25 +406,25 @@ public final class VotingOwnership implements OwnershipProtocol {
                 && resources.heldSets() != Holdings.NONE) {
             releaseAndRejoin("this node lost quorum during startup");
         }
-        fences.evaluate(now, tiebreak.isUndecided(now));
-        voting.relay().update(now);
+        fences.evaluate(now, tiebreak.mayThisNodeBeIsolated(now));
+        voting.reportRelay().updateAbsentPeerVerification(now);
         Optional<PeerOwnershipState> onlyPeer =
                 electorate.onlyPeer().filter(_ -> phase().isStable());
         onlyPeer.ifPresent(other -> resourceSets.logPeerLoss(now, other));
-        logQuorum();
+        logQuorumChange();
         runElection();
-        applyTargets();
+        applyTargetStates();
         onlyPeer.filter(other -> !other.usesLegacyProtocol())
                 .ifPresent(other -> resourceSets.logHandover(other, this::isSettledLocally));
         resources.evaluate(now);
         selfFence.evaluate(now, electorate, candidacies.claims());
-        table.forgetRemoved();
+        table.dropRemovedBundles();
         switch (phase()) {
             case Phase.Leaving leaving ->
                     phaseTracker.advanceLeaving(
                             now,
                             leaving,
-                            electorate.peers().stream().anyMatch(PeerOwnershipState::isPresent));
+                            electorate.peers().stream().anyMatch(PeerOwnershipState::isLiveMember));
             case Phase.Left left -> phaseTracker.exitIfDue(now, left);
             case Phase.Init _, Phase.Starting _, Phase.Stable _ -> {}
         }
@@ -433,22 +436,22 @@ public final class VotingOwnership implements OwnershipProtocol {
             releaseAndRejoin(tiebreak.isolationReason());
         }
         electorate.onlyPeer().ifPresent(it -> it.setAwaitsTiebreak(tiebreak.blocksTakeover(now)));
-        tiebreak.update(now);
-        voting.update(now, tiebreak, candidacies.claims());
+        tiebreak.updateTakeoverDelay(now);
+        voting.updateConnectivityState(now, tiebreak, candidacies.claims());
     }
 
     /** What a probe after maintenance has found is treated as if found at daemon start. */
     private void applyAdminSettings() {
         for (Candidacy each : candidacies.all()) {
-            if (voting.admin().isPinned(each.claim())
-                    && each.bundle().anyGroupMatches(resources::takeDiscovered)
+            if (voting.adminRules().isPinnedByMaintenance(each.claim())
+                    && each.bundle().anyGroupMatches(resources::consumeFoundRunningFlag)
                     && phase().isStable()
-                    && !each.stance().mayRun()) {
+                    && !each.stance().mayBeRunning()) {
                 each.onFoundRunning(now);
                 dirtyGroups.markAll();
             }
         }
-        if (voting.admin().update(now, isLeaving())) {
+        if (voting.adminRules().updateRestrictions(now, isLeaving())) {
             dirtyGroups.markAll();
         }
     }
@@ -462,13 +465,18 @@ public final class VotingOwnership implements OwnershipProtocol {
 
     /** Updates the votes and candidacies of the groups that may have changed. */
     private void runElection() {
-        boolean evaluateAll = dirtyGroups.beginEvaluation(now, globalInputs(), policy.timing());
+        boolean evaluateAll =
+                dirtyGroups.beginFullEvaluationIfDue(
+                        now, inputsAffectingAllGroups(), policy.timing());
         Set<GroupName> groups = new LinkedHashSet<>(dirtyGroups.takeMarked());
         if (evaluateAll) {
-            groups.addAll(election.votedNames());
+            groups.addAll(election.namesToVoteOn());
         } else {
             candidacies.all().stream()
-                    .filter(each -> each.isInProgress() || now.hasReached(each.evaluateAt()))
+                    .filter(
+                            each ->
+                                    each.needsEvaluationEachStep()
+                                            || now.hasReached(each.nextEvaluationAt()))
                     .forEach(each -> groups.add(each.name()));
         }
         if (groups.isEmpty() && phase().joined()) {
@@ -478,57 +486,61 @@ public final class VotingOwnership implements OwnershipProtocol {
         checks.setFailedStarts(candidacies.bundles().groupsOf(current, Stance.UNFIT::equals));
         if (!current.equals(entries)) {
             entries = List.copyOf(current);
-            updateFences();
+            reportHeldGroupsToFences();
         }
     }
 
-    private DirtyGroups.GlobalInputs globalInputs() {
+    private DirtyGroups.GlobalInputs inputsAffectingAllGroups() {
         return new DirtyGroups.GlobalInputs(
                 phase(),
-                isWilling(),
+                isWillingToOwnGroups(),
                 electorate.hasQuorum(now),
-                election.mayElect(now, phase()),
+                election.mayVoteForNewOwner(now, phase()),
                 electorate.memberChange().blocksStarts(),
-                electorate.memberChange().evictsGroups(),
+                electorate.memberChange().mustReleaseAllGroups(),
                 electorate.ownPenalty(),
-                electorate.peers().stream().map(member -> member.summary(now)).toList());
+                electorate.peers().stream()
+                        .map(member -> member.summaryForChangeDetection(now))
+                        .toList());
     }
 
     private int countGroupsHeldBy(PeerOwnershipState member) {
         return candidacies.bundles().groupsOf(member.heldBundles()).size();
     }
 
-    private void updateFences() {
+    private void reportHeldGroupsToFences() {
         boolean ownsAll =
                 candidacies.all().stream().allMatch(each -> each.stance() == Stance.OWNING);
         fences.recordHeldGroups(
-                now, candidacies.bundles().groupsOf(entries, Stance::mayRun), ownsAll);
+                now, candidacies.bundles().groupsOf(entries, Stance::mayBeRunning), ownsAll);
     }
 
     /** Whether this node takes groups, given a majority. */
-    private boolean isWilling() {
+    private boolean isWillingToOwnGroups() {
         return phase().isStable()
                 && !policy.quorum().witnesses().contains(policy.self())
                 && selfFence.unarmedReason().isEmpty();
     }
 
-    private void applyTargets() {
-        election.applyTargets(
-                now, phase(), mayStart.and(resourceSets.startCondition(now, policy.moves())));
+    private void applyTargetStates() {
+        election.applyTargetStates(
+                now,
+                phase(),
+                mayStart.and(resourceSets.linkedGroupStartFilter(now, policy.moves())));
     }
 
     @Override
-    public List<Wait> waits() {
+    public List<Wait> acquisitionWaits() {
         if (!phase().isStable()) {
             return List.of();
         }
         List<Wait> waits = new ArrayList<>(GroupWaits.of(now, table));
-        waits.addAll(fences.waits(now));
-        voting.admin().currentWait().ifPresent(waits::add);
+        waits.addAll(fences.waitsAfterLocalStall(now));
+        voting.adminRules().maintenanceEndWait().ifPresent(waits::add);
         electorate
                 .onlyPeer()
                 .map(other -> "Groups of %s are not acquired".formatted(other.name()))
-                .flatMap(subject -> tiebreak.currentWait(now, subject))
+                .flatMap(subject -> tiebreak.pendingTakeoverWait(now, subject))
                 .ifPresent(waits::add);
         return waits;
     }
@@ -540,25 +552,26 @@ public final class VotingOwnership implements OwnershipProtocol {
             return;
         }
         for (Candidacy each : candidacies.all()) {
-            if (!each.claim().isReleased()) {
+            if (!each.claim().areAllGroupsStopped()) {
                 each.onFoundRunning(now);
                 phaseTracker
                         .manualMoveEnd(each.bundle())
                         .ifPresent(table.placementOf(each)::inheritManualMove);
             }
         }
-        phaseTracker.join(electorate.hasLegacyPeer() ? new Phase.Starting() : new Phase.Stable());
+        phaseTracker.markJoined(
+                electorate.hasLegacyPeer() ? new Phase.Starting() : new Phase.Stable());
     }
 
-    private void logQuorum() {
+    private void logQuorumChange() {
         boolean quorate = electorate.hasQuorum(now);
         if (phase().joined() && quorate != wasQuorate && policy.nodes().size() > 2) {
-            String votes = electorate.majority().describe(now);
+            String votes = electorate.majority().describeQuorum(now);
             outbox.logDecision(
                     quorate ? INFO : ERROR,
                     quorate ? "This node has quorum." : "This node has lost quorum.",
                     votes);
-            outbox.record(new StateChange.QuorumChanged(quorate, votes));
+            outbox.recordStateChange(new StateChange.QuorumChanged(quorate, votes));
             wasQuorate = quorate;
         }
     }
@@ -585,7 +598,8 @@ public final class VotingOwnership implements OwnershipProtocol {
     @Override
     public Moment extraHeartbeatAt(Moment lastSentAt) {
         return Moment.later(
-                voting.renewal().dueAt(now, lastSentAt, transmitter.lastHeartbeatSequence()),
+                voting.voteRenewal()
+                        .extraHeartbeatDueAt(now, lastSentAt, transmitter.lastHeartbeatSequence()),
                 lastSentAt.plus(batchDelay()));
     }
 
@@ -595,12 +609,12 @@ public final class VotingOwnership implements OwnershipProtocol {
                 state,
                 OptionalLong.of(deadtime.toMillis()),
                 /* protocol= */ true,
-                reportablePhase().flatMap(_ -> resourceSets.buildClaim(isSettledLocally())),
-                reportablePhase().map(_ -> voting.buildReport(now, entries)));
+                phaseOnceProbed().flatMap(_ -> resourceSets.buildClaim(isSettledLocally())),
+                phaseOnceProbed().map(_ -> voting.buildReport(now, entries)));
     }
 
     /** Nothing is reported before the resources have been probed. */
-    private Optional<Phase> reportablePhase() {
+    private Optional<Phase> phaseOnceProbed() {
         return phase().joined() || resources.isInitialProbeDone()
                 ? Optional.of(phase())
                 : Optional.empty();
@@ -612,18 +626,18 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public HealthReport healthReport(HealthReport base) {
+    public HealthReport completeHealthReport(HealthReport base) {
         return new HealthReport(
                 base.health(),
                 base.failedStarts(),
-                tiebreak.advertisedWait(),
+                tiebreak.advertisedTakeoverWait(),
                 base.penalty(),
                 base.undecided());
     }
 
     @Override
     public String describeTiebreakers() {
-        return tiebreak.describe(now);
+        return tiebreak.describeReachability(now);
     }
 
     @Override
@@ -632,8 +646,8 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public Optional<Holdings> heldBy(Peer peer) {
-        return resourceSets.heldBy(now, peer);
+    public Optional<Holdings> holdingsOf(Peer peer) {
+        return resourceSets.holdingsOf(now, peer);
     }
 
     @Override
@@ -642,7 +656,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     private boolean isSettledLocally() {
-        return phase().isStable() && isHandoverIdle() && resources.isSettled(Holdings.ALL);
+        return phase().isStable() && isHandoverIdle() && resources.hasNoPendingWork(Holdings.ALL);
     }
 
     @Override
@@ -655,7 +669,8 @@ public final class VotingOwnership implements OwnershipProtocol {
         return policy.nodes().size() > 2
                 ? Optional.of(
                         new Status.Quorate(
-                                electorate.hasQuorum(now), electorate.majority().describe(now)))
+                                electorate.hasQuorum(now),
+                                electorate.majority().describeQuorum(now)))
                 : Optional.empty();
     }
 
@@ -690,7 +705,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public Optional<OwnershipState> state() {
+    public Optional<OwnershipState> ownershipState() {
         return Optional.of(new OwnershipState(this, policy, table, context));
     }
 

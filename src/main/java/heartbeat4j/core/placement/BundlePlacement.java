@@ -47,36 +47,37 @@ public class BundlePlacement implements PlacementAdvisor {
     // ---- advice ----
 
     @Override
-    public List<NodeName> priority() {
+    public List<NodeName> ownersByPriority() {
         return ranking.priorityOrder(claim);
     }
 
     @Override
-    public boolean shouldRequest(Moment now) {
-        return now.hasReached(schedule.retryFrom()) && now.hasReached(turnAt(now, schedule));
+    public boolean shouldRequestVotes(Moment now) {
+        return now.hasReached(schedule.retryFrom())
+                && now.hasReached(earliestRequestAt(now, schedule));
     }
 
     /** When the better nodes have had their chance to take the unowned bundle. */
-    protected Moment turnAt(Moment now, RequestSchedule requests) {
-        return requests.turnAt(now);
+    protected Moment earliestRequestAt(Moment now, RequestSchedule requests) {
+        return requests.earliestRequestAt(now);
     }
 
     @Override
-    public boolean shouldYield(Moment now) {
+    public boolean shouldYieldToBetterNode(Moment now) {
         return ranking.isBetterNodeRequesting(now, claim);
     }
 
     @Override
-    public Advice evaluateOwned(Moment now) {
+    public Advice adviseOwner(Moment now) {
         Optional<Move> move =
                 claim.hasFailedGroup()
-                        ? moveAfterFailure(now)
-                        : preemption.evaluate(now, isRunning());
+                        ? chooseMoveAfterFailedStart(now)
+                        : preemption.evaluateMove(now, areEnabledGroupsRunning());
         return move.map(this::beginMove).orElseGet(Advice.Keep::new);
     }
 
-    private Optional<Move> moveAfterFailure(Moment now) {
-        if (preemption.isDamped(now)) {
+    private Optional<Move> chooseMoveAfterFailedStart(Moment now) {
+        if (preemption.isFlapDamped(now)) {
             return Optional.empty();
         }
         String detail = "group %s failed to start on this node".formatted(claim.failedGroupNames());
@@ -90,32 +91,33 @@ public class BundlePlacement implements PlacementAdvisor {
                 : new Advice.HandOver(move.to(), move.reason().toOwnershipReason(), move.detail());
     }
 
-    private boolean isRunning() {
+    private boolean areEnabledGroupsRunning() {
         return claim.isRunningExcept(
                 it ->
-                        claim.bundle().excludes(electorate.self(), it)
-                                || voting.admin().isDisabled(it));
+                        claim.bundle().isNodeExcludedFromGroup(electorate.self(), it)
+                                || voting.adminRules().isDisabled(it));
     }
 
     @Override
     public Optional<NodeName> successor(Moment now) {
-        return ranking.bestPeer(now, claim);
+        return ranking.bestEligiblePeer(now, claim);
     }
 
     @Override
-    public boolean shouldRetry(Moment now) {
+    public boolean shouldRetryFailedStart(Moment now) {
         Duration wait =
                 voting.eligibility().isAnyPeerEligible(now, claim)
                         ? HealthReport.FAILED_START_TIMEOUT
                         : GroupRunner.RETRY;
-        return now.hasReached(claim.since().plus(wait))
+        return now.hasReached(claim.stanceEnteredAt().plus(wait))
                 || electorate.incomingHandover(claim.name()).filter(Handover::manual).isPresent()
                 || !voting.eligibility().isAnyAllowedPeerPresent(claim);
     }
 
     @Override
-    public boolean isUndecided() {
-        return (claim.stance() == Stance.OWNING && !isRunning()) || preemption.isMoveDeferred();
+    public boolean mayChangeOnAnyHeartbeat() {
+        return (claim.stance() == Stance.OWNING && !areEnabledGroupsRunning())
+                || preemption.isMoveDeferred();
     }
 
     @Override
@@ -134,15 +136,15 @@ public class BundlePlacement implements PlacementAdvisor {
                 || !voting.eligibility().isEligible(now, electorate.self(), claim)) {
             return Moment.NEVER;
         }
-        Moment due = Moment.later(schedule.retryFrom(), turnAt(now, schedule));
+        Moment due = Moment.later(schedule.retryFrom(), earliestRequestAt(now, schedule));
         // A request that is already due waits for a peer's report, not for a timer.
         return now.hasReached(due) ? Moment.NEVER : due;
     }
 
     private Moment nextRetryAt(Moment now) {
-        Moment retry = claim.since().plus(GroupRunner.RETRY);
+        Moment retry = claim.stanceEnteredAt().plus(GroupRunner.RETRY);
         return now.hasReached(retry)
-                ? claim.since().plus(HealthReport.FAILED_START_TIMEOUT)
+                ? claim.stanceEnteredAt().plus(HealthReport.FAILED_START_TIMEOUT)
                 : retry;
     }
 
@@ -151,7 +153,7 @@ public class BundlePlacement implements PlacementAdvisor {
     @Override
     public void beginEvaluation(Moment now, boolean mayRunOnPeer) {
         everOwned |= mayRunOnPeer;
-        schedule.update(now, mayRunOnPeer);
+        schedule.trackUnownedTime(now, mayRunOnPeer);
     }
 
     @Override
@@ -174,11 +176,11 @@ public class BundlePlacement implements PlacementAdvisor {
     }
 
     @Override
-    public void onRedefined(Bundle previous) {
-        NodeName preferred = claim.bundle().preferred();
+    public void onBundleRedefined(Bundle previous) {
+        NodeName preferred = claim.bundle().preferredNode();
         if (claim.stance() == Stance.OWNING
                 && electorate.onlyPeer().isPresent()
-                && !preferred.equals(previous.preferred())) {
+                && !preferred.equals(previous.preferredNode())) {
             preemption.onPreferredNodeChanged(preferred);
         }
     }
@@ -213,7 +215,7 @@ public class BundlePlacement implements PlacementAdvisor {
                 .map(it -> new Status.Wanted(it.to(), "a handover is in progress"))
                 .or(
                         () ->
-                                ranking.verdict(now, claim, preemption::noFailbackReason)
+                                ranking.chooseOwner(now, claim, preemption::noFailbackReason)
                                         .map(Placement.Verdict::toWanted));
     }
 

@@ -41,13 +41,14 @@ public final class HealthComparison {
     }
 
     /** How much lower the node's penalty for the bundle is than this node's. */
-    public int advantage(NodeName node, ClaimState claim) {
-        return HealthPenalty.advantage(
-                electorate.penalty(electorate.self(), claim), electorate.penalty(node, claim));
+    public int penaltyAdvantageOf(NodeName node, ClaimState claim) {
+        return HealthPenalty.penaltyReduction(
+                electorate.healthPenaltyOf(electorate.self(), claim),
+                electorate.healthPenaltyOf(node, claim));
     }
 
     /** A clause that lists this node's health problems for the bundle; may be empty. */
-    public String healthProblems(ClaimState claim) {
+    public String describeLocalProblems(ClaimState claim) {
         if (electorate.ownPenalty().isNone()) {
             return "";
         }
@@ -62,9 +63,9 @@ public final class HealthComparison {
     String describeHealthMove(NodeName node, ClaimState claim) {
         return "%s; %s is %s"
                 .formatted(
-                        healthProblems(claim),
+                        describeLocalProblems(claim),
                         node,
-                        HealthPenalty.describe(electorate.penalty(node, claim)));
+                        HealthPenalty.describe(electorate.healthPenaltyOf(node, claim)));
     }
 
     /** Why the peer should not take the group now, according to its heartbeats. */
@@ -82,7 +83,7 @@ public final class HealthComparison {
     /** Why the peer's current health is unknown. */
     Optional<String> unknownHealthReason(Moment now, NodeName node) {
         return staleReportReason(now, node)
-                .or(() -> electorate.peer(node).peer().health().pendingChecksReason(node));
+                .or(() -> electorate.peer(node).peer().healthReport().pendingChecksReason(node));
     }
 
     /** The peer's last report may predate a fault that has hit both nodes. */

@@ -36,12 +36,12 @@ final class ManualPlacement {
     }
 
     void expireIfDue(Moment now) {
-        if (isHolding() && now.hasReached(until)) {
+        if (isInEffect() && now.hasReached(until)) {
             expire();
         }
     }
 
-    boolean isHolding() {
+    boolean isInEffect() {
         return state == State.HOLDING;
     }
 
@@ -50,8 +50,8 @@ final class ManualPlacement {
     }
 
     /** When the manual move ends, if there is one. */
-    Optional<Moment> until() {
-        return isHolding() ? Optional.of(until) : Optional.empty();
+    Optional<Moment> expiresAt() {
+        return isInEffect() ? Optional.of(until) : Optional.empty();
     }
 
     /** An expired placement needs no timer: it waits until the group runs or is released. */

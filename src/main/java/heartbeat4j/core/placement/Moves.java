@@ -78,7 +78,7 @@ public final class Moves {
         if (electorate.peers().isEmpty()) {
             return CommandResult.refused("there is no other node to take over");
         }
-        if (other.filter(it -> !it.isPresent()).isPresent()) {
+        if (other.filter(it -> !it.isLiveMember()).isPresent()) {
             return CommandResult.refused(
                     "node %s is not available to take over".formatted(other.orElseThrow().name()));
         }
@@ -93,7 +93,7 @@ public final class Moves {
         }
         List<Candidacy> movable = new ArrayList<>();
         for (Candidacy candidacy : owned) {
-            if (handoverToSuccessor(now, candidacy.claim(), moveReason).isPresent()) {
+            if (chooseHandover(now, candidacy.claim(), moveReason).isPresent()) {
                 movable.add(candidacy);
             }
         }
@@ -108,23 +108,22 @@ public final class Moves {
                 each ->
                         each.release(
                                 now,
-                                handoverToSuccessor(now, each.claim(), moveReason),
+                                chooseHandover(now, each.claim(), moveReason),
                                 moveReason.toOwnershipReason(),
                                 detail));
         return CommandResult.accepted();
     }
 
     /** An operator's move may also go to a peer on which the last start has failed. */
-    private Optional<Handover> handoverToSuccessor(
-            Moment now, ClaimState claim, MoveReason moveReason) {
+    private Optional<Handover> chooseHandover(Moment now, ClaimState claim, MoveReason moveReason) {
         boolean manual = moveReason == MoveReason.OPERATOR;
-        Optional<NodeName> best = ranking.bestPeer(now, claim);
-        return (manual ? best.or(() -> voting.eligibility().readyOnlyPeer(claim)) : best)
+        Optional<NodeName> best = ranking.bestEligiblePeer(now, claim);
+        return (manual ? best.or(() -> voting.eligibility().onlyPeerIfReady(claim)) : best)
                 .map(to -> new Handover(to, manual, Duration.ZERO));
     }
 
     private Optional<String> adminRefusal(List<Candidacy> moved, Optional<NodeName> to) {
-        return voting.admin().moveRefusal(moved.stream().map(Candidacy::claim).toList(), to);
+        return voting.adminRules().moveRefusal(moved.stream().map(Candidacy::claim).toList(), to);
     }
 
     /**
@@ -134,7 +133,7 @@ public final class Moves {
      */
     public CommandResult requestTakeover(
             Moment now, Phase phase, String scope, List<Candidacy> groups) {
-        if (electorate.onlyPeer().filter(PeerOwnershipState::isPresent).isEmpty()) {
+        if (electorate.onlyPeer().filter(PeerOwnershipState::isLiveMember).isEmpty()) {
             return CommandResult.refused("there is no other node to take over from");
         }
         if (!phase.isStable()) {
@@ -145,7 +144,7 @@ public final class Moves {
             return CommandResult.refused(adminRefusal.get());
         }
         groups.forEach(each -> each.retryFailedStart(now));
-        sendTakeover(transmitter, outbox, scope);
+        sendTakeoverRequest(transmitter, outbox, scope);
         return CommandResult.accepted();
     }
 
@@ -202,7 +201,7 @@ public final class Moves {
                                             .map(Group::name)
                                             .toList()));
         }
-        if (candidacy.bundle().excludes(command.to(), command.group())) {
+        if (candidacy.bundle().isNodeExcludedFromGroup(command.to(), command.group())) {
             return CommandResult.refused(
                     "%s cannot own group %s; its line in haresources does not list that node"
                             .formatted(command.to(), command.group()));
@@ -212,7 +211,7 @@ public final class Moves {
             return CommandResult.refused(refusal.get());
         }
         if (candidacy.stance() == Stance.OWNING) {
-            handOver(now, candidacy, command.to(), command.left(), command.reason());
+            handOverManually(now, candidacy, command.to(), command.left(), command.reason());
         } else {
             sendMoveRequests(candidacy, command.to(), command.left(), command.reason());
         }
@@ -228,7 +227,7 @@ public final class Moves {
     }
 
     /** Requests a part without which this node cannot take what a peer is handing over. */
-    public void requestOmittedPart(GroupName part, Handover handover) {
+    public void requestOmittedBundlePart(GroupName part, Handover handover) {
         String reason = "it shares a resource with a group that moves";
         transmitter.send(new Body.MoveRequest(part, handover.to(), handover.left(), reason));
     }
@@ -256,7 +255,7 @@ public final class Moves {
         if (adminRefusal.isPresent()) {
             return adminRefusal;
         }
-        Optional<NodeName> owner = electorate.owners(now, candidacy.claim()).stream().findFirst();
+        Optional<NodeName> owner = electorate.ownersOf(now, candidacy.claim()).stream().findFirst();
         if (owner.isEmpty()) {
             return Optional.of("group %s currently has no owner".formatted(group));
         }
@@ -286,10 +285,10 @@ public final class Moves {
                             .formatted(request.group(), request.to(), requester, refusal.get()));
             return;
         }
-        handOver(now, candidacy, request.to(), request.left(), request.reason());
+        handOverManually(now, candidacy, request.to(), request.left(), request.reason());
     }
 
-    private static void handOver(
+    private static void handOverManually(
             Moment now, Candidacy candidacy, NodeName to, Duration lifetime, String reason) {
         String detail = "moved by an operator" + (reason.isEmpty() ? "" : ": " + reason);
         candidacy.release(
@@ -300,9 +299,9 @@ public final class Moves {
     }
 
     /** Sends hb_takeover to the peer and to the local handlers. */
-    public static void sendTakeover(Transmitter transmitter, Outbox outbox, String scope) {
+    public static void sendTakeoverRequest(Transmitter transmitter, Outbox outbox, String scope) {
         Message sent =
-                transmitter.sendForScript(
+                transmitter.sendWithExtraFields(
                         new Body.TakeoverRequest(scope),
                         Optional.empty(),
                         NodeUuid.UNKNOWN,
@@ -312,7 +311,7 @@ public final class Moves {
 
     /** The refusal of an invalid hb_takeover argument, if any. */
     public static Optional<String> unknownScopeRefusal(String scope) {
-        return Holdings.parseRequest(scope).isPresent()
+        return Holdings.parseTakeoverScope(scope).isPresent()
                 ? Optional.empty()
                 : Optional.of(
                         "unknown resource set \"%s\"; use all, local, foreign or failback"

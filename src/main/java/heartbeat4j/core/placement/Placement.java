@@ -71,8 +71,8 @@ public record Placement(List<Candidate> candidates) {
     }
 
     /** The verdict when equally healthy nodes take over in haresources order. */
-    public Optional<Verdict> verdict(Function<NodeName, Optional<String>> reasonToStay) {
-        return verdict(candidates.stream().map(Candidate::node).toList(), reasonToStay);
+    public Optional<Verdict> chooseOwner(Function<NodeName, Optional<String>> reasonToStay) {
+        return chooseOwner(candidates.stream().map(Candidate::node).toList(), reasonToStay);
     }
 
     /** See {@link DualOwnership#prevailingOwner}. */
@@ -110,7 +110,7 @@ public record Placement(List<Candidate> candidates) {
      * @param order the takeover order of equally healthy nodes
      * @param reasonToStay why an owner does not fail back although it could; empty if it does
      */
-    public Optional<Verdict> verdict(
+    public Optional<Verdict> chooseOwner(
             List<NodeName> order, Function<NodeName, Optional<String>> reasonToStay) {
         return prevailingOwner()
                 .map(owner -> verdictForOwner(owner, reasonToStay))

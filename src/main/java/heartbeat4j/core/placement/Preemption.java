@@ -60,14 +60,14 @@ public final class Preemption {
             Duration limit = handover.orElseThrow().left();
             manualPlacement.holdUntil(limit.isPositive() ? now.plus(limit) : Moment.NEVER);
         }
-        toleratedAdvantage = manual ? bestPeerAdvantage(now) : 0;
+        toleratedAdvantage = manual ? bestPeerHealthAdvantage(now) : 0;
     }
 
     /** This node owns the group again, under a manual move that precedes a restart. */
     void resumeManualMove(Moment now, Moment moveEnd) {
         awaitingFirstStart = true;
         manualPlacement.holdUntil(moveEnd);
-        toleratedAdvantage = bestPeerAdvantage(now);
+        toleratedAdvantage = bestPeerHealthAdvantage(now);
     }
 
     /** A handover has failed at a stop: the group is restarted here before the next attempt. */
@@ -94,17 +94,17 @@ public final class Preemption {
 
     /** Whether a manual move keeps the group here, with or without a time limit. */
     public boolean isManuallyPlaced() {
-        return manualPlacement.isHolding();
+        return manualPlacement.isInEffect();
     }
 
     Optional<Moment> manualMoveEnd() {
-        return manualPlacement.until();
+        return manualPlacement.expiresAt();
     }
 
     /** Why the owner keeps the group although the preferred node could take it. */
     Optional<String> noFailbackReason(NodeName owner) {
         boolean here = owner.equals(electorate.self());
-        if (here && manualPlacement.isHolding()) {
+        if (here && manualPlacement.isInEffect()) {
             return Optional.of("moved there by an operator");
         }
         return here && isAutoFailbackOn()
@@ -114,16 +114,16 @@ public final class Preemption {
 
     /** The flap damping message; may be empty. */
     public String dampingMessage(Moment now) {
-        return damping.describe(now, electorate.policy().flaps());
+        return damping.describeSuppression(now, electorate.policy().flaps());
     }
 
     /** How much lower the penalty of the best other node is; 0 if it is not. */
-    private int bestPeerAdvantage(Moment now) {
-        if (electorate.penalty(electorate.self(), claim) == 0) {
+    private int bestPeerHealthAdvantage(Moment now) {
+        if (electorate.healthPenaltyOf(electorate.self(), claim) == 0) {
             return 0;
         }
-        return ranking.bestPeer(now, claim)
-                .map(other -> health.advantage(other, claim))
+        return ranking.bestEligiblePeer(now, claim)
+                .map(other -> health.penaltyAdvantageOf(other, claim))
                 .filter(advantage -> advantage > 0)
                 .orElse(0);
     }
@@ -132,14 +132,14 @@ public final class Preemption {
      * Returns the move that is due. A group that was handed over must run here before it moves on,
      * because the previous owner waits for that.
      */
-    Optional<Move> evaluate(Moment now, boolean running) {
+    Optional<Move> evaluateMove(Moment now, boolean running) {
         awaitingFirstStart &= !running;
         if (awaitingFirstStart) {
             return Optional.empty();
         }
         String previousDeferral = deferralReason;
         deferralReason = "";
-        int advantage = bestPeerAdvantage(now);
+        int advantage = bestPeerHealthAdvantage(now);
         toleratedAdvantage = Math.min(toleratedAdvantage, advantage);
         Optional<Move> move =
                 advantage > toleratedAdvantage
@@ -154,7 +154,8 @@ public final class Preemption {
                         .logDecision(
                                 INFO,
                                 "%s not handed over to %s"
-                                        .formatted(claim.bundle().asSubject(), move.get().to()),
+                                        .formatted(
+                                                claim.bundle().asSubjectAndVerb(), move.get().to()),
                                 deferralReason);
             }
             return Optional.empty();
@@ -163,12 +164,12 @@ public final class Preemption {
     }
 
     private Optional<Move> evaluateHealthMove(Moment now, int advantage) {
-        NodeName other = ranking.bestPeer(now, claim).orElseThrow();
+        NodeName other = ranking.bestEligiblePeer(now, claim).orElseThrow();
         // Leaving an unhealthy node is mandatory, so flap damping does not apply.
         String dampingReason =
                 advantage == HealthPenalty.UNHEALTHY
                         ? ""
-                        : damping.describe(now, electorate.policy().flaps());
+                        : damping.describeSuppression(now, electorate.policy().flaps());
         deferralReason =
                 dampingReason.isEmpty()
                         ? health.unknownHealthReason(now, other)
@@ -191,11 +192,11 @@ public final class Preemption {
             return Optional.empty();
         }
         manualPlacement.expireIfDue(now);
-        if (manualPlacement.isHolding() || !(manualPlacement.isExpired() || isAutoFailbackOn())) {
+        if (manualPlacement.isInEffect() || !(manualPlacement.isExpired() || isAutoFailbackOn())) {
             return Optional.empty();
         }
         NodeName to = failbackTarget.get();
-        String dampingReason = damping.describe(now, electorate.policy().flaps());
+        String dampingReason = damping.describeSuppression(now, electorate.policy().flaps());
         deferralReason =
                 dampingReason.isEmpty()
                         ? health.optionalMoveObstacle(now, to)
@@ -232,18 +233,18 @@ public final class Preemption {
 
     /** Why the group does not move to the node now, whatever favours the move. */
     Optional<String> moveDeferralReason(Moment now, NodeName to) {
-        return isDamped(now)
-                ? Optional.of(damping.describe(now, electorate.policy().flaps()))
+        return isFlapDamped(now)
+                ? Optional.of(damping.describeSuppression(now, electorate.policy().flaps()))
                 : health.notReadyReason(now, to, claim);
     }
 
-    public boolean isDamped(Moment now) {
+    public boolean isFlapDamped(Moment now) {
         return damping.isSuppressed(now, electorate.policy().flaps());
     }
 
     Moment wakeAt(Moment now) {
         Moment wake = damping.wakeAt(now, electorate.policy().flaps());
-        if (!claim.stance().mayRun()) {
+        if (!claim.stance().mayBeRunning()) {
             return wake;
         }
         if (!now.hasReached(retryAt)) {
@@ -254,15 +255,15 @@ public final class Preemption {
     }
 
     /** Why the group stays here, for status output; may be empty. */
-    public String describe(Moment now) {
-        String dampingReason = damping.describe(now, electorate.policy().flaps());
-        String problems = health.healthProblems(claim);
+    public String describeReasonToStay(Moment now) {
+        String dampingReason = damping.describeSuppression(now, electorate.policy().flaps());
+        String problems = health.describeLocalProblems(claim);
         String reason = dampingReason.isEmpty() ? deferralReason : dampingReason;
         if (problems.isEmpty() || !reason.isEmpty()) {
             return problems.isEmpty() ? reason : problems + "; " + reason;
         }
         return problems
-                + (bestPeerAdvantage(now) > 0
+                + (bestPeerHealthAdvantage(now) > 0
                         ? "; an operator moved it to this node"
                         : "; no other node is healthier");
     }

@@ -17,30 +17,30 @@ import java.util.function.Function;
 
 /** Orders the nodes that may take a bundle, by haresources, health and any pending handover. */
 public record Ranking(Electorate electorate, Eligibility eligibility) {
-    public Placement placement(Moment now, ClaimState claim) {
+    public Placement buildPlacement(Moment now, ClaimState claim) {
         List<Placement.Candidate> candidates = new ArrayList<>();
         for (NodeName node : claim.bundle().order()) {
-            boolean owns = electorate.stance(now, node, claim) == Stance.OWNING;
+            boolean owns = electorate.stanceOf(now, node, claim) == Stance.OWNING;
             candidates.add(
                     new Placement.Candidate(
                             node,
                             owns,
                             eligibility.ineligibilityReason(now, node, claim),
-                            electorate.penalty(node, claim)));
+                            electorate.healthPenaltyOf(node, claim)));
         }
         return new Placement(candidates);
     }
 
-    /** See {@link Placement#verdict}. */
-    Optional<Placement.Verdict> verdict(
+    /** See {@link Placement#chooseOwner}. */
+    Optional<Placement.Verdict> chooseOwner(
             Moment now, ClaimState claim, Function<NodeName, Optional<String>> reasonToStay) {
-        return placement(now, claim).verdict(takeoverOrder(claim), reasonToStay);
+        return buildPlacement(now, claim).chooseOwner(takeoverOrder(claim), reasonToStay);
     }
 
     /** The takeover order. Groups are spread only while all nodes would compute the same spread. */
     private List<NodeName> takeoverOrder(ClaimState claim) {
-        return electorate.hasIdenticalFiles()
-                ? claim.bundle().spreadOrder()
+        return electorate.isConfigIdenticalOnAllPeers()
+                ? claim.bundle().loadSpreadOwnerOrder()
                 : claim.bundle().order();
     }
 
@@ -52,7 +52,7 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
     List<NodeName> priorityOrder(ClaimState claim) {
         List<NodeName> order =
                 Placement.sortByHealth(
-                        takeoverOrder(claim), node -> electorate.penalty(node, claim));
+                        takeoverOrder(claim), node -> electorate.healthPenaltyOf(node, claim));
         pendingHandover(claim).map(Handover::to).filter(order::remove).ifPresent(order::addFirst);
         return order;
     }
@@ -66,60 +66,66 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
                 .or(
                         () ->
                                 electorate.peers().stream()
-                                        .flatMap(member -> member.handover(claim.name()).stream())
+                                        .flatMap(
+                                                member ->
+                                                        member
+                                                                .reportedHandover(claim.name())
+                                                                .stream())
                                         .findFirst());
     }
 
-    private List<NodeName> nodesAhead(List<NodeName> order) {
+    private List<NodeName> higherPriorityNodes(List<NodeName> order) {
         int rank = order.indexOf(electorate.self());
         return rank < 0 ? order : order.subList(0, rank);
     }
 
     /** The number of eligible nodes with a higher priority than this node. */
-    public int countEligibleAhead(Moment now, ClaimState claim) {
+    public int countBetterEligibleNodes(Moment now, ClaimState claim) {
         List<NodeName> order = priorityOrder(claim);
         return (int)
-                nodesAhead(order).stream()
+                higherPriorityNodes(order).stream()
                         .filter(node -> eligibility.isEligible(now, node, claim))
                         .count();
     }
 
     /**
-     * Like {@link #countEligibleAhead}, for a cold start, when the group has never had an owner.
-     * Nodes often start together, as when a switch comes up, so joining nodes count too: otherwise
-     * a node whose link is not yet stable would lose its groups.
+     * Like {@link #countBetterEligibleNodes}, for a cold start, when the group has never had an
+     * owner. Nodes often start together, as when a switch comes up, so joining nodes count too:
+     * otherwise a node whose link is not yet stable would lose its groups.
      */
-    int countExpectedAhead(Moment now, ClaimState claim) {
-        List<NodeName> aheadByConfig = nodesAhead(takeoverOrder(claim));
+    int countBetterNodesAtColdStart(Moment now, ClaimState claim) {
+        List<NodeName> aheadByConfig = higherPriorityNodes(takeoverOrder(claim));
         // Two nodes would wait for each other: the preferred node takes the group, and hands it
         // over if the peer is healthier.
         List<NodeName> aheadByPriority =
-                electorate.peers().size() == 1 ? aheadByConfig : nodesAhead(priorityOrder(claim));
+                electorate.peers().size() == 1
+                        ? aheadByConfig
+                        : higherPriorityNodes(priorityOrder(claim));
         return (int)
                 claim.bundle().order().stream()
                         .filter(
                                 node ->
                                         aheadByConfig.contains(node)
                                                 || aheadByPriority.contains(node))
-                        .filter(node -> isExpected(now, node, claim))
+                        .filter(node -> isEligibleOrJoiningPeer(now, node, claim))
                         .count();
     }
 
     /** Whether the node is a peer that is eligible for the group or is about to join. */
-    boolean isExpected(Moment now, NodeName node, ClaimState claim) {
+    boolean isEligibleOrJoiningPeer(Moment now, NodeName node, ClaimState claim) {
         return !node.equals(electorate.self())
                 && eligibility.exclusionReason(node, claim).isEmpty()
                 && (eligibility.isEligible(now, node, claim) || electorate.peer(node).isJoining());
     }
 
     /** Whether this node is next in line for a group that the given node owns. */
-    public boolean isSuccessor(Moment now, ClaimState claim, NodeName owner) {
+    public boolean isNextInLineAfter(Moment now, ClaimState claim, NodeName owner) {
         if (electorate.onlyPeer().isPresent()) {
-            return !claim.stance().mayRun();
+            return !claim.stance().mayBeRunning();
         }
-        return electorate.owners(now, claim).equals(List.of(owner))
+        return electorate.ownersOf(now, claim).equals(List.of(owner))
                 && eligibility.isEligible(now, electorate.self(), claim)
-                && nodesAhead(priorityOrder(claim)).stream()
+                && higherPriorityNodes(priorityOrder(claim)).stream()
                         .noneMatch(
                                 node ->
                                         !node.equals(owner)
@@ -128,7 +134,7 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
 
     boolean isBetterNodeRequesting(Moment now, ClaimState claim) {
         List<NodeName> order = priorityOrder(claim);
-        return nodesAhead(order).stream()
+        return higherPriorityNodes(order).stream()
                 .anyMatch(
                         node ->
                                 eligibility.isEligible(now, node, claim)
@@ -136,8 +142,8 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
                                                 == Stance.ASKING);
     }
 
-    Optional<NodeName> bestPeer(Moment now, ClaimState claim) {
-        return placement(now, claim)
+    Optional<NodeName> bestEligiblePeer(Moment now, ClaimState claim) {
+        return buildPlacement(now, claim)
                 .eligibleNodes(takeoverOrder(claim))
                 .filter(node -> !node.equals(electorate.self()))
                 .findFirst();
@@ -146,13 +152,13 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
     /** The failback target. A spread bundle fails back only to its preferred node. */
     Optional<NodeName> failbackTarget(Moment now, ClaimState claim) {
         Bundle bundle = claim.bundle();
-        return bundle.preferred().equals(electorate.self())
+        return bundle.preferredNode().equals(electorate.self())
                 ? Optional.empty()
-                : placement(now, claim)
+                : buildPlacement(now, claim)
                         .failbackTarget(electorate.self())
                         .filter(
                                 node ->
                                         bundle.spreadIndex().isEmpty()
-                                                || node.equals(bundle.preferred()));
+                                                || node.equals(bundle.preferredNode()));
     }
 }

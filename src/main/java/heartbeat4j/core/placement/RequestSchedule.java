@@ -28,14 +28,14 @@ public final class RequestSchedule {
      *
      * @param mayRunOnPeer whether a peer may run the bundle
      */
-    void update(Moment now, boolean mayRunOnPeer) {
+    void trackUnownedTime(Moment now, boolean mayRunOnPeer) {
         // The wait for better nodes starts only once this node is willing to take over.
         boolean willing =
-                electorate.isWilling()
+                electorate.isWillingToOwnGroups()
                         && ranking.eligibility()
                                 .exclusionReason(electorate.self(), claim)
                                 .isEmpty();
-        boolean held = claim.stance().mayRun();
+        boolean held = claim.stance().mayBeRunning();
         boolean unowned = willing && !mayRunOnPeer && !held;
         unownedSince = unowned ? Moment.earlier(unownedSince, now) : Moment.NEVER;
         everHeld = everHeld || held || electorate.isHeldByPeer(now, claim.name());
@@ -59,19 +59,19 @@ public final class RequestSchedule {
     }
 
     /** When it is this node's turn: each better node gets one vote timeout first. */
-    Moment turnAt(Moment now) {
+    Moment earliestRequestAt(Moment now) {
         Moment secondTurnAt = unownedSince.plus(electorate.voteTimeout());
         if (!everHeld
                 && !now.hasReached(secondTurnAt)
-                && ranking.isExpected(now, claim.bundle().preferred(), claim)) {
+                && ranking.isEligibleOrJoiningPeer(now, claim.bundle().preferredNode(), claim)) {
             // Returning early spares each node from ranking all groups at a cold start.
             return secondTurnAt;
         }
         int nodesAhead =
                 everHeld
-                        ? ranking.countEligibleAhead(now, claim)
-                        : ranking.countExpectedAhead(now, claim);
-        if (nodesAhead > 0 && electorate.mayPeerLackLines()) {
+                        ? ranking.countBetterEligibleNodes(now, claim)
+                        : ranking.countBetterNodesAtColdStart(now, claim);
+        if (nodesAhead > 0 && electorate.mayPeerHaveOtherGroups()) {
             return Moment.NEVER;
         }
         return unownedSince.plus(Durations.multiply(electorate.voteTimeout(), nodesAhead));

@@ -35,7 +35,7 @@ final class Assumptions {
         switch (change) {
             case Change.Kill(NodeName node) -> all.add(node + " loses power and stays down.");
             case Change.Standby _ -> {}
-            case Change.Reload _ -> addReload(all, snapshot, policy);
+            case Change.Reload _ -> addReloadAssumptions(all, snapshot, policy);
         }
         if (policy.tiebreaker().isConfigured() || !policy.pings().nodes().isEmpty()) {
             all.add("The peers reach all ping nodes and tie-breakers.");
@@ -52,17 +52,21 @@ final class Assumptions {
                         .flatMap(it -> it.groups().stream())
                         .toList();
         if (!kept.isEmpty()) {
-            all.add("A manual move or a delay continues to prevent a move of " + names(kept) + ".");
+            all.add(
+                    "A manual move or a delay continues to prevent a move of "
+                            + joinFirstNames(kept)
+                            + ".");
         }
         for (Member member : snapshot.members()) {
-            if (groups.stream().anyMatch(it -> runsUnhealthy(it, member))) {
+            if (groups.stream().anyMatch(it -> endsOnUnhealthyNode(it, member))) {
                 all.add(member.name() + " can run its groups although it is unhealthy.");
             }
         }
         return all;
     }
 
-    private static void addReload(List<String> all, ClusterSnapshot snapshot, Policy policy) {
+    private static void addReloadAssumptions(
+            List<String> all, ClusterSnapshot snapshot, Policy policy) {
         all.add("All live nodes reload at once, and their links and keys keep working.");
         if (!policy.health().checks().equals(snapshot.policy().health().checks())) {
             all.add("The new health checks pass.");
@@ -74,12 +78,12 @@ final class Assumptions {
         }
     }
 
-    private static boolean runsUnhealthy(Plan.Outcome outcome, Member member) {
+    private static boolean endsOnUnhealthyNode(Plan.Outcome outcome, Member member) {
         return outcome.to().equals(Optional.of(member.name()))
-                && member.penalty().of(outcome.group()) == HealthPenalty.UNHEALTHY;
+                && member.penalty().penaltyFor(outcome.group()) == HealthPenalty.UNHEALTHY;
     }
 
-    private static String names(List<GroupName> groups) {
+    private static String joinFirstNames(List<GroupName> groups) {
         String first =
                 groups.stream()
                         .limit(NAMES_MAX)

@@ -54,7 +54,7 @@ final class Model {
 
     /**
      * Builds a model. Groups that only a manual move or a delay holds in place move away in it,
-     * unless they are listed; see {@link #displacedBundles}.
+     * unless they are listed; see {@link #bundlesWithChangedOwner}.
      *
      * @param manual selects the claims that result from a manual move
      */
@@ -62,10 +62,10 @@ final class Model {
             throws NoPlanException {
         Model model = new Model(snapshot, timedOut);
         model.runUntilSteady(snapshot.policy());
-        model.placeEmptySets();
+        model.assignEmptyResourceSets();
         model.stopAbsentNodes();
-        model.requireSame("owners", Model::owners);
-        model.restoreHistory(manual);
+        model.requireSameAsSnapshot("owners", Model::ownersByBundle);
+        model.restoreMovesAndFailedStarts(manual);
         return model;
     }
 
@@ -76,7 +76,7 @@ final class Model {
                 .filter(it -> it.owner().equals(Optional.of(member.name())))
                 .forEach(it -> owned.addAll(it.groups()));
         List<AdminSetting> settings =
-                snapshot.settings().stream().map(it -> it.withLeft(Optional.empty())).toList();
+                snapshot.settings().stream().map(it -> it.withTimeLeft(Optional.empty())).toList();
         List<NodeName> unreachable =
                 policy.tiebreaker().addresses().stream()
                         .skip(snapshot.tiebreakersReached())
@@ -95,10 +95,11 @@ final class Model {
     }
 
     /** In a pair, a resource set without groups has an owner too, and fencing depends on it. */
-    private void placeEmptySets() throws NoPlanException {
+    private void assignEmptyResourceSets() throws NoPlanException {
         for (Claim claim : snapshot.claims()) {
             if (claim.groups().isEmpty() && claim.owner().isPresent()) {
-                Optional<NodeName> owner = owners(cluster.snapshot(local)).get(claim.bundle());
+                Optional<NodeName> owner =
+                        ownersByBundle(cluster.snapshot(local)).get(claim.bundle());
                 if (owner.isPresent() && !owner.equals(claim.owner())) {
                     sendCommand(
                             cluster.host(owner.get()), new OperatorCommand.Standby(Holdings.LOCAL));
@@ -123,14 +124,15 @@ final class Model {
         runUntilSteady(snapshot.policy());
     }
 
-    private void restoreHistory(Predicate<Claim> manual) throws NoPlanException {
+    private void restoreMovesAndFailedStarts(Predicate<Claim> manual) throws NoPlanException {
         for (Claim claim : snapshot.claims()) {
             if (claim.owner().isPresent() && manual.test(claim)) {
-                state(cluster.host(claim.owner().get()))
+                ownershipStateOf(cluster.host(claim.owner().get()))
                         .restoreManualMove(cluster.now(), claim.bundle());
             }
             for (NodeName node : claim.failedOn()) {
-                state(cluster.host(node)).restoreFailedStart(cluster.now(), claim.bundle());
+                ownershipStateOf(cluster.host(node))
+                        .restoreFailedStart(cluster.now(), claim.bundle());
             }
         }
         if (hasFailedStart()) {
@@ -141,13 +143,13 @@ final class Model {
         runUntilSteady(snapshot.policy());
     }
 
-    private static OwnershipState state(ModelHost host) {
+    private static OwnershipState ownershipStateOf(ModelHost host) {
         return host.node().ownershipState().orElseThrow();
     }
 
     /** The bundles that have another owner in the model than in the snapshot. */
-    Set<GroupName> displacedBundles() {
-        Map<GroupName, Optional<NodeName>> owners = owners(cluster.snapshot(local));
+    Set<GroupName> bundlesWithChangedOwner() {
+        Map<GroupName, Optional<NodeName>> owners = ownersByBundle(cluster.snapshot(local));
         Set<GroupName> displaced = new TreeSet<>();
         snapshot.claims().stream()
                 .filter(it -> !it.owner().equals(owners.get(it.bundle())))
@@ -156,21 +158,23 @@ final class Model {
     }
 
     /** Verifies that the model's node reports the state that the real one has reported. */
-    void verify() throws NoPlanException {
-        requireSame("owners", Model::owners);
-        requireSame("node states", it -> it.members().stream().map(Model::comparable).toList());
-        requireSame("failed starts", Model::failedStarts);
-        requireSame("progress", ClusterSnapshot::obstacles);
+    void verifyMatchesSnapshot() throws NoPlanException {
+        requireSameAsSnapshot("owners", Model::ownersByBundle);
+        requireSameAsSnapshot(
+                "node states", it -> it.members().stream().map(Model::comparisonKey).toList());
+        requireSameAsSnapshot("failed starts", Model::failedStarts);
+        requireSameAsSnapshot("progress", ClusterSnapshot::obstacles);
     }
 
-    private void requireSame(String aspect, Function<ClusterSnapshot, Object> part)
+    private void requireSameAsSnapshot(String aspect, Function<ClusterSnapshot, Object> part)
             throws NoPlanException {
         if (!part.apply(snapshot).equals(part.apply(cluster.snapshot(local)))) {
-            throw NoPlanException.ofModel("the simulation cannot reproduce the present " + aspect);
+            throw NoPlanException.ofModelFailure(
+                    "the simulation cannot reproduce the present " + aspect);
         }
     }
 
-    private static Map<GroupName, Optional<NodeName>> owners(ClusterSnapshot view) {
+    private static Map<GroupName, Optional<NodeName>> ownersByBundle(ClusterSnapshot view) {
         Map<GroupName, Optional<NodeName>> owners = new TreeMap<>();
         view.claims().forEach(it -> owners.put(it.bundle(), it.owner()));
         return owners;
@@ -182,12 +186,12 @@ final class Model {
         return failed;
     }
 
-    private static Object comparable(Member member) {
+    private static Object comparisonKey(Member member) {
         return member.presence() == Presence.UP ? member : member.presence();
     }
 
     /** Applies the change, and returns what the nodes do until they come to rest. */
-    List<Plan.Step> apply(Change change) throws NoPlanException {
+    List<Plan.Step> simulateChange(Change change) throws NoPlanException {
         cluster.drainSteps();
         Policy policy = snapshot.policy();
         switch (change) {
@@ -220,17 +224,21 @@ final class Model {
     private void runUntilSteady(Policy policy) throws NoPlanException {
         cluster.runUntilSteady(
                 policy.timing().keepalive(),
-                Durations.longer(longestWait(policy), longestWait(snapshot.policy())));
+                Durations.longer(
+                        longestGapBetweenActions(policy),
+                        longestGapBetweenActions(snapshot.policy())));
     }
 
     /** An upper bound for the time between one script or fencing operation and the next. */
-    private Duration longestWait(Policy policy) {
+    private Duration longestGapBetweenActions(Policy policy) {
         Timing timing = policy.timing();
         Duration wait = timing.deadtime().plus(Durations.multiply(VoteLease.timeoutOf(policy), 2));
         wait =
                 wait.plus(
-                        AddressLease.expiredAfter(
-                                policy.lease().seconds(timing, /* peersProbe= */ true).orElse(0)));
+                        AddressLease.worstCaseExpiryDelay(
+                                policy.lease()
+                                        .effectiveSeconds(timing, /* peersProbe= */ true)
+                                        .orElse(0)));
         wait = wait.plus(policy.fenceDevice().map(FenceDevice::delay).orElse(Duration.ZERO));
         if (policy.quorum().selfFence()) {
             wait = wait.plus(WatchdogTiming.of(timing).takeoverWait());
@@ -243,7 +251,7 @@ final class Model {
     }
 
     /** The node of each running group. */
-    Map<GroupName, NodeName> locations() {
+    Map<GroupName, NodeName> runningGroupLocations() {
         Map<GroupName, NodeName> locations = new TreeMap<>();
         for (ModelHost host : cluster.liveHosts()) {
             host.node().groups().stream()
@@ -254,7 +262,7 @@ final class Model {
     }
 
     /** The status of a surviving node, preferably the local one; absent if none survives. */
-    Optional<Status> status() {
+    Optional<Status> survivorStatus() {
         return survivor().map(it -> it.node().status(cluster.now()));
     }
 
@@ -271,7 +279,9 @@ final class Model {
         List<String> obstacles = cluster.snapshot(host).obstacles();
         return group ->
                 Stream.concat(
-                                state(host).ineligibilityReasons(cluster.now(), group).stream(),
+                                ownershipStateOf(host)
+                                        .ineligibilityReasons(cluster.now(), group)
+                                        .stream(),
                                 obstacles.stream())
                         .collect(Collectors.joining("; "));
     }

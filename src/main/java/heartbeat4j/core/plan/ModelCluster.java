@@ -59,7 +59,7 @@ final class ModelCluster {
     }
 
     ClusterSnapshot snapshot(ModelHost host) {
-        return host.node().snapshot(now).orElseThrow();
+        return host.node().clusterSnapshot(now).orElseThrow();
     }
 
     /** Returns the steps since the last call. */
@@ -101,9 +101,9 @@ final class ModelCluster {
             boolean busy = false;
             Moment next = end;
             for (ModelHost host : hosts.values()) {
-                while (host.step()) {
+                while (host.processNextEvent()) {
                     busy = true;
-                    countStep();
+                    countStepOrAbort();
                 }
                 next = host.isUp() ? Moment.earlier(next, host.node().wakeAt()) : next;
             }
@@ -114,15 +114,15 @@ final class ModelCluster {
         }
     }
 
-    private void countStep() throws NoPlanException {
+    private void countStepOrAbort() throws NoPlanException {
         if (++stepCount > STEPS_MAX || timedOut.getAsBoolean()) {
-            throw NoPlanException.ofModel("the simulation did not finish within its limits");
+            throw NoPlanException.ofModelFailure("the simulation did not finish within its limits");
         }
     }
 
     // ---- effects of the hosts ----
 
-    void send(NodeName sender, Message message) {
+    void broadcast(NodeName sender, Message message) {
         for (ModelHost host : hosts.values()) {
             if (!host.name().equals(sender)) {
                 host.receive(message);

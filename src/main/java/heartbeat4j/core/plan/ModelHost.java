@@ -59,14 +59,15 @@ final class ModelHost {
         this.policy = policy;
         this.admin = admin;
         this.unreachable = unreachable;
-        groups.forEach(group -> group.resources().forEach(it -> running.add(key(it))));
-        begin(new Generation(1), groups, PreviousGeneration.NONE);
+        groups.forEach(group -> group.resources().forEach(it -> running.add(resourceKey(it))));
+        beginGeneration(new Generation(1), groups, PreviousGeneration.NONE);
     }
 
-    private void begin(Generation generation, List<Group> groups, PreviousGeneration former) {
+    private void beginGeneration(
+            Generation generation, List<Group> groups, PreviousGeneration former) {
         NodeUuid uuid = new NodeUuid(1, policy.nodes().indexOf(name()) + 1);
         node = new Node(cluster.now(), policy, uuid, generation, groups, former);
-        node.restore(cluster.now(), new TreeMap<>(), admin, MemberState.NONE);
+        node.restorePersistentState(cluster.now(), new TreeMap<>(), admin, MemberState.NONE);
         watchdogSeconds = 0;
         queue.addAll(checkResults);
     }
@@ -115,7 +116,7 @@ final class ModelHost {
     }
 
     /** Handles the next input, or the timer if it is due; returns false if there is neither. */
-    boolean step() {
+    boolean processNextEvent() {
         Event event;
         if (!finished.isEmpty()) {
             event = new Event.ScriptsFinished(finished);
@@ -133,10 +134,10 @@ final class ModelHost {
 
     private void perform(Action action) {
         switch (action) {
-            case Action.Send(Message message) -> cluster.send(name(), message);
-            case Action.Ping(Message message) -> ping(message);
+            case Action.Send(Message message) -> cluster.broadcast(name(), message);
+            case Action.Ping(Message message) -> simulatePing(message);
             case Action.RunScript job ->
-                    finished.add(new Event.ScriptFinished(job.job(), run(job)));
+                    finished.add(new Event.ScriptFinished(job.job(), simulateScript(job)));
             case Action.Fence fence -> {
                 cluster.fence(name(), fence.node());
                 FenceResult result = new FenceResult(FenceResult.Verdict.OK, "");
@@ -156,7 +157,7 @@ final class ModelHost {
                 }
             }
             case Action.Rejoin(boolean joined, _) ->
-                    begin(
+                    beginGeneration(
                             new Generation(node.generation().number() + 1),
                             node.status(cluster.now()).possiblyActiveGroups(),
                             node.asPreviousGeneration(joined));
@@ -181,15 +182,15 @@ final class ModelHost {
         }
     }
 
-    private void ping(Message request) {
+    private void simulatePing(Message request) {
         NodeName target = request.header().source();
         if (!unreachable.contains(target)) {
             post(new Event.PingReplied(target, request.extra()));
         }
     }
 
-    private ScriptResult run(Action.RunScript job) {
-        String key = key(job.resource());
+    private ScriptResult simulateScript(Action.RunScript job) {
+        String key = resourceKey(job.resource());
         switch (job.verb()) {
             case START -> running.add(key);
             case STOP -> running.remove(key);
@@ -201,7 +202,7 @@ final class ModelHost {
         return running.contains(key) ? RUNNING : STOPPED;
     }
 
-    private static String key(Resource resource) {
+    private static String resourceKey(Resource resource) {
         return resource.key().what() + " " + resource.key().place();
     }
 }

@@ -50,7 +50,7 @@ final class ModelPolicy {
      * @param local the present or the new policy of the snapshot's node
      */
     static Policy of(ClusterSnapshot snapshot, Member member, Policy local) {
-        List<Check> checks = failingChecks(member.penalty());
+        List<Check> checks = checksProducingPenalty(member.penalty());
         checks.add(HOLD);
         return new Policy(
                 member.name(),
@@ -63,7 +63,8 @@ final class ModelPolicy {
                 local.hopfudge(),
                 local.pings(),
                 local.quorum(),
-                new FenceRules(device(snapshot, member, local), local.fencing().stopFailure()),
+                new FenceRules(
+                        fenceDeviceOf(snapshot, member, local), local.fencing().stopFailure()),
                 local.lease(),
                 local.flaps(),
                 local.tiebreaker(),
@@ -73,7 +74,7 @@ final class ModelPolicy {
     }
 
     /** A node that differs from the local one, as a witness may, also does so after a reload. */
-    private static Optional<FenceDevice> device(
+    private static Optional<FenceDevice> fenceDeviceOf(
             ClusterSnapshot snapshot, Member member, Policy local) {
         if (member.fenceDevice() == snapshot.policy().fenceDevice().isPresent()) {
             return local.fenceDevice();
@@ -84,7 +85,7 @@ final class ModelPolicy {
     /** The results that give the member its penalty. */
     static List<Event.CheckFinished> checkResults(Member member) {
         return Stream.concat(
-                        failingChecks(member.penalty()).stream()
+                        checksProducingPenalty(member.penalty()).stream()
                                 .map(
                                         it ->
                                                 new Event.CheckFinished(
@@ -93,7 +94,7 @@ final class ModelPolicy {
                 .toList();
     }
 
-    private static List<Check> failingChecks(HealthPenalty penalty) {
+    private static List<Check> checksProducingPenalty(HealthPenalty penalty) {
         SortedMap<Integer, List<GroupName>> byPoints = new TreeMap<>();
         penalty.named()
                 .forEach(
@@ -101,24 +102,26 @@ final class ModelPolicy {
                                 byPoints.computeIfAbsent(points, _ -> new ArrayList<>())
                                         .add(group));
         List<Check> checks = new ArrayList<>();
-        addChecks(checks, 0, penalty.others(), List.of());
-        byPoints.forEach((points, groups) -> addChecks(checks, penalty.others(), points, groups));
+        addPenaltyChecks(checks, 0, penalty.others(), List.of());
+        byPoints.forEach(
+                (points, groups) -> addPenaltyChecks(checks, penalty.others(), points, groups));
         return checks;
     }
 
     /** Adds checks that raise the penalty of these groups from one value to another. */
-    private static void addChecks(List<Check> checks, int from, int to, List<GroupName> groups) {
+    private static void addPenaltyChecks(
+            List<Check> checks, int from, int to, List<GroupName> groups) {
         if (to == HealthPenalty.UNHEALTHY) {
-            checks.add(check(checks.size(), OptionalInt.empty(), groups));
+            checks.add(newPenaltyCheck(checks.size(), OptionalInt.empty(), groups));
             return;
         }
         for (int left = to - from; left > 0; left -= Check.WEIGHT_MAX) {
             OptionalInt weight = OptionalInt.of(Math.min(left, Check.WEIGHT_MAX));
-            checks.add(check(checks.size(), weight, groups));
+            checks.add(newPenaltyCheck(checks.size(), weight, groups));
         }
     }
 
-    private static Check check(int number, OptionalInt weight, List<GroupName> groups) {
+    private static Check newPenaltyCheck(int number, OptionalInt weight, List<GroupName> groups) {
         return new Check(new CheckName("penalty" + number), 1, 1, weight, groups);
     }
 }

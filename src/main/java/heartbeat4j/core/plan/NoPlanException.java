@@ -16,7 +16,7 @@ public final class NoPlanException extends Exception {
         this.modelFailed = modelFailed;
     }
 
-    static NoPlanException ofModel(String reason) {
+    static NoPlanException ofModelFailure(String reason) {
         return new NoPlanException(reason, /* modelFailed= */ true);
     }
 

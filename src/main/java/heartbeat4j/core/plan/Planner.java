@@ -51,26 +51,26 @@ public final class Planner {
     private Plan plan() throws NoPlanException {
         requireSteadyState();
         if (change instanceof Change.Reload) {
-            requireKnownHealth();
+            requirePredictableHealth();
         }
         Model model = Model.of(snapshot, Claim::manual, timedOut);
-        Set<GroupName> held = model.displacedBundles();
+        Set<GroupName> held = model.bundlesWithChangedOwner();
         Predicate<Claim> manual = it -> it.manual() || held.contains(it.bundle());
         if (!held.isEmpty()) {
             requireSameFailbackRules();
             model = Model.of(snapshot, manual, timedOut);
         }
-        model.verify();
-        Map<GroupName, NodeName> before = model.locations();
-        List<Plan.Step> steps = model.apply(change);
-        Map<GroupName, NodeName> after = model.locations();
-        List<Outcome> outcomes = outcomes(model, before, after);
+        model.verifyMatchesSnapshot();
+        Map<GroupName, NodeName> before = model.runningGroupLocations();
+        List<Plan.Step> steps = model.simulateChange(change);
+        Map<GroupName, NodeName> after = model.runningGroupLocations();
+        List<Outcome> outcomes = groupOutcomes(model, before, after);
         // Only a reload can make another node the better one for a group that stays in place.
         if (change instanceof Change.Reload && !steps.isEmpty()) {
             model = Model.of(snapshot, manual.or(this::isOnPeer), timedOut);
-            model.verify();
-            model.apply(change);
-            outcomes = withAlternatives(outcomes, model.locations());
+            model.verifyMatchesSnapshot();
+            model.simulateChange(change);
+            outcomes = withAlternativeOwners(outcomes, model.runningGroupLocations());
         }
         return new Plan(steps, outcomes, Assumptions.of(snapshot, change, held, outcomes));
     }
@@ -87,7 +87,7 @@ public final class Planner {
     }
 
     /** A node's penalty does not reveal which of its checks fail. */
-    private void requireKnownHealth() throws NoPlanException {
+    private void requirePredictableHealth() throws NoPlanException {
         Policy current = snapshot.policy();
         boolean sameChecks = current.health().checks().equals(policyAfter.health().checks());
         boolean sameGroups =
@@ -126,9 +126,9 @@ public final class Planner {
         return !claim.owner().equals(Optional.of(snapshot.policy().self()));
     }
 
-    private List<Outcome> outcomes(
+    private List<Outcome> groupOutcomes(
             Model model, Map<GroupName, NodeName> before, Map<GroupName, NodeName> after) {
-        Optional<Status> status = model.status();
+        Optional<Status> status = model.survivorStatus();
         Map<GroupName, Status.Wanted> wanted = new TreeMap<>();
         status.stream()
                 .flatMap(it -> it.groups().stream())
@@ -141,7 +141,7 @@ public final class Planner {
             GroupName name = group.name();
             Optional<NodeName> from = Optional.ofNullable(before.get(name));
             Optional<NodeName> to = Optional.ofNullable(after.get(name));
-            Effect effect = effect(from, to, disabled.contains(name));
+            Effect effect = classifyEffect(from, to, disabled.contains(name));
             String reason =
                     to.isPresent()
                                     && unmanaged.contains(name)
@@ -184,7 +184,8 @@ public final class Planner {
                                         && it.target().equals(group.text()));
     }
 
-    private static Effect effect(Optional<NodeName> from, Optional<NodeName> to, boolean disabled) {
+    private static Effect classifyEffect(
+            Optional<NodeName> from, Optional<NodeName> to, boolean disabled) {
         if (to.isEmpty()) {
             return disabled ? Effect.DISABLED : Effect.NOWHERE;
         }
@@ -198,7 +199,7 @@ public final class Planner {
         return wanted != null && wanted.node().equals(node) ? wanted.reason() : "";
     }
 
-    private static List<Outcome> withAlternatives(
+    private static List<Outcome> withAlternativeOwners(
             List<Outcome> outcomes, Map<GroupName, NodeName> locations) {
         return outcomes.stream()
                 .map(

@@ -49,8 +49,8 @@ public sealed interface AddressLease {
     Duration RENEWAL_DELAY_MAX = Duration.ofMillis(100);
 
     /** The effective lease if peers acquire addresses without probing. */
-    default OptionalInt seconds(Timing timing) {
-        return seconds(timing, /* peersProbe= */ false);
+    default OptionalInt effectiveSeconds(Timing timing) {
+        return effectiveSeconds(timing, /* peersProbe= */ false);
     }
 
     /**
@@ -58,22 +58,23 @@ public sealed interface AddressLease {
      *
      * @param peersProbe all peers probe for an address before they acquire it
      */
-    default OptionalInt seconds(Timing timing, boolean peersProbe) {
+    default OptionalInt effectiveSeconds(Timing timing, boolean peersProbe) {
         return switch (this) {
             case Auto _ when peersProbe -> {
                 long deadtime = Math.min(timing.deadtime().toSeconds(), SECONDS_MAX);
                 yield OptionalInt.of(Math.max((int) deadtime, minSeconds(timing.keepalive())));
             }
-            case Auto _ -> longestLease(timing);
+            case Auto _ -> longestSafeSeconds(timing);
             case Off _ -> OptionalInt.empty();
             case Fixed(int seconds) -> OptionalInt.of(seconds);
         };
     }
 
-    private static OptionalInt longestLease(Timing timing) {
+    private static OptionalInt longestSafeSeconds(Timing timing) {
         for (int lost = LOST_HEARTBEATS; lost >= 0; lost--) {
             int longest =
-                    longestLease(SECONDS_MAX, timing.deadtime().minus(timing.keepalives(lost)));
+                    longestSafeSeconds(
+                            SECONDS_MAX, timing.deadtime().minus(timing.keepaliveIntervals(lost)));
             if (longest >= minSeconds(timing.keepalive())) {
                 return OptionalInt.of(longest);
             }
@@ -82,9 +83,9 @@ public sealed interface AddressLease {
     }
 
     /** The longest lease that has expired by the time a peer may take over without waiting. */
-    private static int longestLease(int wanted, Duration takeoverAfter) {
+    private static int longestSafeSeconds(int wanted, Duration takeoverAfter) {
         int longest = (int) Math.min(takeoverAfter.toSeconds(), wanted);
-        while (longest > 0 && expiredAfter(longest).compareTo(takeoverAfter) > 0) {
+        while (longest > 0 && worstCaseExpiryDelay(longest).compareTo(takeoverAfter) > 0) {
             longest--;
         }
         return longest;
@@ -95,15 +96,15 @@ public sealed interface AddressLease {
      * the advertised time, but a peer that has itself restarted has forgotten it and takes over
      * after initdead.
      */
-    static int restartSeconds(int wanted, Timing timing) {
-        return longestLease(wanted, timing.initdead());
+    static int maxRestartSeconds(int wanted, Timing timing) {
+        return longestSafeSeconds(wanted, timing.initdead());
     }
 
     /** Whether a peer's advertised deadtime is one that only a planned restart produces. */
-    static boolean announcesRestart(Duration deadtime, Timing own) {
-        int seconds = longestLease(SECONDS_MAX, deadtime.plusMillis(1));
+    static boolean isPlannedRestartDeadtime(Duration deadtime, Timing own) {
+        int seconds = longestSafeSeconds(SECONDS_MAX, deadtime.plusMillis(1));
         return deadtime.compareTo(own.deadtime()) > 0
-                && expiredAfter(seconds).toMillis() == deadtime.toMillis();
+                && worstCaseExpiryDelay(seconds).toMillis() == deadtime.toMillis();
     }
 
     /** The minimum lease: with less, one missed renewal would lose the address. */
@@ -122,7 +123,7 @@ public sealed interface AddressLease {
      * at most once a second, rounds a check up by a quarter of a second, and fires timers late by
      * up to an eighth of their length. Half a second is added for a busy CPU.
      */
-    static Duration expiredAfter(long seconds) {
+    static Duration worstCaseExpiryDelay(long seconds) {
         Duration valid = Duration.ofSeconds(seconds);
         Duration late = Duration.ofMillis(250 + valid.toMillis() / 8);
         Duration kernelDelay = Durations.longer(late, Duration.ofSeconds(1));

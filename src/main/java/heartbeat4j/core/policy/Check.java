@@ -36,7 +36,7 @@ public record Check(
                 weight);
     }
 
-    public boolean concerns(GroupName group) {
+    public boolean appliesTo(GroupName group) {
         return groups.isEmpty() || groups.contains(group);
     }
 }

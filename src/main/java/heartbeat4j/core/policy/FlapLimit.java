@@ -36,7 +36,7 @@ public record FlapLimit(int moves, Duration period) {
     }
 
     /** The longest time for which a group is held after its last move. */
-    public Duration holdMax() {
+    public Duration suppressionTimeMax() {
         return Durations.multiply(halfLife(), Integer.numberOfTrailingZeros(MOVES_MAX));
     }
 }

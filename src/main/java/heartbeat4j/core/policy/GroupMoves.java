@@ -28,12 +28,14 @@ public enum GroupMoves {
      * failure separates them only if they contain nothing but addresses.
      */
     public static GroupMoves defaultFor(int nodes, List<Group> groups) {
-        boolean several = groups.stream().map(Group::preferred).distinct().count() < groups.size();
+        boolean several =
+                groups.stream().map(Group::preferredNode).distinct().count() < groups.size();
         boolean few = nodes > 2 || groups.size() <= ALONE_IN_A_PAIR_MAX;
         if (!several || !few) {
             return TOGETHER;
         }
-        List<List<String>> kinds = groups.stream().map(GroupMoves::interfaces).distinct().toList();
+        List<List<String>> kinds =
+                groups.stream().map(GroupMoves::addressInterfacesOf).distinct().toList();
         if (kinds.size() != 1 || kinds.getFirst().isEmpty()) {
             return TOGETHER;
         }
@@ -46,7 +48,7 @@ public enum GroupMoves {
                 .allMatch(resource -> AddressArgument.of(resource).isPresent());
     }
 
-    private static List<String> interfaces(Group group) {
+    private static List<String> addressInterfacesOf(Group group) {
         return group.resources().stream()
                 .flatMap(resource -> AddressArgument.of(resource).stream())
                 .map(AddressArgument::interfaceName)
@@ -56,11 +58,11 @@ public enum GroupMoves {
     }
 
     /** The mode advertised to peers, which only need to know if lines are owned separately. */
-    public GroupMoves advertised() {
+    public GroupMoves advertisedMode() {
         return this == LINKED ? ALONE : this;
     }
 
-    public GroupMoves combineWith(GroupMoves other) {
+    public GroupMoves stricterOf(GroupMoves other) {
         return compareTo(other) < 0 ? this : other;
     }
 }

@@ -64,39 +64,39 @@ public record MemberList(SortedSet<NodeName> nodes, SortedSet<NodeName> witnesse
      */
     public String encode() {
         List<NodeName> ordered = new ArrayList<>(witnesses);
-        ordered.addAll(owners());
-        return (quorum ? "1 " : "0 ") + witnesses.size() + " " + names(ordered);
+        ordered.addAll(nonWitnessNodes());
+        return (quorum ? "1 " : "0 ") + witnesses.size() + " " + joinNames(ordered);
     }
 
     /** Whether the node is a member that may run groups. */
-    public boolean mayOwn(NodeName node) {
+    public boolean mayOwnGroups(NodeName node) {
         return nodes.contains(node) && !witnesses.contains(node);
     }
 
     /** The number of members that is more than half. */
-    public int majority() {
-        return Quorum.majority(nodes.size());
+    public int majoritySize() {
+        return Quorum.majoritySize(nodes.size());
     }
 
     /** Whether these nodes include more than half of the members. */
     public boolean isMajority(Collection<NodeName> some) {
-        return nodes.stream().filter(some::contains).count() >= majority();
+        return nodes.stream().filter(some::contains).count() >= majoritySize();
     }
 
     /** The list as directives of ha.cf, as in "node alice bob, witness carol". */
     @Override
     public String toString() {
         return "node "
-                + names(owners())
-                + (witnesses.isEmpty() ? "" : ", witness " + names(witnesses))
+                + joinNames(nonWitnessNodes())
+                + (witnesses.isEmpty() ? "" : ", witness " + joinNames(witnesses))
                 + (quorum || nodes.size() <= 2 ? "" : ", quorum off");
     }
 
-    private List<NodeName> owners() {
-        return nodes.stream().filter(this::mayOwn).toList();
+    private List<NodeName> nonWitnessNodes() {
+        return nodes.stream().filter(this::mayOwnGroups).toList();
     }
 
-    private static String names(Collection<NodeName> some) {
+    private static String joinNames(Collection<NodeName> some) {
         return some.stream().map(NodeName::text).collect(Collectors.joining(" "));
     }
 }

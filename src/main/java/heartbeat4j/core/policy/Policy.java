@@ -72,18 +72,19 @@ public record Policy(
     }
 
     /** With a tie-breaker: how long an isolated node keeps its groups running. */
-    public Duration tiebreakHold() {
+    public Duration voteHoldTime() {
         return VoteLease.holdTimeOf(VoteLease.timeoutOf(timing));
     }
 
     /** With a tie-breaker: the time from a node's last heartbeat to the takeover of its groups. */
-    public Duration tiebreakWait() {
+    public Duration enforcedVoteTimeout() {
         return VoteLease.timeoutOf(timing);
     }
 
     /** Whether ownership is tracked per resource set: all groups of a node move together. */
-    public boolean isPair() {
-        return nodes.size() < 2 || (nodes.size() == 2 && moves.advertised() != GroupMoves.ALONE);
+    public boolean movesWholeResourceSets() {
+        return nodes.size() < 2
+                || (nodes.size() == 2 && moves.advertisedMode() != GroupMoves.ALONE);
     }
 
     /** Whether an owner needs votes from a majority; never the case with two nodes. */
@@ -95,10 +96,10 @@ public record Policy(
      * The nodes that may own a group, best first: those of its line in haresources; when that names
      * only one, the others follow it in the order of ha.cf.
      */
-    public List<NodeName> candidates(Group group) {
+    public List<NodeName> allowedOwners(Group group) {
         List<NodeName> order = new ArrayList<>(group.order());
         if (order.size() == 1) {
-            int first = nodes.indexOf(group.preferred());
+            int first = nodes.indexOf(group.preferredNode());
             for (int i = 1; i < nodes.size(); i++) {
                 order.add(nodes.get((first + i) % nodes.size()));
             }
@@ -108,21 +109,21 @@ public record Policy(
     }
 
     /** Written into packets; nothing reads it. */
-    public int ttl() {
+    public int packetTtl() {
         return hopfudge + nodes.size() + pings.nodes().size();
     }
 
     /** Returns a copy without resource groups. */
     public Policy withoutGroups() {
-        return with(List.of(), moves);
+        return withGroupsAndMoves(List.of(), moves);
     }
 
     /** Returns a copy with another mode of moving groups. */
     public Policy withMoves(GroupMoves other) {
-        return with(groups, other);
+        return withGroupsAndMoves(groups, other);
     }
 
-    private Policy with(List<Group> otherGroups, GroupMoves otherMoves) {
+    private Policy withGroupsAndMoves(List<Group> otherGroups, GroupMoves otherMoves) {
         return new Policy(
                 self,
                 nodes,

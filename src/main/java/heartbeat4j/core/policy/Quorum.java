@@ -26,7 +26,7 @@ public record Quorum(boolean required, List<NodeName> witnesses, boolean selfFen
     }
 
     /** The smallest number that is more than half of the members. */
-    public static int majority(int members) {
+    public static int majoritySize(int members) {
         return members / 2 + 1;
     }
 }

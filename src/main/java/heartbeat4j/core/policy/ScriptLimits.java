@@ -53,7 +53,7 @@ public record ScriptLimits(
     }
 
     /** For resources without a timeout of their own. */
-    public Duration of(Verb verb) {
+    public Duration timeoutFor(Verb verb) {
         return switch (verb) {
             case START -> start;
             case STOP -> stop;
@@ -61,8 +61,8 @@ public record ScriptLimits(
         };
     }
 
-    public Duration of(Resource resource, Verb verb) {
-        return specificTimeout(resource, verb).orElse(of(verb));
+    public Duration timeoutFor(Resource resource, Verb verb) {
+        return specificTimeout(resource, verb).orElse(timeoutFor(verb));
     }
 
     public Optional<Duration> specificTimeout(Resource resource, Verb verb) {
@@ -78,7 +78,8 @@ public record ScriptLimits(
      * These limits, plus the earlier timeouts of resources that a reload takes out of a group: they
      * have yet to stop, and ha.cf can no longer name them.
      */
-    public ScriptLimits retaining(ScriptLimits earlier, Group present, Group wanted) {
+    public ScriptLimits withRemovedResourceTimeouts(
+            ScriptLimits earlier, Group present, Group wanted) {
         List<ResourceTimeout> all = new ArrayList<>(timeouts);
         for (ResourceTimeout timeout : earlier.timeouts) {
             Resource resource = timeout.resource();
@@ -96,16 +97,18 @@ public record ScriptLimits(
      * each stop. Groups stop in parallel. Only groups with a limit above the default count, so this
      * is zero unless ha.cf raises one.
      */
-    public Duration raisedShutdownTime(List<Group> groups) {
+    public Duration shutdownTimeIfAboveDefault(List<Group> groups) {
         Duration longest = Duration.ZERO;
         for (Group group : groups) {
             Duration starting = Duration.ZERO;
             Duration stopping = Duration.ZERO;
             boolean raised = false;
             for (Resource resource : group.resources()) {
-                starting = Durations.longer(starting, of(resource, Verb.START));
-                stopping = stopping.plus(of(resource, Verb.STOP));
-                raised |= isRaised(resource, Verb.START) || isRaised(resource, Verb.STOP);
+                starting = Durations.longer(starting, timeoutFor(resource, Verb.START));
+                stopping = stopping.plus(timeoutFor(resource, Verb.STOP));
+                raised |=
+                        exceedsDefaultTimeout(resource, Verb.START)
+                                || exceedsDefaultTimeout(resource, Verb.STOP);
             }
             if (raised) {
                 longest = Durations.longer(longest, starting.plus(stopping));
@@ -114,7 +117,7 @@ public record ScriptLimits(
         return longest;
     }
 
-    private boolean isRaised(Resource resource, Verb verb) {
-        return of(resource, verb).compareTo(DEFAULT.of(verb)) > 0;
+    private boolean exceedsDefaultTimeout(Resource resource, Verb verb) {
+        return timeoutFor(resource, verb).compareTo(DEFAULT.timeoutFor(verb)) > 0;
     }
 }

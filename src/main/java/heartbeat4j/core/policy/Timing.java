@@ -34,7 +34,7 @@ public record Timing(
     }
 
     /** The duration of that many heartbeat intervals. */
-    public Duration keepalives(int beats) {
+    public Duration keepaliveIntervals(int beats) {
         return Durations.multiply(keepalive, beats);
     }
 }

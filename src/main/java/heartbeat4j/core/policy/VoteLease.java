@@ -43,7 +43,7 @@ public final class VoteLease {
 
     /** The vote timeout where ownership depends on a majority or a tie-breaker. */
     static Duration timeoutOf(Timing timing) {
-        return Durations.longer(timing.deadtime(), timing.keepalives(KEEPALIVES_MIN));
+        return Durations.longer(timing.deadtime(), timing.keepaliveIntervals(KEEPALIVES_MIN));
     }
 
     /** The part of the timeout that an owner may use; the rest covers stops and clock drift. */
@@ -65,7 +65,7 @@ public final class VoteLease {
     }
 
     /** Until when the owner may rely on a vote that acknowledges the given heartbeat. */
-    public Moment reliedOnUntil(long sequence, Moment sentAt) {
+    public Moment validForOwnerUntil(long sequence, Moment sentAt) {
         boolean old = sequence < changedAtSequence && previousHoldTime.compareTo(holdTime) < 0;
         return sentAt.plus(old ? previousHoldTime : holdTime);
     }

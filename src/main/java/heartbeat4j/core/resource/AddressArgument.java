@@ -39,7 +39,7 @@ public record AddressArgument(
         }
         // haresources splits "2001:db8::10" into two arguments at the "::".
         boolean v6 = !v4Script || SLASHES.split(arguments.getFirst(), 2)[0].contains(":");
-        return v6 ? Optional.of(readV6(String.join("::", arguments))) : parseV4(arguments);
+        return v6 ? Optional.of(splitV6(String.join("::", arguments))) : parseV4(arguments);
     }
 
     /** Returns a copy with another interface. */
@@ -54,30 +54,30 @@ public record AddressArgument(
         boolean valid =
                 parts.size() == 1
                         || (parts.size() == 2 && DOTTED.matcher(parts.getLast()).matches());
-        return valid ? Optional.of(readV4(String.join("/", parts))) : Optional.empty();
+        return valid ? Optional.of(splitV4(String.join("/", parts))) : Optional.empty();
     }
 
-    private static AddressArgument readV4(String text) {
+    private static AddressArgument splitV4(String text) {
         Deque<String> parts = new ArrayDeque<>(List.of(SLASHES.split(text)));
-        String address = next(parts);
-        String mask = nextMask(parts, MASK_V4);
+        String address = takeNextPart(parts);
+        String mask = takeMaskIfPresent(parts, MASK_V4);
         // A broadcast address may take the place of the interface; it is then the last part.
         boolean device = parts.isEmpty() || !DOTTED.matcher(parts.getFirst()).matches();
-        String[] interfaceAndLabel = (device ? next(parts) : "").split(":", 2);
+        String[] interfaceAndLabel = (device ? takeNextPart(parts) : "").split(":", 2);
         return new AddressArgument(
                 /* v6= */ false,
                 address,
                 mask,
                 interfaceAndLabel[0],
                 interfaceAndLabel.length > 1 ? interfaceAndLabel[1] : "",
-                next(parts));
+                takeNextPart(parts));
     }
 
-    private static AddressArgument readV6(String text) {
+    private static AddressArgument splitV6(String text) {
         Deque<String> parts = new ArrayDeque<>(List.of(SLASHES.split(text)));
-        String address = next(parts);
-        String mask = nextMask(parts, MASK_V6);
-        String[] interfaceAndLabel = next(parts).split(":", 2);
+        String address = takeNextPart(parts);
+        String mask = takeMaskIfPresent(parts, MASK_V6);
+        String[] interfaceAndLabel = takeNextPart(parts).split(":", 2);
         return new AddressArgument(
                 /* v6= */ true,
                 address,
@@ -87,13 +87,13 @@ public record AddressArgument(
                 "");
     }
 
-    private static String nextMask(Deque<String> parts, Pattern masks) {
+    private static String takeMaskIfPresent(Deque<String> parts, Pattern masks) {
         // "address/eth0": the mask may be left out altogether.
         boolean masked = !parts.isEmpty() && masks.matcher(parts.getFirst()).matches();
-        return masked ? next(parts) : "";
+        return masked ? takeNextPart(parts) : "";
     }
 
-    private static String next(Deque<String> parts) {
+    private static String takeNextPart(Deque<String> parts) {
         return parts.isEmpty() ? "" : parts.removeFirst();
     }
 }

@@ -29,14 +29,14 @@ public record Group(GroupName name, List<NodeName> order, List<Resource> resourc
     }
 
     /** The node that should run it. */
-    public NodeName preferred() {
+    public NodeName preferredNode() {
         return order.getFirst();
     }
 
     /** As a line of haresources. */
-    public String line() {
+    public String toHaresourcesLine() {
         String texts = resources.stream().map(Resource::text).collect(Collectors.joining(" "));
-        return preferred().text() + " " + texts;
+        return preferredNode().text() + " " + texts;
     }
 
     /** Parses a line of haresources; empty if it is malformed. */

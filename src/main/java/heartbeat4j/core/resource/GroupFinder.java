@@ -13,13 +13,13 @@ public final class GroupFinder {
         if (!named.isEmpty() || name.replace(":", "").isEmpty()) {
             return named;
         }
-        List<Group> exact = groupsWith(groups, it -> it.text().equals(name));
+        List<Group> exact = groupsWithResource(groups, it -> it.text().equals(name));
         if (!exact.isEmpty()) {
             return exact;
         }
         String asResource = Resource.parse(name).key().what();
         String asIpv6 = Resource.parse("IPv6addr::" + name).key().what();
-        return groupsWith(
+        return groupsWithResource(
                 groups,
                 it ->
                         it.script().equals(name)
@@ -27,12 +27,12 @@ public final class GroupFinder {
                                 || it.key().what().equals(asIpv6));
     }
 
-    private static List<Group> groupsWith(List<Group> groups, Predicate<Resource> rule) {
+    private static List<Group> groupsWithResource(List<Group> groups, Predicate<Resource> rule) {
         return groups.stream().filter(it -> it.resources().stream().anyMatch(rule)).toList();
     }
 
     /** The error message for a name that matches no group, or several. */
-    public static String errorMessage(List<Group> groups, String name) {
+    public static String noUniqueMatchMessage(List<Group> groups, String name) {
         List<GroupName> found = findMatches(groups, name).stream().map(Group::name).toList();
         return found.isEmpty()
                 ? new GroupName(name).notFoundMessage(groups.stream().map(Group::name).toList())

@@ -31,7 +31,7 @@ public record Resource(String text, String script, List<String> arguments, Resou
     }
 
     private static Resource of(String text, String script, List<String> arguments) {
-        ResourceKey plain = ResourceKey.plain(script, arguments);
+        ResourceKey plain = ResourceKey.ofScript(script, arguments);
         Resource written = new Resource(text, script, arguments, plain);
         return new Resource(text, script, arguments, ResourceKey.of(written));
     }

@@ -39,16 +39,17 @@ public record ResourceIdentity(Kind kind, String name) {
         if (script.equals("OCF") && arguments.size() >= 2) {
             // [provider] type instance: the last two select the parameter file.
             String type = arguments.get(arguments.size() - 2);
-            return new ResourceIdentity(kind(type), "OCF::" + type + "::" + arguments.getLast());
+            return new ResourceIdentity(
+                    kindOfAgent(type), "OCF::" + type + "::" + arguments.getLast());
         }
         boolean device =
                 script.equals("Filesystem")
                         && !arguments.isEmpty()
                         && arguments.getFirst().matches("(/dev/|UUID=|LABEL=|-[LU]).+");
-        return new ResourceIdentity(kind(script), device ? arguments.getFirst() : key);
+        return new ResourceIdentity(kindOfAgent(script), device ? arguments.getFirst() : key);
     }
 
-    private static Kind kind(String agent) {
+    private static Kind kindOfAgent(String agent) {
         if (ADDRESSES.contains(agent)) {
             return Kind.ADDRESS;
         }
@@ -62,11 +63,11 @@ public record ResourceIdentity(Kind kind, String name) {
      * Lines that have one of these keys in common need the same owner: any lines with the same
      * address, and lines of one node with the same resource.
      */
-    public static List<String> exclusiveKeys(Group line) {
+    public static List<String> colocationKeys(Group line) {
         return line.resources().stream()
                 .map(ResourceIdentity::of)
                 .filter(it -> it.kind != Kind.STATELESS)
-                .map(it -> it.kind == Kind.ADDRESS ? it.name : line.preferred() + " " + it.name)
+                .map(it -> it.kind == Kind.ADDRESS ? it.name : line.preferredNode() + " " + it.name)
                 .distinct()
                 .toList();
     }

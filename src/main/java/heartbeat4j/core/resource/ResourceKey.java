@@ -27,7 +27,7 @@ public record ResourceKey(String what, String place) {
     }
 
     /** The key of a resource that is not an address. */
-    static ResourceKey plain(String script, List<String> arguments) {
+    static ResourceKey ofScript(String script, List<String> arguments) {
         return new ResourceKey(script + "::" + String.join("::", arguments), "");
     }
 
@@ -53,15 +53,16 @@ public record ResourceKey(String what, String place) {
             return Optional.empty();
         }
         int gap = text.indexOf("::");
-        List<String> all = new ArrayList<>(parts(gap < 0 ? text : text.substring(0, gap)));
-        List<String> tail = parts(gap < 0 ? "" : text.substring(gap + 2));
+        List<String> all =
+                new ArrayList<>(normalizedHextets(gap < 0 ? text : text.substring(0, gap)));
+        List<String> tail = normalizedHextets(gap < 0 ? "" : text.substring(gap + 2));
         // Parsing the resource has dropped the trailing "::" of "2001:db8::".
         IntStream.range(0, V6_PARTS - all.size() - tail.size()).forEach(_ -> all.add("0"));
         all.addAll(tail);
         return all.size() == V6_PARTS ? Optional.of(String.join(":", all)) : Optional.empty();
     }
 
-    private static List<String> parts(String text) {
+    private static List<String> normalizedHextets(String text) {
         return text.isEmpty()
                 ? List.of()
                 : Arrays.stream(text.split(":"))

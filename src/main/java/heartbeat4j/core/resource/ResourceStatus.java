@@ -37,7 +37,7 @@ public enum ResourceStatus {
         if (result.succeeded()) {
             return lastLine.equals("unknown")
                     ? UNKNOWN
-                    : StatusText.isAlive(result) ? RUNNING : STOPPED;
+                    : StatusText.indicatesStillRunning(result) ? RUNNING : STOPPED;
         }
         boolean ocf = resource.script().equals(OCF_WRAPPER);
         if (AGENT_ERROR.matcher(lastLine).matches() || (ocf && lastLine.equals("failed"))) {

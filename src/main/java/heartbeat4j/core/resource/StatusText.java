@@ -42,17 +42,17 @@ public final class StatusText {
      * Whether a started service is still running. The exit code decides, as in LSB, and empty
      * output is fine; but scripts written for Heartbeat may print "stopped" and exit with 0.
      */
-    static boolean isAlive(ScriptResult result) {
+    static boolean indicatesStillRunning(ScriptResult result) {
         return result.succeeded() && !reportsStopped(result.output());
     }
 
     static boolean reportsStopped(String output) {
         return output.lines().noneMatch(StatusText::reportsRunning)
-                && (output.lines().anyMatch(StatusText::reportsDown)
+                && (output.lines().anyMatch(StatusText::lineReportsStopped)
                         || DOWN.matcher(output.strip()).matches());
     }
 
-    private static boolean reportsDown(String line) {
+    private static boolean lineReportsStopped(String line) {
         return NOT_RUNNING.matcher(line).find() || STOPPED.matcher(line).find();
     }
 }

@@ -63,8 +63,8 @@ public record Status(
     /** The groups that may have an active resource on this node. */
     public List<Group> possiblyActiveGroups() {
         return groups.stream()
-                .filter(group -> group.state().mayRun())
-                .map(GroupView::line)
+                .filter(group -> group.state().mayBeRunning())
+                .map(GroupView::toGroup)
                 .toList();
     }
 
@@ -137,7 +137,7 @@ public record Status(
         }
 
         /** The resources that may be active here, as a line of haresources. */
-        Group line() {
+        Group toGroup() {
             List<Resource> all = resources.stream().map(r -> Resource.parse(r.text())).toList();
             return new Group(name, preferred, all);
         }
@@ -191,7 +191,7 @@ public record Status(
         BLOCKED;
 
         /** A resource of the group may be active. */
-        public boolean mayRun() {
+        public boolean mayBeRunning() {
             return switch (this) {
                 case STARTING, RUNNING, STOPPING, BLOCKED -> true;
                 case UNKNOWN, STOPPED, FAILED -> false;

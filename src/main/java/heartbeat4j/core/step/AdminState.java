@@ -32,18 +32,22 @@ public record AdminState(
     }
 
     /** The state after that many seconds. A clock that was set back extends no setting. */
-    public AdminState after(long seconds) {
+    public AdminState afterElapsedSeconds(long seconds) {
         Duration passed = Duration.ofSeconds(Math.max(0, seconds));
         return new AdminState(
                 settings.stream()
-                        .map(it -> it.withLeft(it.left().map(left -> minus(left, passed))))
+                        .map(
+                                it ->
+                                        it.withTimeLeft(
+                                                it.left()
+                                                        .map(left -> remainingAfter(left, passed))))
                         .toList(),
                 unprobed,
                 history,
                 known);
     }
 
-    private static Duration minus(Duration left, Duration passed) {
+    private static Duration remainingAfter(Duration left, Duration passed) {
         return Durations.longer(Duration.ZERO, left.minus(passed));
     }
 }

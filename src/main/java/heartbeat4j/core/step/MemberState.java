@@ -53,7 +53,7 @@ public record MemberState(
      * @param guarded it has a fence device or self-fencing, so its silence proves nothing
      */
     public record PeerRecord(Activity activity, Generation generation, boolean guarded) {
-        public PeerRecord with(Activity changed) {
+        public PeerRecord withActivity(Activity changed) {
             return new PeerRecord(changed, generation, guarded);
         }
     }

@@ -34,7 +34,7 @@ public final class Outbox {
     }
 
     /** Adds an action ahead of any exit or rejoin that this step has already queued. */
-    public void addBeforeEnd(Action action) {
+    public void addBeforeExitOrRejoin(Action action) {
         int end = 0;
         while (end < actions.size() && !endsGeneration(actions.get(end))) {
             end++;
@@ -63,12 +63,12 @@ public final class Outbox {
     }
 
     /** Notes a change for the history. */
-    public void record(StateChange change) {
+    public void recordStateChange(StateChange change) {
         changes.add(change);
     }
 
     /** The changes of the last step. */
-    public List<StateChange> changes() {
+    public List<StateChange> lastStepChanges() {
         return changes.isEmpty() ? List.of() : List.copyOf(changes);
     }
 
@@ -79,13 +79,13 @@ public final class Outbox {
                         || actions.getLast() instanceof Action.LeaveRunning);
     }
 
-    public List<Action> drain() {
+    public List<Action> drainActions() {
         List<Action> drained = List.copyOf(actions);
         actions.clear();
         return drained;
     }
 
-    public List<Status.Decision> decisions() {
+    public List<Status.Decision> recentDecisions() {
         return List.copyOf(decisions);
     }
 }

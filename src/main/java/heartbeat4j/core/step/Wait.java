@@ -24,6 +24,6 @@ public record Wait(String what, String reason, Moment until, boolean certain) {
     public String describe(Moment now) {
         return until.equals(Moment.NEVER) || now.hasReached(until)
                 ? reason
-                : reason + " in " + Formats.tenths(until.since(now));
+                : reason + " in " + Formats.roundedDuration(until.since(now));
     }
 }

@@ -26,34 +26,35 @@ public final class AdminRules {
     }
 
     /** Updates the restrictions; returns true if they have changed. */
-    public boolean update(Moment now, boolean leaving) {
+    public boolean updateRestrictions(Moment now, boolean leaving) {
         Restrictions before = restrictions;
         Restrictions current =
-                administration.evaluate(now, peer -> isGone(now, peer.name()), leaving);
+                administration.evaluate(
+                        now, peer -> isPeerAssumedStopped(now, peer.name()), leaving);
         // Heartbeat 3 takes over any group that this node does not run, and waits for groups that
         // this node has agreed to run, so restrictions cannot apply.
         restrictions = electorate.hasLegacyPeer() ? Restrictions.NONE : current;
-        administration.limitLines(restrictions);
+        administration.applyDisabledResources(restrictions);
         return !restrictions.equals(before);
     }
 
-    private boolean isGone(Moment now, NodeName node) {
+    private boolean isPeerAssumedStopped(Moment now, NodeName node) {
         return electorate.findPeer(node).orElseThrow().isGone(now);
     }
 
-    public Optional<Wait> currentWait() {
-        return administration.currentWait();
+    public Optional<Wait> maintenanceEndWait() {
+        return administration.maintenanceEndWait();
     }
 
     /** One group in maintenance pins its whole bundle to the current node. */
-    public boolean isPinned(ClaimState claim) {
+    public boolean isPinnedByMaintenance(ClaimState claim) {
         return !restrictions.unmanaged().isEmpty()
                 && claim.bundle().anyGroupMatches(restrictions.unmanaged()::contains);
     }
 
     /** Whether maintenance is ending and this node has probed the bundle's resources. */
     boolean isProbedAfterMaintenance(ClaimState claim) {
-        return isPinned(claim)
+        return isPinnedByMaintenance(claim)
                 && !claim.bundle().anyGroupMatches(restrictions.unprobed()::contains);
     }
 
@@ -62,7 +63,7 @@ public final class AdminRules {
      * standby".
      */
     Optional<String> exclusionReason(NodeName node, ClaimState claim) {
-        if (isPinned(claim)) {
+        if (isPinnedByMaintenance(claim)) {
             return Optional.of("cannot take over during maintenance");
         }
         return restrictions.standby().contains(node)
@@ -71,8 +72,8 @@ public final class AdminRules {
     }
 
     /** Whether this node must release the bundle because of standby. Maintenance postpones that. */
-    boolean mustEvict(ClaimState claim) {
-        return restrictions.standby().contains(electorate.self()) && !isPinned(claim);
+    boolean mustReleaseForStandby(ClaimState claim) {
+        return restrictions.standby().contains(electorate.self()) && !isPinnedByMaintenance(claim);
     }
 
     /** A disabled group stays stopped, although this node may own it. */
@@ -81,7 +82,7 @@ public final class AdminRules {
     }
 
     /** Applies the restrictions to the target state that the ownership rules set for a group. */
-    TargetState restrict(GroupName group, TargetState target) {
+    TargetState restrictTargetState(GroupName group, TargetState target) {
         if (restrictions.unmanaged().contains(group)) {
             return target == TargetState.WANTED ? TargetState.UNMANAGED : target;
         }
@@ -96,7 +97,7 @@ public final class AdminRules {
     /** Why an operator cannot move these bundles (to the given node, if any). */
     public Optional<String> moveRefusal(List<ClaimState> moved, Optional<NodeName> to) {
         return moved.stream()
-                .filter(this::isPinned)
+                .filter(this::isPinnedByMaintenance)
                 .findFirst()
                 .map(it -> it.bundle() + " cannot move during maintenance; see ha status")
                 .or(
@@ -106,16 +107,16 @@ public final class AdminRules {
     }
 
     /** The restriction on the group, for status output; may be empty. */
-    public String explain(GroupName group, ClaimState claim) {
+    public String describeRestriction(GroupName group, ClaimState claim) {
         if (restrictions.unmanaged().contains(group)) {
             return "in maintenance";
         }
         if (isDisabled(group)) {
             return "disabled";
         }
-        if (isPinned(claim)) {
+        if (isPinnedByMaintenance(claim)) {
             return "it moves with a group that is in maintenance";
         }
-        return mustEvict(claim) ? "this node is in standby" : "";
+        return mustReleaseForStandby(claim) ? "this node is in standby" : "";
     }
 }

@@ -47,7 +47,9 @@ public record Bundle(
     public static List<Bundle> of(Policy policy, List<Group> lines) {
         Map<GroupName, List<Group>> byName = new LinkedHashMap<>();
         lines.forEach(
-                it -> byName.computeIfAbsent(partName(policy, it), _ -> new ArrayList<>()).add(it));
+                it ->
+                        byName.computeIfAbsent(advertisedNameOf(policy, it), _ -> new ArrayList<>())
+                                .add(it));
         Map<GroupName, OptionalInt> spreadIndexes = spreadIndexes(policy, lines);
         List<Bundle> bundles = new ArrayList<>();
         byName.forEach(
@@ -60,14 +62,17 @@ public record Bundle(
                                         groups)));
         for (NodeName node : policy.nodes()) {
             if (policy.nodes().size() == 2
-                    && lines.stream().noneMatch(it -> it.preferred().equals(node))) {
+                    && lines.stream().noneMatch(it -> it.preferredNode().equals(node))) {
                 GroupName name =
                         new GroupName(
-                                (policy.isPair() ? NODE_SET_PREFIX : EMPTY_SET_PREFIX) + node);
+                                (policy.movesWholeResourceSets()
+                                                ? NODE_SET_PREFIX
+                                                : EMPTY_SET_PREFIX)
+                                        + node);
                 bundles.add(
                         new Bundle(
                                 List.of(name),
-                                pairOrder(policy, node),
+                                ownerOrderInPair(policy, node),
                                 OptionalInt.empty(),
                                 List.of()));
             }
@@ -77,29 +82,31 @@ public record Bundle(
 
     /** Lines of different nodes share a bundle name if they begin with the same address. */
     private static List<NodeName> ownerOrder(Policy policy, List<Group> lines) {
-        Group firstLine = Collections.min(lines, Comparator.comparing(Group::preferred));
-        return policy.isPair()
-                ? pairOrder(policy, firstLine.preferred())
-                : policy.candidates(firstLine);
+        Group firstLine = Collections.min(lines, Comparator.comparing(Group::preferredNode));
+        return policy.movesWholeResourceSets()
+                ? ownerOrderInPair(policy, firstLine.preferredNode())
+                : policy.allowedOwners(firstLine);
     }
 
     /** Merges bundles regardless of line order. Nodes that may run every line are preferred. */
     static Bundle merge(List<Bundle> unsorted) {
         List<Bundle> all =
                 unsorted.stream()
-                        .sorted(Comparator.comparing(Bundle::preferred).thenComparing(Bundle::name))
+                        .sorted(
+                                Comparator.comparing(Bundle::preferredNode)
+                                        .thenComparing(Bundle::name))
                         .toList();
         Comparator<NodeName> byLinesExcluded =
                 Comparator.comparingLong(
                         node -> all.stream().filter(it -> !it.order.contains(node)).count());
         // A spread bundle fails back to one node only, so lines of several nodes are not spread.
-        NodeName preferred = all.getFirst().preferred();
+        NodeName preferred = all.getFirst().preferredNode();
         boolean spread =
                 all.stream()
                         .allMatch(
                                 it ->
                                         it.spreadIndex.isPresent()
-                                                && it.preferred().equals(preferred));
+                                                && it.preferredNode().equals(preferred));
         return new Bundle(
                 all.stream().map(Bundle::name).toList(),
                 all.stream()
@@ -116,12 +123,12 @@ public record Bundle(
     }
 
     /** A name that both nodes derive even if their lines differ, such as in interface names. */
-    private static GroupName partName(Policy policy, Group group) {
+    private static GroupName advertisedNameOf(Policy policy, Group group) {
         if (policy.nodes().size() > 2) {
             return group.name();
         }
-        if (policy.isPair()) {
-            return new GroupName(NODE_SET_PREFIX + group.preferred());
+        if (policy.movesWholeResourceSets()) {
+            return new GroupName(NODE_SET_PREFIX + group.preferredNode());
         }
         Resource namingResource =
                 group.resources().stream()
@@ -131,7 +138,7 @@ public record Bundle(
         return new GroupName(namingResource.key().what());
     }
 
-    private static List<NodeName> pairOrder(Policy policy, NodeName preferred) {
+    private static List<NodeName> ownerOrderInPair(Policy policy, NodeName preferred) {
         return policy.nodes().getFirst().equals(preferred)
                 ? policy.nodes()
                 : policy.nodes().reversed();
@@ -146,7 +153,8 @@ public record Bundle(
                 if (line.order().size() == 1) {
                     spreadIndexes.put(
                             line.name(),
-                            OptionalInt.of(counts.merge(line.preferred(), 1, Integer::sum) - 1));
+                            OptionalInt.of(
+                                    counts.merge(line.preferredNode(), 1, Integer::sum) - 1));
                 }
             }
         }
@@ -154,8 +162,8 @@ public record Bundle(
     }
 
     /** Whether a peer that reports this bundle name moves groups the way this policy does. */
-    public static boolean matchesPolicy(Policy policy, GroupName name) {
-        return name.text().startsWith(NODE_SET_PREFIX) == policy.isPair();
+    public static boolean nameMatchesMoveMode(Policy policy, GroupName name) {
+        return name.text().startsWith(NODE_SET_PREFIX) == policy.movesWholeResourceSets();
     }
 
     /** Whether this bundle holds all groups of a node, even those that share no resource. */
@@ -167,19 +175,19 @@ public record Bundle(
      * Whether the group's own line forbids the node, although another line of this bundle may let
      * the node own the bundle.
      */
-    public boolean excludes(NodeName node, GroupName group) {
+    public boolean isNodeExcludedFromGroup(NodeName node, GroupName group) {
         return parts.size() > 1
                 && groups.stream()
                         .filter(it -> it.order().size() > 1 && it.name().equals(group))
                         .anyMatch(it -> !it.order().contains(node));
     }
 
-    public NodeName preferred() {
+    public NodeName preferredNode() {
         return order.getFirst();
     }
 
     /** The owner priority when the groups of a failed node are spread over the other nodes. */
-    public List<NodeName> spreadOrder() {
+    public List<NodeName> loadSpreadOwnerOrder() {
         if (spreadIndex.isEmpty()) {
             return order;
         }
@@ -188,7 +196,7 @@ public record Bundle(
         return spread;
     }
 
-    Bundle without(Predicate<GroupName> removed) {
+    Bundle withoutGroups(Predicate<GroupName> removed) {
         return new Bundle(
                 parts,
                 order,
@@ -226,7 +234,7 @@ public record Bundle(
     }
 
     /** Names the groups in a message, as the subject and verb of a sentence. */
-    public String asSubject() {
+    public String asSubjectAndVerb() {
         return groups.size() == 1
                 ? "Group %s is".formatted(groups.getFirst().name())
                 : "The groups %s are".formatted(describeGroups());
@@ -234,7 +242,7 @@ public record Bundle(
 
     private String describeGroups() {
         return parts.size() == 1
-                ? "of " + preferred()
+                ? "of " + preferredNode()
                 : String.join(", ", groupNames().stream().map(GroupName::text).toList());
     }
 }

@@ -47,8 +47,9 @@ public final class Bundles {
     Bundles(Policy policy, List<Group> lines) {
         List<Bundle> parts = Bundle.of(policy, lines);
         // Heartbeat 3 takes its local resources whatever this node holds.
-        boolean separate = policy.moves() == GroupMoves.AS_HEARTBEAT && policy.isPair();
-        for (Bundle bundle : separate ? parts : merge(parts)) {
+        boolean separate =
+                policy.moves() == GroupMoves.AS_HEARTBEAT && policy.movesWholeResourceSets();
+        for (Bundle bundle : separate ? parts : mergeBySharedResources(parts)) {
             byName.put(bundle.name(), bundle);
             bundle.groupNames().forEach(group -> byGroup.put(group, bundle.name()));
             bundle.parts().forEach(part -> byPart.put(part, bundle.name()));
@@ -57,10 +58,10 @@ public final class Bundles {
     }
 
     /** The connected components of the graph whose edges are shared resources. */
-    private static List<Bundle> merge(List<Bundle> parts) {
+    private static List<Bundle> mergeBySharedResources(List<Bundle> parts) {
         Map<String, List<Bundle>> partsByKey = new TreeMap<>();
         for (Bundle part : parts) {
-            exclusiveKeys(part)
+            colocationKeys(part)
                     .forEach(
                             key ->
                                     partsByKey
@@ -75,7 +76,7 @@ public final class Bundles {
             }
             List<Bundle> component = new ArrayList<>(List.of(first));
             for (int i = 0; i < component.size(); i++) {
-                exclusiveKeys(component.get(i)).stream()
+                colocationKeys(component.get(i)).stream()
                         .map(partsByKey::remove)
                         .filter(Objects::nonNull)
                         .flatMap(List::stream)
@@ -87,9 +88,9 @@ public final class Bundles {
         return bundles;
     }
 
-    private static List<String> exclusiveKeys(Bundle part) {
+    private static List<String> colocationKeys(Bundle part) {
         return part.groups().stream()
-                .flatMap(line -> ResourceIdentity.exclusiveKeys(line).stream())
+                .flatMap(line -> ResourceIdentity.colocationKeys(line).stream())
                 .toList();
     }
 
@@ -110,7 +111,7 @@ public final class Bundles {
     }
 
     /** The name of the bundle with this group or part; an unknown name is returned unchanged. */
-    public GroupName nameOf(GroupName name) {
+    public GroupName bundleNameOf(GroupName name) {
         return byGroup.getOrDefault(name, byPart.getOrDefault(name, name));
     }
 
@@ -135,7 +136,7 @@ public final class Bundles {
     }
 
     /** The candidacies by part name, since each part is voted on. */
-    <T> Map<GroupName, T> byPart(Map<GroupName, T> candidacies) {
+    <T> Map<GroupName, T> indexByPart(Map<GroupName, T> candidacies) {
         if (merged.isEmpty()) {
             return candidacies;
         }
@@ -145,7 +146,7 @@ public final class Bundles {
     }
 
     /** Summarizes a peer's reports on the parts of each merged bundle under the bundle's name. */
-    public OwnershipReport summarize(OwnershipReport report) {
+    public OwnershipReport withMergedBundleEntries(OwnershipReport report) {
         if (merged.isEmpty()) {
             return report;
         }
@@ -153,14 +154,14 @@ public final class Bundles {
         for (Bundle bundle : merged) {
             List<OwnershipReport.Entry> parts = entriesOfParts(bundle, entries);
             if (!parts.isEmpty()) {
-                entries.put(bundle.name(), summarizeParts(bundle.name(), parts));
+                entries.put(bundle.name(), mergePartEntries(bundle.name(), parts));
             }
         }
         return report.withEntries(
                 entries.values().stream().limit(OwnershipReport.ENTRIES_MAX).toList());
     }
 
-    private static OwnershipReport.Entry summarizeParts(
+    private static OwnershipReport.Entry mergePartEntries(
             GroupName name, List<OwnershipReport.Entry> parts) {
         List<NodeName> votes = parts.stream().flatMap(it -> it.vote().stream()).distinct().toList();
         // A part without a vote is no objection: a reload may just have added it.
@@ -172,13 +173,13 @@ public final class Bundles {
                         .min(Comparator.comparingInt(PRECEDENCE::indexOf))
                         .orElseThrow(),
                 agreed ? parts.getFirst().vote() : Optional.empty(),
-                handover(parts));
+                prevailingHandover(parts));
     }
 
     /**
      * An automatic move takes precedence: the other parts may only have been requested to follow.
      */
-    private static Optional<Handover> handover(List<OwnershipReport.Entry> parts) {
+    private static Optional<Handover> prevailingHandover(List<OwnershipReport.Entry> parts) {
         return parts.stream()
                 .flatMap(it -> it.handover().stream())
                 .min(Comparator.comparing(Handover::manual));
@@ -194,7 +195,8 @@ public final class Bundles {
         Map<GroupName, OwnershipReport.Entry> entries = indexByGroup(report);
         for (Bundle bundle : merged) {
             List<OwnershipReport.Entry> parts = entriesOfParts(bundle, entries);
-            Optional<Handover> handover = handover(parts).filter(it -> it.to().equals(self));
+            Optional<Handover> handover =
+                    prevailingHandover(parts).filter(it -> it.to().equals(self));
             for (OwnershipReport.Entry part : parts) {
                 if (handover.isPresent() && part.handover().isEmpty()) {
                     missing.put(part.group(), handover.get());

@@ -42,20 +42,21 @@ public final class Candidacies {
         }
         revision = resources.revision();
         Bundles before = bundles;
-        bundles = new Bundles(policy, resources.lines());
+        bundles = new Bundles(policy, resources.effectiveGroups());
         for (Bundle bundle : bundles.all()) {
             Candidacy candidacy =
                     byName.computeIfAbsent(bundle.name(), _ -> newCandidacy(now, bundle));
-            candidacy.redefine(bundle);
+            candidacy.replaceBundle(bundle);
             // A part that is split off must not be reported as idle, even for one heartbeat.
             if (before.isMergedIntoAnother(bundle.name()) && phase.isStable()) {
-                candidacy.claimRegrouped(now);
+                candidacy.markFoundIfRegrouped(now);
             }
         }
         // A group that moved to another bundle is no longer tracked under the old name.
         all().stream()
                 .filter(each -> !isConfigured(each))
-                .forEach(each -> each.redefine(each.bundle().without(bundles::hasGroup)));
+                .forEach(
+                        each -> each.replaceBundle(each.bundle().withoutGroups(bundles::hasGroup)));
         return true;
     }
 
@@ -66,8 +67,9 @@ public final class Candidacies {
     }
 
     /** Drops the removed bundles that have stopped; returns true if there was one. */
-    public boolean forgetRemoved() {
-        boolean dropped = all().removeIf(each -> !isConfigured(each) && each.claim().isReleased());
+    public boolean dropRemovedBundles() {
+        boolean dropped =
+                all().removeIf(each -> !isConfigured(each) && each.claim().areAllGroupsStopped());
         if (dropped) {
             claims.removeIf(claim -> !byName.containsKey(claim.name()));
         }
@@ -94,13 +96,13 @@ public final class Candidacies {
     }
 
     /** The candidacies by part name, since each part is voted on. */
-    Map<GroupName, Candidacy> byPart() {
-        return bundles.byPart(byName);
+    Map<GroupName, Candidacy> indexByPart() {
+        return bundles.indexByPart(byName);
     }
 
     /** Looks up a candidacy by group name or bundle name. */
     public Optional<Candidacy> find(GroupName group) {
-        return Optional.ofNullable(byName.get(bundles.nameOf(group)));
+        return Optional.ofNullable(byName.get(bundles.bundleNameOf(group)));
     }
 
     boolean isConfigured(Candidacy candidacy) {
@@ -116,10 +118,11 @@ public final class Candidacies {
     }
 
     /** This node's stance and vote for each name, as its heartbeats report them. */
-    List<OwnershipReport.Entry> reportEntries(Moment now, Voter voter, Phase phase, boolean pair) {
+    List<OwnershipReport.Entry> buildReportEntries(
+            Moment now, Voter voter, Phase phase, boolean pair) {
         List<OwnershipReport.Entry> entries = new ArrayList<>();
-        Map<GroupName, Candidacy> byPart = byPart();
-        for (GroupName group : voter.votedNames(byPart)) {
+        Map<GroupName, Candidacy> byPart = indexByPart();
+        for (GroupName group : voter.namesToVoteOn(byPart)) {
             Optional<Candidacy> candidacy = Optional.ofNullable(byPart.get(group));
             OwnershipReport.Entry entry =
                     new OwnershipReport.Entry(

@@ -81,8 +81,8 @@ public final class Candidacy {
     }
 
     /** The allowed owners by priority. A voter must see them all, whatever placement advises. */
-    List<NodeName> priority() {
-        List<NodeName> advised = placement.priority();
+    List<NodeName> ownersByPriority() {
+        List<NodeName> advised = placement.ownersByPriority();
         List<NodeName> allowed = bundle().order();
         check(
                 advised.size() == allowed.size() && advised.containsAll(allowed),
@@ -92,26 +92,26 @@ public final class Candidacy {
         return advised;
     }
 
-    void redefine(Bundle changed) {
+    void replaceBundle(Bundle changed) {
         Bundle previous = bundle();
         claim.setBundle(changed);
-        placement.onRedefined(previous);
+        placement.onBundleRedefined(previous);
     }
 
     /**
      * Records that a previous daemon, ownership protocol or operator left the bundle running here.
      */
     public void onFoundRunning(Moment now) {
-        enter(now, Transition.FIND);
+        applyTransition(now, Transition.FIND);
     }
 
     /**
      * Enters the stance FOUND if a changed haresources has moved running groups into this bundle.
      */
-    void claimRegrouped(Moment now) {
+    void markFoundIfRegrouped(Moment now) {
         if ((stance() == Stance.IDLE || stance() == Stance.ASKING)
-                && bundle().anyGroupMatches(resources::holds)) {
-            enter(now, Transition.FIND, Cause.REGROUPED);
+                && bundle().anyGroupMatches(resources::mayHoldResourcesOf)) {
+            applyTransition(now, Transition.FIND, Cause.REGROUPED);
         }
     }
 
@@ -124,43 +124,43 @@ public final class Candidacy {
         setStance(now, Stance.UNFIT, Cause.ORDINARY);
     }
 
-    private void enter(Moment now, Transition transition) {
-        enter(now, transition, Cause.ORDINARY);
+    private void applyTransition(Moment now, Transition transition) {
+        applyTransition(now, transition, Cause.ORDINARY);
     }
 
-    private void enter(Moment now, Transition transition, Cause cause) {
+    private void applyTransition(Moment now, Transition transition, Cause cause) {
         setStance(now, transition.apply(stance()), cause);
     }
 
     private void setStance(Moment now, Stance next, Cause cause) {
         Stance previous = stance();
         if (next.holdsVotes() && !previous.holdsVotes()) {
-            requestSequence = electorate.nextSequence();
+            requestSequence = electorate.nextMessageSequence();
         }
         claim.setStance(now, next, cause);
         placement.onStanceChanged(now, previous);
     }
 
     /** Stops what a peer owns, even while this daemon still waits for absent nodes. */
-    void yieldWhileStarting(Moment now) {
-        if (!claim.isReleased()
+    void stopIfPeerOwnsAtStartup(Moment now) {
+        if (!claim.areAllGroupsStopped()
                 && electorate.anyPeerMatches(
                         it -> it.isReportCurrent() && it.stance(now, name()) == Stance.OWNING)) {
             if (bundle().allGroupsMatch(resources::isWanted)) {
                 listener.onReleasing(
                         Optional.empty(), OwnershipReason.CONFLICT, "another node has taken over");
             }
-            bundle().groupNames().forEach(resources::release);
+            bundle().groupNames().forEach(resources::requestGroupStop);
         }
     }
 
     // ---- votes ----
 
     /** Whether the peer voted for this node after it had received this node's request. */
-    private boolean hasVoted(PeerOwnershipState voter) {
+    private boolean hasVotedForThisNode(PeerOwnershipState voter) {
         long minIncarnation = minIncarnations.getOrDefault(voter.name(), 0L);
         return stance().holdsVotes()
-                && voter.hasVoted(name(), electorate.self(), requestSequence, minIncarnation);
+                && voter.hasVotedFor(name(), electorate.self(), requestSequence, minIncarnation);
     }
 
     /**
@@ -173,19 +173,19 @@ public final class Candidacy {
         }
     }
 
-    public long voteCount() {
-        return electorate.peers().stream().filter(this::hasVoted).count();
+    public long peerVoteCount() {
+        return electorate.peers().stream().filter(this::hasVotedForThisNode).count();
     }
 
-    private Moment supportedUntil(boolean hasOwnVote) {
+    private Moment enoughVotesUntil(boolean hasOwnVote) {
         boolean acquired = stance() == Stance.OWNING || stance() == Stance.RELEASING;
         Majority majority = electorate.majority();
         Moment electedUntil =
                 acquired && !majority.isRequired()
                         ? Moment.NEVER
-                        : majority.supportedUntil(this::hasVoted, hasOwnVote);
-        return stance().mayRun()
-                ? majority.retainedUntil(electedUntil, this::hasVoted)
+                        : majority.votesSufficeUntil(this::hasVotedForThisNode, hasOwnVote);
+        return stance().mayBeRunning()
+                ? majority.mayKeepRunningUntil(electedUntil, this::hasVotedForThisNode)
                 : electedUntil;
     }
 
@@ -196,14 +196,14 @@ public final class Candidacy {
         Stance before = stance();
         // The report of a silent peer may precede the reload that has merged or renamed the parts.
         boolean mayRunOnPeer =
-                bundle().parts().stream().anyMatch(it -> electorate.mayRunOnPeer(now, it));
+                bundle().parts().stream().anyMatch(it -> electorate.mayBeRunningOnPeer(now, it));
         if (mayRunOnPeer) {
-            listener.onPeerMayRun(now);
+            listener.onPossiblyRunningOnPeer(now);
         }
         placement.beginEvaluation(now, mayRunOnPeer);
-        contested = isContested(now);
+        contested = isAlsoReportedByPeer(now);
         endHandoverIfObsolete(now, mayRunOnPeer);
-        boolean hasVotes = stance().holdsVotes() && !now.hasReached(supportedUntil(hasOwnVote));
+        boolean hasVotes = stance().holdsVotes() && !now.hasReached(enoughVotesUntil(hasOwnVote));
         switch (stance()) {
             case IDLE -> evaluateIdle(now, mayRunOnPeer, mustRelease);
             case ASKING -> evaluateAsking(now, mayRunOnPeer, hasVotes, mustRelease);
@@ -211,8 +211,9 @@ public final class Candidacy {
             case FOUND -> evaluateFound(now, mayRunOnPeer, hasVotes, hasOwnVote, mustRelease);
             case RELEASING -> evaluateReleasing(now, hasVotes && !mustRelease);
             case UNFIT -> {
-                if (placement.shouldRetry(now) || bundle().anyGroupMatches(resources::wasCleared)) {
-                    enter(now, Transition.RETRY);
+                if (placement.shouldRetryFailedStart(now)
+                        || bundle().anyGroupMatches(resources::wereFailuresCleared)) {
+                    applyTransition(now, Transition.RETRY);
                 }
             }
         }
@@ -224,10 +225,12 @@ public final class Candidacy {
 
     /** A running start may finish only while the other nodes wait for this node's stop. */
     private void abortStartsIfUnprotected(Moment now, boolean hasOwnVote) {
-        if (now.hasReached(supportedUntil(hasOwnVote))) {
-            bundle().groupNames().forEach(it -> resources.abort(it, "no majority for this node"));
+        if (now.hasReached(enoughVotesUntil(hasOwnVote))) {
+            bundle().groupNames()
+                    .forEach(it -> resources.abortScriptsOf(it, "no majority for this node"));
         } else if (electorate.isHeldByPeer(now, name())) {
-            bundle().groupNames().forEach(it -> resources.abort(it, "another node runs the group"));
+            bundle().groupNames()
+                    .forEach(it -> resources.abortScriptsOf(it, "another node runs the group"));
         }
     }
 
@@ -235,8 +238,8 @@ public final class Candidacy {
      * After a partition two nodes may own the bundle: nothing more is started until the other one
      * has stopped it. The peer's report suffices for this even before it is known to be current.
      */
-    private boolean isContested(Moment now) {
-        return electorate.anyPeerMatches(each -> each.stance(now, name()).mayRun());
+    private boolean isAlsoReportedByPeer(Moment now) {
+        return electorate.anyPeerMatches(each -> each.stance(now, name()).mayBeRunning());
     }
 
     /**
@@ -244,26 +247,26 @@ public final class Candidacy {
      * the start has failed. An unreachable node may still be running the bundle, so it is not
      * claimed against that node, even when its heartbeats resume.
      */
-    public boolean hasWithdrawableClaim() {
-        return isDroppable() && claim.hasFailedGroup();
+    public boolean isWithdrawableAfterFailure() {
+        return mayDropUnstartedClaim() && claim.hasFailedGroup();
     }
 
-    private boolean isDroppable() {
+    private boolean mayDropUnstartedClaim() {
         return stance() == Stance.OWNING
                 && !electorate.majority().isRequired()
-                && claim.isReleased();
+                && claim.areAllGroupsStopped();
     }
 
     /** Drops an unstarted bundle when a peer returns, since the peer may run it. */
     public void dropIfUnstarted(Moment now) {
-        if (isDroppable() && !bundle().isEmpty()) {
-            enter(now, Transition.DROP_UNSTARTED);
+        if (mayDropUnstartedClaim() && !bundle().isEmpty()) {
+            applyTransition(now, Transition.DROP_UNSTARTED);
         }
     }
 
     /** Releases the bundle, so that nothing starts, if its votes have expired; true if so. */
-    boolean expireVotes(Moment now, boolean hasOwnVote) {
-        boolean lost = stance() == Stance.OWNING && now.hasReached(supportedUntil(hasOwnVote));
+    boolean releaseIfVotesExpired(Moment now, boolean hasOwnVote) {
+        boolean lost = stance() == Stance.OWNING && now.hasReached(enoughVotesUntil(hasOwnVote));
         if (lost) {
             releaseForLostMajority(now);
         }
@@ -275,16 +278,12 @@ public final class Candidacy {
      * standby, shutdown and a failed watchdog, but not for a configuration change.
      */
     private void releaseUnconditionally(Moment now) {
-        if (voting.admin().mustEvict(claim)) {
-            release(
-                    now,
-                    handoverToSuccessor(now),
-                    OwnershipReason.STANDBY,
-                    "this node is in standby");
-        } else if (electorate.memberChange().evictsGroups()) {
+        if (voting.adminRules().mustReleaseForStandby(claim)) {
+            release(now, chooseHandover(now), OwnershipReason.STANDBY, "this node is in standby");
+        } else if (electorate.memberChange().mustReleaseAllGroups()) {
             releaseWithoutHandover(
                     now, OwnershipReason.CONFIGURATION, "this node is becoming a witness");
-        } else if (electorate.isWilling()) {
+        } else if (electorate.isWillingToOwnGroups()) {
             releaseWithoutHandover(now, OwnershipReason.CONFIGURATION, "haresources has changed");
         } else {
             Optional<String> unarmedReason = voting.watchdog().unarmedReason();
@@ -292,7 +291,7 @@ public final class Candidacy {
                     unarmedReason.isPresent() ? OwnershipReason.WATCHDOG : OwnershipReason.SHUTDOWN;
             release(
                     now,
-                    handoverToSuccessor(now),
+                    chooseHandover(now),
                     reason,
                     unarmedReason.orElse("this node is stopping"));
         }
@@ -304,14 +303,14 @@ public final class Candidacy {
                 OwnershipReason.QUORUM,
                 electorate.hasQuorum(now)
                         ? "no majority for this node"
-                        : electorate.majority().describe(now));
+                        : electorate.majority().describeQuorum(now));
     }
 
     private void endHandoverIfObsolete(Moment now, boolean mayRunOnPeer) {
-        boolean done = !stance().mayRun() && (mayRunOnPeer || now.hasReached(handoverUntil));
+        boolean done = !stance().mayBeRunning() && (mayRunOnPeer || now.hasReached(handoverUntil));
         boolean targetUnable =
                 claim.handover()
-                        .filter(it -> !voting.eligibility().canTargetAccept(now, it, claim))
+                        .filter(it -> !voting.eligibility().canTargetAcceptHandover(now, it, claim))
                         .isPresent();
         if (done || targetUnable) {
             endHandover();
@@ -327,10 +326,10 @@ public final class Candidacy {
         boolean available = !mustRelease && !mayRunOnPeer;
         if (available
                 && isEligible(now)
-                && placement.shouldRequest(now)
+                && placement.shouldRequestVotes(now)
                 && canWinElection()
-                && !placement.shouldYield(now)) {
-            enter(now, Transition.REQUEST);
+                && !placement.shouldYieldToBetterNode(now)) {
+            applyTransition(now, Transition.REQUEST);
         }
     }
 
@@ -346,14 +345,14 @@ public final class Candidacy {
     private void evaluateAsking(
             Moment now, boolean mayRunOnPeer, boolean hasVotes, boolean mustRelease) {
         if (mustRelease || !isEligible(now)) {
-            enter(now, Transition.WITHDRAW);
+            applyTransition(now, Transition.WITHDRAW);
         } else if (hasVotes && !mayRunOnPeer && watchdogObstacle(now).isEmpty()) {
             becomeOwner(now, Transition.WIN);
-        } else if (mayRunOnPeer || placement.shouldYield(now)) {
-            enter(now, Transition.WITHDRAW);
-        } else if (now.hasReached(claim.since().plus(electorate.voteTimeout()))) {
+        } else if (mayRunOnPeer || placement.shouldYieldToBetterNode(now)) {
+            applyTransition(now, Transition.WITHDRAW);
+        } else if (now.hasReached(claim.stanceEnteredAt().plus(electorate.voteTimeout()))) {
             placement.onRequestTimedOut(now);
-            enter(now, Transition.WITHDRAW);
+            applyTransition(now, Transition.WITHDRAW);
         }
     }
 
@@ -362,7 +361,7 @@ public final class Candidacy {
     }
 
     private void evaluateOwning(Moment now, boolean hasVotes, boolean mustRelease) {
-        Optional<DualOwnership.Loss> loss = voting.dualOwnership().findLoss(now, claim);
+        Optional<DualOwnership.Loss> loss = voting.dualOwnership().findConflictToYield(now, claim);
         if (mustRelease) {
             releaseUnconditionally(now);
         } else if (!hasVotes) {
@@ -370,25 +369,26 @@ public final class Candidacy {
         } else if (loss.isPresent()) {
             listener.onDualOwnership(loss.get().winner());
             releaseWithoutHandover(now, OwnershipReason.CONFLICT, loss.get().reason());
-        } else if (voting.admin().isProbedAfterMaintenance(claim) && claim.isReleased()) {
+        } else if (voting.adminRules().isProbedAfterMaintenance(claim)
+                && claim.areAllGroupsStopped()) {
             releaseWithoutHandover(
                     now, OwnershipReason.MAINTENANCE, "not running here after maintenance");
         } else {
-            applyAdvice(now, placement.evaluateOwned(now));
+            applyPlacementAdvice(now, placement.adviseOwner(now));
         }
     }
 
-    private void applyAdvice(Moment now, Advice advice) {
+    private void applyPlacementAdvice(Moment now, Advice advice) {
         switch (advice) {
             case Advice.Keep _ -> {}
             case Advice.HandOver(NodeName to, OwnershipReason reason, String detail) ->
                     release(now, Optional.of(automaticHandover(to)), reason, detail);
             case Advice.LeaveToOthers _ -> {
-                listener.onLeftToOthers();
-                if (claim.isReleased()) {
-                    enter(now, Transition.FAIL);
+                listener.onReleasedAfterFailedStart();
+                if (claim.areAllGroupsStopped()) {
+                    applyTransition(now, Transition.FAIL);
                 } else {
-                    enter(now, Transition.RELEASE, Cause.FAILED_START);
+                    applyTransition(now, Transition.RELEASE, Cause.FAILED_START);
                 }
             }
         }
@@ -398,7 +398,7 @@ public final class Candidacy {
         return new Handover(to, /* manual= */ false, Duration.ZERO);
     }
 
-    private Optional<Handover> handoverToSuccessor(Moment now) {
+    private Optional<Handover> chooseHandover(Moment now) {
         return placement.successor(now).map(Candidacy::automaticHandover);
     }
 
@@ -406,7 +406,7 @@ public final class Candidacy {
         listener.onAcquiring(now, transition);
         // The target of any earlier handover from this node did not take the bundle.
         endHandover();
-        enter(now, transition);
+        applyTransition(now, transition);
     }
 
     private void evaluateFound(
@@ -415,7 +415,8 @@ public final class Candidacy {
             boolean hasVotes,
             boolean hasOwnVote,
             boolean mustRelease) {
-        Optional<DualOwnership.Loss> loss = voting.dualOwnership().findResourceLoss(claim);
+        Optional<DualOwnership.Loss> loss =
+                voting.dualOwnership().findResourceConflictToYield(claim);
         boolean backed = hasVotes && electorate.memberChange().reliesOnBacking();
         boolean mayAdopt = watchdogObstacle(now).isEmpty() && !mayBelongToSilentPeer(now);
         if (mustRelease) {
@@ -436,8 +437,9 @@ public final class Candidacy {
             becomeOwner(now, Transition.ADOPT_BACKED);
         } else if (!hasVotes && electorate.isHeldByPeer(now, name())) {
             resolveFoundConflict(now, hasOwnVote);
-        } else if (now.hasReached(claim.since().plus(electorate.voteTimeout()))
-                && !voting.watchdog().awaitsOwnVote(now, claim.since(), electorate, claim)) {
+        } else if (now.hasReached(claim.stanceEnteredAt().plus(electorate.voteTimeout()))
+                && !voting.watchdog()
+                        .mayKeepWithoutOwnVote(now, claim.stanceEnteredAt(), electorate, claim)) {
             if (electorate.majority().isRequired()
                     || (!hasVotes && electorate.memberChange().isChanging())) {
                 releaseForLostMajority(now);
@@ -459,7 +461,7 @@ public final class Candidacy {
         MemberChange change = electorate.memberChange();
         return !electorate.majority().isRequired()
                 && electorate.anyPeerMatches(
-                        it -> !it.isGone(now) && change.isSilentForeignOwner(it.name()));
+                        it -> !it.isGone(now) && change.isSilentMismatchedOwner(it.name()));
     }
 
     /**
@@ -467,7 +469,7 @@ public final class Candidacy {
      * whose first status call found something running, or failed.
      */
     private boolean ranUnderAnotherName() {
-        return isRegrouped() && bundle().anyGroupMatches(resources::isInherited);
+        return isRegrouped() && bundle().anyGroupMatches(resources::hasInheritedResources);
     }
 
     /**
@@ -475,12 +477,14 @@ public final class Candidacy {
      * nodes of a pair found it, or parts of it, the preferred node keeps it.
      */
     private void resolveFoundConflict(Moment now, boolean hasOwnVote) {
-        if (isRegrouped() && electorate.mayPeerLackLines()) {
+        if (isRegrouped() && electorate.mayPeerHaveOtherGroups()) {
             return;
         }
         boolean preferredHere =
-                electorate.onlyPeer().isPresent() && bundle().preferred().equals(electorate.self());
-        boolean peerYields = preferredHere && hasOwnVote && electorate.owners(now, claim).isEmpty();
+                electorate.onlyPeer().isPresent()
+                        && bundle().preferredNode().equals(electorate.self());
+        boolean peerYields =
+                preferredHere && hasOwnVote && electorate.ownersOf(now, claim).isEmpty();
         if (preferredHere && isRegrouped()) {
             becomeOwner(now, Transition.ADOPT_MERGED);
         } else if (!peerYields) {
@@ -489,19 +493,19 @@ public final class Candidacy {
     }
 
     private void evaluateReleasing(Moment now, boolean mayKeep) {
-        if (claim.isReleased()) {
+        if (claim.areAllGroupsStopped()) {
             handoverUntil = now.plus(HANDOVER_TIMEOUT);
-            enter(
+            applyTransition(
                     now,
                     claim.cause() == Cause.FAILED_START
                             ? Transition.FINISH_FAILED_RELEASE
                             : Transition.FINISH_RELEASE);
         } else if (mayKeep
                 && claim.handover().isPresent()
-                && bundle().anyGroupMatches(resources::isBlocked)) {
+                && bundle().anyGroupMatches(resources::isBlockedByFailedStop)) {
             listener.onKeptAfterFailedStop();
             claim.setHandover(Optional.empty());
-            enter(now, Transition.KEEP_BLOCKED);
+            applyTransition(now, Transition.KEEP_BLOCKED);
         }
     }
 
@@ -517,7 +521,7 @@ public final class Candidacy {
         listener.onReleasing(to, reason, detail);
         claim.setHandover(to);
         handoverUntil = Moment.NEVER;
-        enter(
+        applyTransition(
                 now,
                 Transition.RELEASE,
                 reason == OwnershipReason.FAILED_START ? Cause.FAILED_START : Cause.ORDINARY);
@@ -526,7 +530,7 @@ public final class Candidacy {
     /** Ignores a recent start failure because the bundle is requested here. */
     public void retryFailedStart(Moment now) {
         if (stance() == Stance.UNFIT) {
-            enter(now, Transition.RETRY);
+            applyTransition(now, Transition.RETRY);
         }
     }
 
@@ -537,28 +541,28 @@ public final class Candidacy {
      *     have moved a running group
      */
     Stance reportedStance(Phase phase, boolean pair) {
-        if (!phase.joined() && !claim.isReleased()) {
+        if (!phase.joined() && !claim.areAllGroupsStopped()) {
             return Stance.FOUND;
         }
-        if (stance() == Stance.IDLE && pair && !claim.isReleased()) {
+        if (stance() == Stance.IDLE && pair && !claim.areAllGroupsStopped()) {
             return Stance.RELEASING;
         }
-        if (!stance().mayRun() && bundle().anyGroupMatches(resources::holds)) {
+        if (!stance().mayBeRunning() && bundle().anyGroupMatches(resources::mayHoldResourcesOf)) {
             // A reload has moved running resources into it; peers must never see them as stopped.
             return pair || stance() == Stance.UNFIT ? Stance.RELEASING : Stance.FOUND;
         }
         // An owner retries a failed start without a new vote, so with fencing it keeps its claim.
         boolean withdrawn =
-                hasWithdrawableClaim()
-                        && !electorate.anyPeerMatches(PeerOwnershipState::isPresent)
+                isWithdrawableAfterFailure()
+                        && !electorate.anyPeerMatches(PeerOwnershipState::isLiveMember)
                         && !electorate.reliesOnFencing();
         return withdrawn ? Stance.UNFIT : stance();
     }
 
     TargetState targetState(GroupName group, boolean mayStart) {
-        return bundle().excludes(electorate.self(), group)
+        return bundle().isNodeExcludedFromGroup(electorate.self(), group)
                 ? TargetState.UNWANTED
-                : voting.admin().restrict(group, targetState(mayStart));
+                : voting.adminRules().restrictTargetState(group, targetState(mayStart));
     }
 
     TargetState targetState(boolean mayStart) {
@@ -577,8 +581,8 @@ public final class Candidacy {
     }
 
     /** Whether any peer heartbeat can change the state, even one with unchanged content. */
-    public boolean isInProgress() {
-        return !isSettled() || placement.isUndecided();
+    public boolean needsEvaluationEachStep() {
+        return !isSettled() || placement.mayChangeOnAnyHeartbeat();
     }
 
     /** Schedules the next evaluation, in case no event triggers one earlier. */
@@ -586,28 +590,28 @@ public final class Candidacy {
         evaluateAt = wakeAt(now, hasOwnVote);
     }
 
-    public Moment evaluateAt() {
+    public Moment nextEvaluationAt() {
         return evaluateAt;
     }
 
     private Moment wakeAt(Moment now, boolean hasOwnVote) {
-        Moment wake = stance().mayRun() ? Moment.NEVER : handoverUntil;
+        Moment wake = stance().mayBeRunning() ? Moment.NEVER : handoverUntil;
         wake = Moment.earlier(wake, placement.wakeAt(now));
         Moment limit =
                 switch (stance()) {
                     case IDLE, UNFIT -> Moment.NEVER;
                     case ASKING, FOUND -> voteTimeoutEnd(now);
-                    case OWNING -> supportedUntil(hasOwnVote);
+                    case OWNING -> enoughVotesUntil(hasOwnVote);
                     case RELEASING ->
-                            now.hasReached(supportedUntil(hasOwnVote))
+                            now.hasReached(enoughVotesUntil(hasOwnVote))
                                     ? Moment.NEVER
-                                    : supportedUntil(hasOwnVote);
+                                    : enoughVotesUntil(hasOwnVote);
                 };
         return Moment.earlier(wake, limit);
     }
 
     private Moment voteTimeoutEnd(Moment now) {
-        Moment end = claim.since().plus(electorate.voteTimeout());
+        Moment end = claim.stanceEnteredAt().plus(electorate.voteTimeout());
         return now.hasReached(end) ? Moment.NEVER : end;
     }
 }

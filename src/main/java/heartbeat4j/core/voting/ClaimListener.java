@@ -13,14 +13,14 @@ import java.util.Optional;
  */
 public interface ClaimListener {
     /** Called in each evaluation in which a peer may run the bundle. */
-    void onPeerMayRun(Moment now);
+    void onPossiblyRunningOnPeer(Moment now);
 
     void onAcquiring(Moment now, Transition transition);
 
     void onReleasing(Optional<Handover> to, OwnershipReason reason, String detail);
 
     /** The bundle is released because one of its groups has failed to start. */
-    void onLeftToOthers();
+    void onReleasedAfterFailedStart();
 
     void onDualOwnership(NodeName otherOwner);
 

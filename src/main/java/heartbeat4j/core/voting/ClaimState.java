@@ -71,7 +71,7 @@ public final class ClaimState {
     }
 
     /** When the present stance began. */
-    public Moment since() {
+    public Moment stanceEnteredAt() {
         return since;
     }
 
@@ -86,13 +86,14 @@ public final class ClaimState {
     }
 
     /** Whether none of the bundle's resources runs here. */
-    public boolean isReleased() {
+    public boolean areAllGroupsStopped() {
         return bundle.allGroupsMatch(resources::isReleased);
     }
 
     /** Whether this node owns the bundle, but some resource has never started here. */
     public boolean hasUnstartedResources() {
-        return stance == Stance.OWNING && !bundle.allGroupsMatch(resources::hasRunCompletely);
+        return stance == Stance.OWNING
+                && !bundle.allGroupsMatch(resources::hasStartedAllSinceAcquired);
     }
 
     /** The bundle's resources that may be active here. */

@@ -41,7 +41,7 @@ public final class DualOwnership {
             if (member.peer().isDead()) {
                 declaredDead.add(member.name());
             } else if (declaredDead.contains(member.name())
-                    && member.isInContact()
+                    && member.hasTwoWayContact()
                     && !consistency.isResourceListPending(member.peer())
                     && claims.stream().noneMatch(it -> overlapsWith(now, member, it))) {
                 declaredDead.remove(member.name());
@@ -51,22 +51,23 @@ public final class DualOwnership {
 
     private boolean overlapsWith(Moment now, PeerOwnershipState member, ClaimState claim) {
         return (claim.stance() == Stance.OWNING && owns(now, member, claim))
-                || !sharedResources(member, claim).isEmpty();
+                || !resourcesActiveOnBoth(member, claim).isEmpty();
     }
 
-    private List<Resource> sharedResources(PeerOwnershipState member, ClaimState claim) {
+    private List<Resource> resourcesActiveOnBoth(PeerOwnershipState member, ClaimState claim) {
         return consistency.hasDifferentHaresources(member.peer())
-                        && (member.isInContact() || ownerHeartbeatDuringChange(member).isPresent())
+                        && (member.hasTwoWayContact()
+                                || ownerHeartbeatDuringChange(member).isPresent())
                 ? consistency.resourcesAlsoActiveOn(member.peer(), claim.activeResources())
                 : List.of();
     }
 
-    List<NodeName> declaredDead() {
+    List<NodeName> peersDeclaredDead() {
         return List.copyOf(declaredDead);
     }
 
     /** Present when this node, an owner of the group, has to give it up. */
-    Optional<Loss> findLoss(Moment now, ClaimState claim) {
+    Optional<Loss> findConflictToYield(Moment now, ClaimState claim) {
         for (PeerOwnershipState member : electorate.peers()) {
             Optional<String> reason =
                     owns(now, member, claim) ? reasonToYield(now, member, claim) : Optional.empty();
@@ -74,7 +75,7 @@ public final class DualOwnership {
                 return Optional.of(new Loss(member.name(), member.name() + " " + reason.get()));
             }
         }
-        return findResourceLoss(claim);
+        return findResourceConflictToYield(claim);
     }
 
     /**
@@ -83,19 +84,19 @@ public final class DualOwnership {
      * may run a service on both nodes on purpose, so a service counts only after a takeover, or if
      * it begins a line while the members change.
      */
-    Optional<Loss> findResourceLoss(ClaimState claim) {
+    Optional<Loss> findResourceConflictToYield(ClaimState claim) {
         for (PeerOwnershipState member : electorate.peers()) {
-            for (Resource resource : sharedResources(member, claim)) {
+            for (Resource resource : resourcesActiveOnBoth(member, claim)) {
                 boolean service =
                         ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.SERVICE;
                 boolean conflicts =
                         !service
                                 || (electorate.memberChange().blocksStarts()
-                                        && beginsLine(resource, claim));
-                if (hasTakenOver(member)
+                                        && isFirstResourceOfGroup(resource, claim));
+                if (peerWinsByTakeover(member)
                         || (conflicts
                                 && (claim.isLeftByPreviousDaemon()
-                                        || prevailsDuringChange(member)))) {
+                                        || peerWinsDuringMemberChange(member)))) {
                     return Optional.of(
                             new Loss(
                                     member.name(),
@@ -107,7 +108,7 @@ public final class DualOwnership {
         return Optional.empty();
     }
 
-    private static boolean beginsLine(Resource resource, ClaimState claim) {
+    private static boolean isFirstResourceOfGroup(Resource resource, ClaimState claim) {
         return claim.bundle().groups().stream()
                 .anyMatch(line -> line.resources().getFirst().isSameAs(resource));
     }
@@ -119,27 +120,27 @@ public final class DualOwnership {
     private Optional<MemberHeartbeat> ownerHeartbeatDuringChange(PeerOwnershipState member) {
         return electorate
                 .memberChange()
-                .currentHeartbeat(member.name())
-                .filter(heartbeat -> member.isPresent() && heartbeat.ownsWhatItRuns());
+                .heartbeatWhileStartsBlocked(member.name())
+                .filter(heartbeat -> member.isLiveMember() && heartbeat.ownsWhatItRuns());
     }
 
     /**
      * While the members change, both owners may be backed. A node that the other does not list
      * yields; otherwise the one that took over prevails, and else the lower name.
      */
-    private boolean prevailsDuringChange(PeerOwnershipState other) {
+    private boolean peerWinsDuringMemberChange(PeerOwnershipState other) {
         Optional<MemberHeartbeat> heartbeat = ownerHeartbeatDuringChange(other);
         if (heartbeat.isEmpty()) {
             return false;
         }
         boolean declaredUsDead = heartbeat.get().hasDeclaredDead(electorate.self());
         boolean tied = declaredUsDead == declaredDead.contains(other.name());
-        return heartbeat.get().omits(electorate.self())
+        return heartbeat.get().omitsMember(electorate.self())
                 || (tied ? other.name().compareTo(electorate.self()) < 0 : declaredUsDead);
     }
 
     /** If each node declared the other dead, the one with the lower name keeps the resource. */
-    private boolean hasTakenOver(PeerOwnershipState other) {
+    private boolean peerWinsByTakeover(PeerOwnershipState other) {
         return hasDeclaredUsDead(other).orElse(false)
                 && (!declaredDead.contains(other.name())
                         || other.name().compareTo(electorate.self()) < 0);
@@ -158,20 +159,20 @@ public final class DualOwnership {
         boolean declaredPeerDead = declaredDead.contains(other.name());
         boolean declaredUsDead = hasDeclaredUsDead(other).orElse(declaredPeerDead);
         // A paused VM sees no gap, as its clock stopped too. The other node has the newer data.
-        if (declaredUsDead && !declaredPeerDead && other.isInContact()) {
+        if (declaredUsDead && !declaredPeerDead && other.hasTwoWayContact()) {
             return Optional.of(
                     "declared this node dead and took over; this node was paused, or its"
                             + " heartbeats were lost");
         }
-        if (electorate.memberChange().isIgnoredBy(other.name())) {
+        if (electorate.memberChange().isOmittedBy(other.name())) {
             return Optional.of("is also an owner, and its ha.cf no longer lists this node");
         }
         if (electorate.majority().isRequired()) {
             // Unless the members change, only one of them has its votes renewed.
             return Optional.of("is also an owner while the cluster settings change")
-                    .filter(_ -> prevailsDuringChange(other));
+                    .filter(_ -> peerWinsDuringMemberChange(other));
         }
-        if ((declaredUsDead || !declaredPeerDead) && hasPriority(other.name(), claim)) {
+        if ((declaredUsDead || !declaredPeerDead) && hasPeerPriority(other.name(), claim)) {
             return Optional.of("is also an owner and has priority");
         }
         return other.hasOneWayLink(now)
@@ -179,12 +180,12 @@ public final class DualOwnership {
                 : Optional.empty();
     }
 
-    private boolean hasPriority(NodeName other, ClaimState claim) {
+    private boolean hasPeerPriority(NodeName other, ClaimState claim) {
         List<NodeName> both =
                 claim.bundle().order().stream()
                         .filter(node -> node.equals(other) || node.equals(electorate.self()))
                         .toList();
-        return prevailingOwner(both, node -> electorate.penalty(node, claim))
+        return prevailingOwner(both, node -> electorate.healthPenaltyOf(node, claim))
                 .equals(Optional.of(other));
     }
 

@@ -37,10 +37,12 @@ public final class Election {
     }
 
     /** Releases the bundles whose votes have expired; returns true if there was one. */
-    public boolean expireVotes(Moment now) {
+    public boolean releaseIfVotesExpired(Moment now) {
         boolean expired = false;
         for (Candidacy each : candidacies.all()) {
-            expired |= now.hasReached(each.evaluateAt()) && each.expireVotes(now, hasOwnVote(each));
+            expired |=
+                    now.hasReached(each.nextEvaluationAt())
+                            && each.releaseIfVotesExpired(now, hasOwnVote(each));
         }
         return expired;
     }
@@ -53,13 +55,13 @@ public final class Election {
     }
 
     /** Whether this node may vote for a candidate that is not yet an owner. */
-    public boolean mayElect(Moment now, Phase phase) {
-        return phase.joined() && voter.mayChoose(now);
+    public boolean mayVoteForNewOwner(Moment now, Phase phase) {
+        return phase.joined() && voter.isFreeOfEarlierVotes(now);
     }
 
     /** Every name that is voted on, here or by a peer. */
-    public Set<GroupName> votedNames() {
-        return voter.votedNames(candidacies.byName());
+    public Set<GroupName> namesToVoteOn() {
+        return voter.namesToVoteOn(candidacies.byName());
     }
 
     /** Updates the votes and claims for these names; returns the entries of the next heartbeat. */
@@ -68,18 +70,19 @@ public final class Election {
                 candidacies.all().stream().filter(each -> names.contains(each.name())).toList();
         Set<GroupName> parts = new LinkedHashSet<>(names);
         evaluated.forEach(each -> parts.addAll(each.bundle().parts()));
-        boolean mayElect = mayElect(now, phase);
+        boolean mayElect = mayVoteForNewOwner(now, phase);
         boolean changed = true;
         // A stance and this node's vote depend on each other.
         for (int round = 0; changed; round++) {
             check(round < ROUNDS_MAX, "the votes and claims for %s do not converge", names);
-            changed = voter.updateVotes(now, parts, mayElect, candidacies.byPart());
+            changed = voter.updateVotes(now, parts, mayElect, candidacies.indexByPart());
             for (Candidacy each : evaluated) {
                 changed |= each.evaluate(now, hasOwnVote(each), mustRelease(phase, each));
             }
         }
         evaluated.forEach(each -> each.scheduleEvaluation(now, hasOwnVote(each)));
-        return candidacies.reportEntries(now, voter, phase, electorate.policy().isPair());
+        return candidacies.buildReportEntries(
+                now, voter, phase, electorate.policy().movesWholeResourceSets());
     }
 
     /** Whether this node must release the bundle regardless of votes. */
@@ -87,12 +90,12 @@ public final class Election {
         return phase.isLeaving()
                 || !candidacies.isConfigured(candidacy)
                 || voting.watchdog().unarmedReason().isPresent()
-                || electorate.memberChange().evictsGroups()
-                || voting.admin().mustEvict(candidacy.claim());
+                || electorate.memberChange().mustReleaseAllGroups()
+                || voting.adminRules().mustReleaseForStandby(candidacy.claim());
     }
 
     private boolean hasOwnVote(Candidacy candidacy) {
-        return voter.vote(candidacy.name()).equals(Optional.of(electorate.self()));
+        return voter.currentVote(candidacy.name()).equals(Optional.of(electorate.self()));
     }
 
     /**
@@ -100,29 +103,29 @@ public final class Election {
      *
      * @param ready a further condition for a start; it can only delay one
      */
-    public void applyTargets(Moment now, Phase phase, Predicate<GroupName> ready) {
+    public void applyTargetStates(Moment now, Phase phase, Predicate<GroupName> ready) {
         if (!phase.joined() && !phase.isLeaving()) {
             if (resources.isInitialProbeDone() && electorate.onlyPeer().isEmpty()) {
-                candidacies.all().forEach(each -> each.yieldWhileStarting(now));
+                candidacies.all().forEach(each -> each.stopIfPeerOwnsAtStartup(now));
             }
             return;
         }
         // A node that shuts down stops everything that runs here, whichever node owned it.
-        if (!phase.isLeaving() && !electorate.policy().isPair()) {
+        if (!phase.isLeaving() && !electorate.policy().movesWholeResourceSets()) {
             candidacies.all().stream()
                     .filter(candidacies::isConfigured)
-                    .forEach(each -> each.claimRegrouped(now));
+                    .forEach(each -> each.markFoundIfRegrouped(now));
         }
         resources.confirmOwnership(this::ownsGroup);
         boolean startsBlocked = electorate.memberChange().blocksStarts();
         if (startsBlocked) {
-            candidacies.ownedGroups().forEach(resources::confirmLeftRunning);
+            candidacies.ownedGroups().forEach(resources::recheckIfLeftRunning);
         }
         boolean unrestricted =
-                !startsBlocked && voting.relay().findUnreachableHolder(now).isEmpty();
+                !startsBlocked && voting.reportRelay().findUnreachableHolder(now).isEmpty();
         Predicate<GroupName> allowed =
-                unrestricted ? ready : ready.and(resources::hasRunCompletely);
-        resources.setTargets(
+                unrestricted ? ready : ready.and(resources::hasStartedAllSinceAcquired);
+        resources.setTargetStates(
                 group ->
                         candidacies
                                 .find(group)
@@ -138,7 +141,7 @@ public final class Election {
     public Moment wakeAt(Moment now) {
         Moment wake = Moment.earlier(electorate.wakeAt(now), voter.wakeAt(now));
         for (Candidacy candidacy : candidacies.all()) {
-            wake = Moment.earlier(wake, candidacy.evaluateAt());
+            wake = Moment.earlier(wake, candidacy.nextEvaluationAt());
         }
         return wake;
     }

@@ -40,7 +40,7 @@ public final class Electorate {
                     /* identicalFiles= */ false,
                     /* sameHaresources= */ false);
 
-    /** What {@link #updateSelf} computes once in each step, because every group needs it. */
+    /** What {@link #updateLocalView} computes once in each step, because every group needs it. */
     private record LocalView(
             boolean willing,
             HealthPenalty penalty,
@@ -66,17 +66,17 @@ public final class Electorate {
         policy = changed;
         majority.setPolicy(changed);
         peersByName.values().forEach(member -> member.setPolicy(changed));
-        voteLease.reconfigure(changed, nextSequence());
+        voteLease.reconfigure(changed, nextMessageSequence());
     }
 
     /** Records whether this node takes groups (quorum aside), and its health penalties. */
-    public void updateSelf(boolean willing, HealthPenalty penalty) {
+    public void updateLocalView(boolean willing, HealthPenalty penalty) {
         local =
                 new LocalView(
                         willing,
                         penalty,
                         consistency.isIdenticalOnAllPeers(),
-                        consistency.isAgreed());
+                        consistency.isHaresourcesAgreed());
     }
 
     public Policy policy() {
@@ -88,7 +88,7 @@ public final class Electorate {
     }
 
     /** See {@link ConfigConsistency#isIdenticalOnAllPeers}. */
-    public boolean hasIdenticalFiles() {
+    public boolean isConfigIdenticalOnAllPeers() {
         return local.identicalFiles();
     }
 
@@ -114,7 +114,7 @@ public final class Electorate {
         return local.sameHaresources();
     }
 
-    public boolean isWilling() {
+    public boolean isWillingToOwnGroups() {
         return local.willing();
     }
 
@@ -131,8 +131,8 @@ public final class Electorate {
     }
 
     /** The sequence number of the first heartbeat that can carry a decision made now. */
-    public long nextSequence() {
-        return transmitter.lastSent() + 1;
+    public long nextMessageSequence() {
+        return transmitter.lastSentSequence() + 1;
     }
 
     public Duration voteTimeout() {
@@ -173,7 +173,7 @@ public final class Electorate {
     boolean hasVoteForUnreachableNode(GroupName group) {
         return anyPeerMatches(
                 voter ->
-                        voter.vote(group)
+                        voter.reportedVote(group)
                                 .flatMap(this::findPeer)
                                 .filter(it -> !it.peer().isAlive())
                                 .isPresent());
@@ -182,7 +182,11 @@ public final class Electorate {
     /** The peers that vote for a node other than this one. */
     public Stream<PeerOwnershipState> peersVotingForOthers(GroupName group) {
         return peersByName.values().stream()
-                .filter(each -> each.vote(group).filter(to -> !to.equals(self())).isPresent());
+                .filter(
+                        each ->
+                                each.reportedVote(group)
+                                        .filter(to -> !to.equals(self()))
+                                        .isPresent());
     }
 
     // ---- fencing ----
@@ -190,7 +194,7 @@ public final class Electorate {
     /** Whether a peer has received newer heartbeats from the node: it is only unreachable here. */
     public boolean isReachableElsewhere(PeerOwnershipState silent) {
         return echoesOf(silent)
-                .anyMatch(echo -> silent.peer().isNewer(echo.generation(), echo.beat()));
+                .anyMatch(echo -> silent.peer().isNewerHeartbeat(echo.generation(), echo.beat()));
     }
 
     /**
@@ -209,7 +213,9 @@ public final class Electorate {
     /** Whether a peer receives a newer generation of the node than any known here to have ended. */
     public boolean hasRestartedElsewhere(PeerOwnershipState silent) {
         Generation endedGeneration =
-                silent.isConfirmedOff() ? silent.offUpTo() : silent.peer().generation();
+                silent.isConfirmedOff()
+                        ? silent.lastGenerationKnownOff()
+                        : silent.peer().generation();
         return reliesOnFencing()
                 && silent.peer().isDead()
                 && echoesOf(silent)
@@ -220,20 +226,20 @@ public final class Electorate {
         return peersByName.values().stream()
                 .filter(each -> each != silent)
                 .flatMap(each -> each.ownershipReport().stream())
-                .flatMap(report -> report.echo(silent.name()).stream());
+                .flatMap(report -> report.findEcho(silent.name()).stream());
     }
 
     /** Whether a peer still considers the node off, and would take over without fencing it. */
     boolean isReportedOff(Moment now, NodeName node) {
         return reliesOnFencing()
-                && anyPeerMatches(each -> !each.isGone(now) && each.reportsOff(node));
+                && anyPeerMatches(each -> !each.isGone(now) && each.reportsNodeOff(node));
     }
 
     // ---- claims ----
 
     /** Whether another node owns the group or may still be running it. */
-    boolean mayRunOnPeer(Moment now, GroupName group) {
-        return anyPeerMatches(member -> member.mayRun(now, group));
+    boolean mayBeRunningOnPeer(Moment now, GroupName group) {
+        return anyPeerMatches(member -> member.mayBeRunning(now, group));
     }
 
     /** Whether a current report says that a peer runs or is stopping the group. */
@@ -257,32 +263,35 @@ public final class Electorate {
     }
 
     /** The known owners of the group; there can be two only without quorum. */
-    public List<NodeName> owners(Moment now, ClaimState claim) {
+    public List<NodeName> ownersOf(Moment now, ClaimState claim) {
         return policy.nodes().stream()
-                .filter(node -> stance(now, node, claim) == Stance.OWNING)
+                .filter(node -> stanceOf(now, node, claim) == Stance.OWNING)
                 .toList();
     }
 
-    public Stance stance(Moment now, NodeName node, ClaimState claim) {
+    public Stance stanceOf(Moment now, NodeName node, ClaimState claim) {
         return node.equals(self())
                 ? claim.stance()
                 : peersByName.get(node).stance(now, claim.name());
     }
 
     /** Whether the only peer has a different haresources, and so may not know a group. */
-    public boolean mayPeerLackLines() {
-        return peersByName.size() == 1 && !policy.isPair() && !hasSameHaresources();
+    public boolean mayPeerHaveOtherGroups() {
+        return peersByName.size() == 1 && !policy.movesWholeResourceSets() && !hasSameHaresources();
     }
 
     /** The node's health penalty for the bundle: the highest of its groups. */
-    public int penalty(NodeName node, ClaimState claim) {
+    public int healthPenaltyOf(NodeName node, ClaimState claim) {
         HealthPenalty penalty =
                 node.equals(self())
                         ? local.penalty()
-                        : peersByName.get(node).peer().health().penalty();
+                        : peersByName.get(node).peer().healthReport().penalty();
         return penalty.isNone()
                 ? 0
-                : claim.bundle().groupNames().stream().mapToInt(penalty::of).max().orElse(0);
+                : claim.bundle().groupNames().stream()
+                        .mapToInt(penalty::penaltyFor)
+                        .max()
+                        .orElse(0);
     }
 
     public MemberChange memberChange() {
@@ -290,7 +299,7 @@ public final class Electorate {
     }
 
     /** The groups that peers report handing over to this node. */
-    public List<GroupName> incomingBundles() {
+    public List<GroupName> incomingHandoverBundles() {
         return peersByName.values().stream()
                 .flatMap(member -> member.bundlesHandedTo(self()).stream())
                 .toList();
@@ -299,7 +308,7 @@ public final class Electorate {
     /** A peer's handover of the group to this node. */
     public Optional<Handover> incomingHandover(GroupName group) {
         return peersByName.values().stream()
-                .flatMap(member -> member.handover(group).stream())
+                .flatMap(member -> member.reportedHandover(group).stream())
                 .filter(handover -> handover.to().equals(self()))
                 .findFirst();
     }

@@ -25,12 +25,12 @@ public record Eligibility(Electorate electorate, AdminRules admin, WatchdogGuard
         Optional<String> notReadyReason =
                 node.equals(electorate.self())
                         ? PeerOwnershipState.notReadyReason(
-                                electorate.isWilling(), electorate.hasQuorum(now))
+                                electorate.isWillingToOwnGroups(), electorate.hasQuorum(now))
                         : electorate.peer(node).notReadyReason();
         if (notReadyReason.isPresent()) {
             return notReadyReason;
         }
-        return electorate.stance(now, node, claim) == Stance.UNFIT
+        return electorate.stanceOf(now, node, claim) == Stance.UNFIT
                 ? Optional.of("recently failed to start it")
                 : exclusionReason(node, claim);
     }
@@ -48,25 +48,25 @@ public record Eligibility(Electorate electorate, AdminRules admin, WatchdogGuard
     /**
      * The only peer if it is ready, ignoring recent start failures, which a manual move overrides.
      */
-    public Optional<NodeName> readyOnlyPeer(ClaimState claim) {
+    public Optional<NodeName> onlyPeerIfReady(ClaimState claim) {
         return electorate
                 .onlyPeer()
-                .filter(PeerOwnershipState::isReady)
+                .filter(PeerOwnershipState::isReadyToOwnGroups)
                 .map(PeerOwnershipState::name)
                 .filter(node -> claim.mayBeOwnedBy(node) && exclusionReason(node, claim).isEmpty());
     }
 
     /** Whether the target of the handover will take the group. */
-    boolean canTargetAccept(Moment now, Handover handover, ClaimState claim) {
+    boolean canTargetAcceptHandover(Moment now, Handover handover, ClaimState claim) {
         return isEligible(now, handover.to(), claim)
-                || (handover.manual() && readyOnlyPeer(claim).equals(Optional.of(handover.to())));
+                || (handover.manual() && onlyPeerIfReady(claim).equals(Optional.of(handover.to())));
     }
 
     /** Whether a live peer is an allowed owner, even if it is not eligible yet. */
     public boolean isAnyAllowedPeerPresent(ClaimState claim) {
         return claim.bundle().order().stream()
                 .filter(node -> !node.equals(electorate.self()))
-                .anyMatch(node -> electorate.peer(node).isPresent());
+                .anyMatch(node -> electorate.peer(node).isLiveMember());
     }
 
     /** Whether any peer could take the bundle now. */

@@ -52,7 +52,7 @@ public final class Majority {
 
     public int votesNeeded() {
         return isRequired()
-                ? Quorum.majority(policy.nodes().size())
+                ? Quorum.majoritySize(policy.nodes().size())
                 : 1 + (int) peers.stream().filter(PeerOwnershipState::isVoteRequired).count();
     }
 
@@ -63,11 +63,11 @@ public final class Majority {
 
     /** When the peer's vote and acknowledgement expire. */
     Moment voteExpiresAt(PeerOwnershipState voter) {
-        return lease.reliedOnUntil(voter.acknowledgedSequence(), voter.acknowledgedAt());
+        return lease.validForOwnerUntil(voter.acknowledgedSequence(), voter.acknowledgedAt());
     }
 
     /** Until when the peers' votes, plus this node's if given, suffice. */
-    Moment supportedUntil(Predicate<PeerOwnershipState> hasVoted, boolean hasOwnVote) {
+    Moment votesSufficeUntil(Predicate<PeerOwnershipState> hasVoted, boolean hasOwnVote) {
         List<Moment> votes = new ArrayList<>();
         for (PeerOwnershipState member : peers) {
             if ((isRequired() || member.isVoteRequired()) && hasVoted.test(member)) {
@@ -77,7 +77,7 @@ public final class Majority {
         if (hasOwnVote) {
             votes.add(Moment.NEVER);
         }
-        return enoughVotesUntil(votes);
+        return decidingVoteExpiry(votes);
     }
 
     /**
@@ -87,19 +87,19 @@ public final class Majority {
      *
      * @param elected until when the ordinary votes suffice
      */
-    Moment retainedUntil(Moment elected, Predicate<PeerOwnershipState> hasVoted) {
+    Moment mayKeepRunningUntil(Moment elected, Predicate<PeerOwnershipState> hasVoted) {
         if (!memberChange.reliesOnBacking()) {
             return elected;
         }
-        Moment supported = supportedAt(hasVoted).plus(policy.tiebreakHold());
+        Moment supported = majoritySupportedAt(hasVoted).plus(policy.voteHoldTime());
         return memberChange.isChanging() ? supported : Moment.later(elected, supported);
     }
 
-    /** See {@link MemberChange#supportedAt}. */
-    public Moment supportedAt(Predicate<PeerOwnershipState> hasVoted) {
+    /** See {@link MemberChange#majoritySupportedAt}. */
+    public Moment majoritySupportedAt(Predicate<PeerOwnershipState> hasVoted) {
         Map<NodeName, Moment> votes = new TreeMap<>();
         peers.stream().filter(hasVoted).forEach(it -> votes.put(it.name(), it.acknowledgedAt()));
-        return memberChange.supportedAt(node -> votes.getOrDefault(node, Moment.LONG_AGO));
+        return memberChange.majoritySupportedAt(node -> votes.getOrDefault(node, Moment.LONG_AGO));
     }
 
     /** Until when a majority has acknowledged this node's heartbeats recently enough. */
@@ -109,15 +109,15 @@ public final class Majority {
         }
         List<Moment> inContact = new ArrayList<>(List.of(Moment.NEVER));
         for (PeerOwnershipState member : peers) {
-            if (member.isInContact()) {
+            if (member.hasTwoWayContact()) {
                 inContact.add(voteExpiresAt(member));
             }
         }
-        return enoughVotesUntil(inContact);
+        return decidingVoteExpiry(inContact);
     }
 
     /** As {@link #quorumExpiresAt}, and remembers it for {@link #hasQuorumExpired}. */
-    Moment recordQuorum(Moment now) {
+    Moment updateQuorumExpiry(Moment now) {
         Moment until = quorumExpiresAt();
         if (!now.hasReached(until)) {
             lastQuorumUntil = until;
@@ -128,11 +128,11 @@ public final class Majority {
     /** Whether this daemon had quorum and lost it long enough ago that an owner would stop. */
     public boolean hasQuorumExpired(Moment now) {
         return isRequired()
-                && now.hasReached(retainedUntil(lastQuorumUntil, _ -> false))
+                && now.hasReached(mayKeepRunningUntil(lastQuorumUntil, _ -> false))
                 && now.hasReached(lastQuorumUntil);
     }
 
-    private Moment enoughVotesUntil(List<Moment> expiries) {
+    private Moment decidingVoteExpiry(List<Moment> expiries) {
         int needed = votesNeeded();
         expiries.sort(Collections.reverseOrder());
         return expiries.size() < needed ? Moment.LONG_AGO : expiries.get(needed - 1);
@@ -145,7 +145,7 @@ public final class Majority {
     private int countPeersInContact(Moment now) {
         int inContact = 0;
         for (PeerOwnershipState member : peers) {
-            if (member.isInContact() && !now.hasReached(voteExpiresAt(member))) {
+            if (member.hasTwoWayContact() && !now.hasReached(voteExpiresAt(member))) {
                 inContact++;
             }
         }
@@ -153,7 +153,7 @@ public final class Majority {
     }
 
     /** The number of nodes in contact and the number required, for messages. */
-    public String describe(Moment now) {
+    public String describeQuorum(Moment now) {
 
         return "%d of %d nodes in contact, %s"
                 .formatted(

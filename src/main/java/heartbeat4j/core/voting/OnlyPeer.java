@@ -16,7 +16,7 @@ public interface OnlyPeer {
     boolean hasShutDown();
 
     /** Whether the peer's last report acknowledged this generation of this node. */
-    boolean hasReported();
+    boolean hasReportedToThisGeneration();
 
     /** Whether the peer may be running or acquiring a resource, or has not reported otherwise. */
     boolean mayHoldResources();

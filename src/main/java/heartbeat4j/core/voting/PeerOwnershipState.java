@@ -145,12 +145,12 @@ public final class PeerOwnershipState implements OnlyPeer {
         return legacyPeer.orElse(this);
     }
 
-    public Summary summary(Moment now) {
+    public Summary summaryForChangeDetection(Moment now) {
         return new Summary(
                 peer.isAlive(),
                 acknowledgesUs,
                 reportCurrent,
-                isReady(),
+                isReadyToOwnGroups(),
                 isGone(now),
                 shutDown,
                 confirmedOff,
@@ -159,16 +159,16 @@ public final class PeerOwnershipState implements OnlyPeer {
                 abstains,
                 heartbeat3,
                 voteTimeout,
-                peer.health());
+                peer.healthReport());
     }
 
     /** Whether the peer is alive and its report acknowledges this generation of this node. */
-    public boolean isInContact() {
+    public boolean hasTwoWayContact() {
         return acknowledgesUs && peer.isAlive();
     }
 
     /** Whether the peer is alive, and has neither shut down nor been fenced. */
-    public boolean isPresent() {
+    public boolean isLiveMember() {
         return peer.isAlive() && !shutDown && !confirmedOff;
     }
 
@@ -189,7 +189,7 @@ public final class PeerOwnershipState implements OnlyPeer {
 
     /** Whether taking a group requires this peer's vote when no majority decides. */
     boolean isVoteRequired() {
-        return isPresent() && !abstains;
+        return isLiveMember() && !abstains;
     }
 
     /**
@@ -202,7 +202,7 @@ public final class PeerOwnershipState implements OnlyPeer {
         abstains =
                 tiebreakerReached
                         && !usesLegacyProtocol()
-                        && isPresent()
+                        && isLiveMember()
                         && hasOneWayLink(now)
                         && (ownershipReport.filter(it -> !it.quorate()).isPresent()
                                 || mustFenceUs(now, ownGeneration));
@@ -211,7 +211,9 @@ public final class PeerOwnershipState implements OnlyPeer {
     private boolean mustFenceUs(Moment now, Generation ownGeneration) {
         // An attempt that has already reset this machine may still be confirmed, until its timeout.
         boolean timedOut =
-                policy.fenceDevice().filter(it -> peer.isOneWayFor(now, it.limit())).isPresent();
+                policy.fenceDevice()
+                        .filter(it -> peer.hasOneWayLinkFor(now, it.limit()))
+                        .isPresent();
         return peer.fencingState().silent().stream()
                 .filter(it -> it.node().equals(policy.self()) && !it.off())
                 .anyMatch(it -> timedOut || it.generation().equals(ownGeneration));
@@ -224,7 +226,7 @@ public final class PeerOwnershipState implements OnlyPeer {
 
     /** Whether the peer is alive but not yet ready to take groups. */
     public boolean isJoining() {
-        return isPresent() && !isReady();
+        return isLiveMember() && !isReadyToOwnGroups();
     }
 
     @Override
@@ -233,7 +235,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     @Override
-    public boolean hasReported() {
+    public boolean hasReportedToThisGeneration() {
         return acknowledgesUs;
     }
 
@@ -297,7 +299,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** For a peer without a report: sets its vote timeout. */
-    public void assumeWithoutReport(Duration timeout) {
+    public void assumeVoteTimeout(Duration timeout) {
         voteTimeout = timeout;
     }
 
@@ -307,7 +309,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** The peer's newest known generation. */
-    public Generation generation() {
+    public Generation newestKnownGeneration() {
         return storedOrRelayedGeneration.compareTo(peer.generation()) > 0
                 ? storedOrRelayedGeneration
                 : peer.generation();
@@ -324,7 +326,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** The newest generation that is known to be off. */
-    public Generation offUpTo() {
+    public Generation lastGenerationKnownOff() {
         return offUpTo;
     }
 
@@ -351,7 +353,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** Whether this peer last reported the node as fenced or shut down. */
-    boolean reportsOff(NodeName node) {
+    boolean reportsNodeOff(NodeName node) {
         return peer.fencingState().silent().stream()
                 .anyMatch(it -> it.off() && it.node().equals(node));
     }
@@ -365,7 +367,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     public boolean mayHoldResources() {
         return !reportCurrent
                 || claimsAnyGroup()
-                || peer.admin().filter(AdminReport::hasUnprobedTargets).isPresent();
+                || peer.adminReport().filter(AdminReport::hasUnprobedTargets).isPresent();
     }
 
     private boolean claimsAnyGroup() {
@@ -382,7 +384,7 @@ public final class PeerOwnershipState implements OnlyPeer {
      * Whether the peer may run resources that the haresources with this checksum assigns to other
      * groups.
      */
-    boolean mayHoldUnderOtherFile(String checksum) {
+    boolean mayHoldUnderOtherConfig(String checksum) {
         boolean same = haresourcesChecksum.equals(checksum) && !checksum.equals(Holder.UNDEFINED);
         return !same
                 && !haresourcesChecksum.equals(NO_CHECKSUM)
@@ -395,7 +397,7 @@ public final class PeerOwnershipState implements OnlyPeer {
      *
      * @param readable this node could tell which groups the heartbeat reports on
      */
-    public void applyDigest(ConfigDigest digest, boolean readable) {
+    public void applyConfigDigest(ConfigDigest digest, boolean readable) {
         boolean reloading = digest.held().filter(held -> !held.runs().isEmpty()).isPresent();
         haresourcesChecksum =
                 reloading || !readable
@@ -410,9 +412,9 @@ public final class PeerOwnershipState implements OnlyPeer {
 
     /** Whether the peer receives heartbeats from this node, but none from the given node. */
     public boolean missesHeartbeatsOf(NodeName node) {
-        return isInContact()
+        return hasTwoWayContact()
                 && ownershipReport.orElseThrow().echoes().size() < policy.nodes().size() - 1
-                && ownershipReport.orElseThrow().echo(node).isEmpty();
+                && ownershipReport.orElseThrow().findEcho(node).isEmpty();
     }
 
     /** Its newest report, for nodes that do not receive its heartbeats. */
@@ -439,10 +441,11 @@ public final class PeerOwnershipState implements OnlyPeer {
     Collection<GroupName> applyRelayedReport(Moment now, Report report) {
         boolean ended =
                 (confirmedOff || shutDown)
-                        && report.generation().compareTo(confirmedOff ? offUpTo : generation())
+                        && report.generation()
+                                        .compareTo(confirmedOff ? offUpTo : newestKnownGeneration())
                                 <= 0;
         boolean newer =
-                peer.isNewer(report.generation(), report.beat())
+                peer.isNewerHeartbeat(report.generation(), report.beat())
                         && relayedReport
                                 .map(it -> report.isNewerThan(it.generation(), it.beat()))
                                 .orElse(true);
@@ -452,18 +455,18 @@ public final class PeerOwnershipState implements OnlyPeer {
         onRestartedElsewhere();
         relayedReport = Optional.of(report);
         haresourcesChecksum = report.haresources();
-        reportCurrent |= extendReportingPeriod(now);
+        reportCurrent |= recordReportAndCheckPeriod(now);
         if (reportCurrent || report.generation().compareTo(storedOrRelayedGeneration) > 0) {
             storedOrRelayedGeneration = report.generation();
         }
         Map<GroupName, OwnershipReport.Entry> before = entries;
         setEntries(report.claims());
-        return OwnershipReport.differences(before, entries);
+        return OwnershipReport.changedGroups(before, entries);
     }
 
     /** This peer's fencing entry for a node that it does not reach. */
     public Optional<FencingState.Silent> fencingEntryFor(NodeName node) {
-        return isInContact()
+        return hasTwoWayContact()
                 ? peer.fencingState().silent().stream()
                         .filter(it -> it.node().equals(node))
                         .findFirst()
@@ -534,17 +537,18 @@ public final class PeerOwnershipState implements OnlyPeer {
                 || !incoming.entries().equals(ownershipReport.get().entries())) {
             Map<GroupName, OwnershipReport.Entry> before = entries;
             setEntries(incoming.entries());
-            changedGroups = OwnershipReport.differences(before, entries);
+            changedGroups = OwnershipReport.changedGroups(before, entries);
         }
         ownershipReport = Optional.of(incoming);
         relayedReport = Optional.empty();
         voteTimeout = incoming.voteTimeout();
         voteTimeoutAdvertised = true;
         Optional<OwnershipReport.Echo> echo =
-                incoming.echo(self).filter(it -> it.generation().equals(transmitter.generation()));
+                incoming.findEcho(self)
+                        .filter(it -> it.generation().equals(transmitter.generation()));
         acknowledgesUs = echo.isPresent();
-        reportCurrent |= extendReportingPeriod(peer.lastHeartbeatAt()) || acknowledgesUs;
-        peer.setReceivesUs(peer.lastHeartbeatAt(), acknowledgesUs);
+        reportCurrent |= recordReportAndCheckPeriod(peer.lastHeartbeatAt()) || acknowledgesUs;
+        peer.setReceivesOurHeartbeats(peer.lastHeartbeatAt(), acknowledgesUs);
         if (acknowledgesUs) {
             acknowledgedSequence = echo.get().beat();
             Moment sentAt = transmitter.heartbeatSentAt(acknowledgedSequence);
@@ -570,7 +574,7 @@ public final class PeerOwnershipState implements OnlyPeer {
             return;
         }
         shutDown = incoming.shutDown();
-        voteTimeout = peer.health().tiebreakWait().orElse(VoteLease.timeoutOf(policy));
+        voteTimeout = peer.healthReport().tiebreakWait().orElse(VoteLease.timeoutOf(policy));
         setEntries(incoming.entries());
         ownershipReport =
                 Optional.of(
@@ -604,7 +608,7 @@ public final class PeerOwnershipState implements OnlyPeer {
      * @param since the vote must acknowledge at least this local heartbeat
      * @param minIncarnation the vote must come from this generation of the peer or a later one
      */
-    public boolean hasVoted(GroupName group, NodeName node, long since, long minIncarnation) {
+    public boolean hasVotedFor(GroupName group, NodeName node, long since, long minIncarnation) {
         OwnershipReport.Entry entry = votes.entries().get(group);
         return entry != null
                 && votes.acknowledged() >= since
@@ -617,7 +621,7 @@ public final class PeerOwnershipState implements OnlyPeer {
      * timeout. The first heartbeat that this generation receives may be a delayed one, so a report
      * that does not acknowledge this node counts only after that period.
      */
-    private boolean extendReportingPeriod(Moment receivedAt) {
+    private boolean recordReportAndCheckPeriod(Moment receivedAt) {
         reportingSince = Moment.earlier(reportingSince, receivedAt);
         return receivedAt.hasReached(reportingSince.plus(voteTimeout()));
     }
@@ -632,7 +636,7 @@ public final class PeerOwnershipState implements OnlyPeer {
      */
     public Duration voteTimeout() {
         // If ownership does not depend on vote leases, it is enough that the peer is dead.
-        boolean usesVoteTimeout = VoteLease.isEnforced(policy) || !peer.isKnown();
+        boolean usesVoteTimeout = VoteLease.isEnforced(policy) || !peer.wasSeenByAnyGeneration();
         return Durations.longer(
                 peer.addressExpiryDelay(policy).orElse(Duration.ZERO),
                 usesVoteTimeout ? voteTimeout : peer.deadtime());
@@ -657,20 +661,20 @@ public final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** Whether the peer may be running the group; one that has not reported may run anything. */
-    public boolean mayRun(Moment now, GroupName group) {
+    public boolean mayBeRunning(Moment now, GroupName group) {
         // Without majority voting, it may have taken anything since its last report.
         boolean mayHaveAcquired = !policy.requiresMajority() && peer.isDead() && !isGone(now);
         // A restart voids its report, but stops none of its resources.
         boolean restarted = voteTimeoutAdvertised && ownershipReport.isEmpty() && !isGone(now);
-        if (mayHaveAcquired || (!reportCurrent && (restarted || isUnclean() || isPresent()))) {
+        if (mayHaveAcquired || (!reportCurrent && (restarted || isUnclean() || isLiveMember()))) {
             return true;
         }
         Stance stance = stance(now, group);
-        return awaitsFence ? stance.holdsVotes() : stance.mayRun();
+        return awaitsFence ? stance.holdsVotes() : stance.mayBeRunning();
     }
 
-    public Optional<NodeName> vote(GroupName group) {
-        return entry(group).flatMap(OwnershipReport.Entry::vote);
+    public Optional<NodeName> reportedVote(GroupName group) {
+        return entryIfInContact(group).flatMap(OwnershipReport.Entry::vote);
     }
 
     /** Clears the peer's recent start failure, because the peer requests the group itself. */
@@ -686,14 +690,14 @@ public final class PeerOwnershipState implements OnlyPeer {
     /** The groups that the peer last reported running or stopping. */
     public List<GroupName> heldBundles() {
         return entries.values().stream()
-                .filter(entry -> entry.stance().mayRun())
+                .filter(entry -> entry.stance().mayBeRunning())
                 .map(OwnershipReport.Entry::group)
                 .toList();
     }
 
     /** Whether a current report says that the peer runs or is stopping the group. */
     boolean isKnownToHold(Moment now, GroupName group) {
-        return reportCurrent && stance(now, group).mayRun();
+        return reportCurrent && stance(now, group).mayBeRunning();
     }
 
     /**
@@ -702,20 +706,21 @@ public final class PeerOwnershipState implements OnlyPeer {
      */
     boolean hasOneWayLink(Moment now) {
         return reportCurrent
-                && peer.isOneWayFor(now, policy.timing().keepalives(Peer.RECONNECT_BEATS));
+                && peer.hasOneWayLinkFor(
+                        now, policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS));
     }
 
     public boolean hasHandovers() {
         return !handovers.isEmpty();
     }
 
-    public Optional<OwnershipReport.Handover> handover(GroupName group) {
-        return entry(group).flatMap(OwnershipReport.Entry::handover);
+    public Optional<OwnershipReport.Handover> reportedHandover(GroupName group) {
+        return entryIfInContact(group).flatMap(OwnershipReport.Entry::handover);
     }
 
     /** The groups that the peer is handing over to the node. */
     List<GroupName> bundlesHandedTo(NodeName node) {
-        return isInContact()
+        return hasTwoWayContact()
                 ? handovers.stream()
                         .filter(entry -> entry.handover().orElseThrow().to().equals(node))
                         .map(OwnershipReport.Entry::group)
@@ -723,16 +728,16 @@ public final class PeerOwnershipState implements OnlyPeer {
                 : List.of();
     }
 
-    private Optional<OwnershipReport.Entry> entry(GroupName group) {
-        return isInContact() ? Optional.ofNullable(entries.get(group)) : Optional.empty();
+    private Optional<OwnershipReport.Entry> entryIfInContact(GroupName group) {
+        return hasTwoWayContact() ? Optional.ofNullable(entries.get(group)) : Optional.empty();
     }
 
     public Optional<OwnershipReport> ownershipReport() {
-        return isInContact() ? ownershipReport : Optional.empty();
+        return hasTwoWayContact() ? ownershipReport : Optional.empty();
     }
 
     /** Whether the peer reports that it takes groups and has quorum. */
-    public boolean isReady() {
+    public boolean isReadyToOwnGroups() {
         return notReadyReason().isEmpty();
     }
 
@@ -740,7 +745,7 @@ public final class PeerOwnershipState implements OnlyPeer {
      * Why the peer would not take a group, as a phrase that follows its name, such as "is dead".
      */
     public Optional<String> notReadyReason() {
-        if (!isInContact()) {
+        if (!hasTwoWayContact()) {
             return Optional.of(
                     peer.isDead() || confirmedOff
                             ? "is dead"

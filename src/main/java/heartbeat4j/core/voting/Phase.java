@@ -42,7 +42,7 @@ public sealed interface Phase {
     }
 
     /** Whether it is known which groups this node should run. */
-    default boolean isDecided() {
+    default boolean isPastStartup() {
         return !(this instanceof Init || this instanceof Starting);
     }
 

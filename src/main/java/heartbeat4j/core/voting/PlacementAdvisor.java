@@ -29,25 +29,25 @@ public interface PlacementAdvisor {
     // ---- advice ----
 
     /** All allowed owners, in the order in which competing candidates get this node's vote. */
-    List<NodeName> priority();
+    List<NodeName> ownersByPriority();
 
     /** Whether it is this node's turn to request the unowned bundle. */
-    boolean shouldRequest(Moment now);
+    boolean shouldRequestVotes(Moment now);
 
     /** Whether this node should leave the election to another candidate. */
-    boolean shouldYield(Moment now);
+    boolean shouldYieldToBetterNode(Moment now);
 
     /** Called in each evaluation in which this node owns the bundle and may keep it. */
-    Advice evaluateOwned(Moment now);
+    Advice adviseOwner(Moment now);
 
     /** The node to name as the next owner when this one must release the bundle. */
     Optional<NodeName> successor(Moment now);
 
     /** Whether the wait after a failed start is over. */
-    boolean shouldRetry(Moment now);
+    boolean shouldRetryFailedStart(Moment now);
 
     /** Whether any heartbeat of a peer can change the advice, even one with unchanged content. */
-    boolean isUndecided();
+    boolean mayChangeOnAnyHeartbeat();
 
     /** When the advice may change by time alone. */
     Moment wakeAt(Moment now);
@@ -65,7 +65,7 @@ public interface PlacementAdvisor {
     void onStanceChanged(Moment now, Stance previous);
 
     /** Called after a reload has given the {@link ClaimState} a new definition of its bundle. */
-    void onRedefined(Bundle previous);
+    void onBundleRedefined(Bundle previous);
 
     void onRequestTimedOut(Moment now);
 }

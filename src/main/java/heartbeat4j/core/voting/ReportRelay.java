@@ -41,9 +41,9 @@ public final class ReportRelay {
     }
 
     /** Applies the reports in a peer's newest heartbeat; returns the groups that they change. */
-    public List<GroupName> receive(PeerOwnershipState sender) {
+    public List<GroupName> applyRelayedReports(PeerOwnershipState sender) {
         List<GroupName> changed = new ArrayList<>();
-        if (sender.isInContact()) {
+        if (sender.hasTwoWayContact()) {
             for (Report report :
                     sender.connectivity().map(Connectivity::relayed).orElse(List.of())) {
                 electorate
@@ -65,7 +65,7 @@ public final class ReportRelay {
             if (member.isFenceable()
                     && electorate.anyPeerMatches(
                             each -> each != member && each.missesHeartbeatsOf(member.name()))
-                    && (member.isPresent() || electorate.isReachableElsewhere(member))) {
+                    && (member.isLiveMember() || electorate.isReachableElsewhere(member))) {
                 member.reportToRelay().ifPresent(reports::add);
             }
         }
@@ -73,14 +73,14 @@ public final class ReportRelay {
     }
 
     /** The peers that may run resources by another haresources than some other peer has. */
-    List<Holder> holders(Moment now) {
+    List<Holder> holdersWithOtherConfig(Moment now) {
         List<Holder> holders = new ArrayList<>();
         for (PeerOwnershipState member : electorate.peers()) {
             if (electorate.anyPeerMatches(
                             each ->
                                     each != member
-                                            && each.isInContact()
-                                            && member.mayHoldUnderOtherFile(
+                                            && each.hasTwoWayContact()
+                                            && member.mayHoldUnderOtherConfig(
                                                     each.haresourcesChecksum()))
                     && !member.isGone(now)) {
                 holders.add(new Holder(member.name(), member.haresourcesChecksum()));
@@ -93,23 +93,25 @@ public final class ReportRelay {
      * Call this after the fencing rules: until they have run, a peer that has just died counts as
      * gone.
      */
-    public void update(Moment now) {
+    public void updateAbsentPeerVerification(Moment now) {
         if (!haresourcesChecksum.equals(consistency.haresourcesChecksum())) {
             haresourcesChecksum = consistency.haresourcesChecksum();
-            reloadSequence = electorate.nextSequence();
+            reloadSequence = electorate.nextMessageSequence();
             absentPeersUnverified = true;
         }
         absentPeersUnverified =
-                electorate.anyPeerMatches(each -> mayHoldUnderOtherFile(now, each))
+                electorate.anyPeerMatches(each -> mayHoldUnderOtherConfig(now, each))
                         || (absentPeersUnverified && !areHolderListsComplete(now));
     }
 
     private boolean areHolderListsComplete(Moment now) {
         return !electorate.majority().isRequired()
-                || !electorate.anyPeerMatches(each -> !each.isInContact())
+                || !electorate.anyPeerMatches(each -> !each.hasTwoWayContact())
                 || (electorate.hasQuorum(now)
                         && !electorate.anyPeerMatches(
-                                each -> each.isInContact() && !hasCompleteHolderList(now, each)));
+                                each ->
+                                        each.hasTwoWayContact()
+                                                && !hasCompleteHolderList(now, each)));
     }
 
     /**
@@ -129,26 +131,26 @@ public final class ReportRelay {
     public Optional<NodeName> findUnreachableHolder(Moment now) {
         for (PeerOwnershipState member : electorate.peers()) {
             if (member.hasUnknownResources(now)
-                    || (absentPeersUnverified && mayHoldUnderOtherFile(now, member))) {
+                    || (absentPeersUnverified && mayHoldUnderOtherConfig(now, member))) {
                 return Optional.of(member.name());
             }
         }
         return absentPeersUnverified
                 ? electorate.peers().stream()
-                        .filter(each -> !each.isInContact())
+                        .filter(each -> !each.hasTwoWayContact())
                         .map(PeerOwnershipState::name)
                         .findFirst()
                 : Optional.empty();
     }
 
-    private boolean mayHoldUnderOtherFile(Moment now, PeerOwnershipState member) {
-        return !member.isInContact()
-                && ((member.mayHoldUnderOtherFile(haresourcesChecksum) && !member.isGone(now))
+    private boolean mayHoldUnderOtherConfig(Moment now, PeerOwnershipState member) {
+        return !member.hasTwoWayContact()
+                && ((member.mayHoldUnderOtherConfig(haresourcesChecksum) && !member.isGone(now))
                         || electorate.anyPeerMatches(each -> listsAsHolder(each, member.name())));
     }
 
     private boolean listsAsHolder(PeerOwnershipState sender, NodeName node) {
-        return sender.isInContact()
+        return sender.hasTwoWayContact()
                 && sender.connectivity().map(Connectivity::holders).orElse(List.of()).stream()
                         .anyMatch(
                                 it ->

@@ -24,7 +24,8 @@ final class StartupWait {
     /** The vote timeout to assume until the peer advertises its own. */
     static Duration initialVoteTimeout(Peer peer, Policy policy, WatchdogGuard watchdog) {
         // If a previous generation of this node knew the peer, its deadtime covers its restart.
-        Duration silence = peer.isKnown() ? peer.deadtime() : policy.timing().initdead();
+        Duration silence =
+                peer.wasSeenByAnyGeneration() ? peer.deadtime() : policy.timing().initdead();
         return Durations.longer(silence, minimumWait(peer, policy, watchdog));
     }
 
@@ -34,19 +35,19 @@ final class StartupWait {
         for (PeerOwnershipState member : electorate.peers()) {
             Peer peer = member.peer();
             if ((policy.requiresMajority() || policy.fenceDevice().isEmpty())
-                    && isAwaited(member)
+                    && isFirstReportAwaited(member)
                     && !peer.isStartupWaitLimited()
                     && electorate.anyPeerMatches(
                             other -> hasJoined(other) && other.missesHeartbeatsOf(peer.name()))) {
                 Duration wait = minimumWait(peer, policy, watchdog);
-                member.assumeWithoutReport(wait);
+                member.assumeVoteTimeout(wait);
                 peer.limitStartupWait(wait);
             }
         }
     }
 
     /** A peer that died while it probed its resources has sent heartbeats, but no report. */
-    private static boolean isAwaited(PeerOwnershipState member) {
+    private static boolean isFirstReportAwaited(PeerOwnershipState member) {
         Peer peer = member.peer();
         return peer.hasBeenSeen()
                 ? peer.isDead() && !member.hasAdvertisedVoteTimeout()
@@ -59,10 +60,10 @@ final class StartupWait {
 
     private static Duration minimumWait(Peer peer, Policy policy, WatchdogGuard watchdog) {
         Duration wait = Durations.longer(VoteLease.timeoutOf(policy), peer.deadtime());
-        OptionalInt lease = policy.lease().seconds(policy.timing());
-        if (!peer.isKnown() && !policy.probesAddresses() && lease.isPresent()) {
-            wait = Durations.longer(wait, AddressLease.expiredAfter(lease.getAsInt()));
+        OptionalInt lease = policy.lease().effectiveSeconds(policy.timing());
+        if (!peer.wasSeenByAnyGeneration() && !policy.probesAddresses() && lease.isPresent()) {
+            wait = Durations.longer(wait, AddressLease.worstCaseExpiryDelay(lease.getAsInt()));
         }
-        return Durations.longer(wait, watchdog.initialWait());
+        return Durations.longer(wait, watchdog.initialTakeoverWait());
     }
 }

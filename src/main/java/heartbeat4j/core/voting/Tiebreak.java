@@ -70,12 +70,12 @@ public final class Tiebreak {
 
     /** How long an isolated node keeps its groups. */
     private Duration holdTime() {
-        return policy.tiebreakHold();
+        return policy.voteHoldTime();
     }
 
     /** The wait that each heartbeat advertises; see {@link #takeoverWait}. */
-    public Optional<Duration> advertisedWait() {
-        return isEnabled() ? Optional.of(policy.tiebreakWait()) : Optional.empty();
+    public Optional<Duration> advertisedTakeoverWait() {
+        return isEnabled() ? Optional.of(policy.enforcedVoteTimeout()) : Optional.empty();
     }
 
     /** Whether this node is isolated and must assume that the peer is about to take over. */
@@ -104,12 +104,13 @@ public final class Tiebreak {
 
     /** The time after its last heartbeat by which an isolated peer has stopped its groups. */
     private Duration takeoverWait(Peer peer) {
-        Duration advertised = peer.health().tiebreakWait().orElse(policy.tiebreakWait());
+        Duration advertised =
+                peer.healthReport().tiebreakWait().orElse(policy.enforcedVoteTimeout());
         return Durations.longer(peer.addressExpiryDelay(policy).orElse(Duration.ZERO), advertised);
     }
 
     /** Whether the peer is silent and may be running its groups. */
-    private boolean isSilentAndMayRun(OnlyPeer node) {
+    private boolean isDeadButMayRunGroups(OnlyPeer node) {
         return isEnabled()
                 && node.peer().isDead()
                 && !node.hasShutDown()
@@ -117,15 +118,15 @@ public final class Tiebreak {
     }
 
     /** Whether the silent peer must be neither taken over from nor fenced yet. */
-    public boolean isUndecided(Moment now) {
-        return onlyPeer.filter(this::isSilentAndMayRun).isPresent()
-                && (!reachesEnough(now) || !now.hasReached(undecidedUntil));
+    public boolean mayThisNodeBeIsolated(Moment now) {
+        return onlyPeer.filter(this::isDeadButMayRunGroups).isPresent()
+                && (!reachesEnoughTiebreakers(now) || !now.hasReached(undecidedUntil));
     }
 
     /** Whether the silent peer's groups must not be taken over yet. */
     public boolean blocksTakeover(Moment now) {
-        return onlyPeer.filter(this::isSilentAndMayRun)
-                .filter(it -> isUndecided(now) || !now.hasReached(takeoverAt(it.peer())))
+        return onlyPeer.filter(this::isDeadButMayRunGroups)
+                .filter(it -> mayThisNodeBeIsolated(now) || !now.hasReached(takeoverAt(it.peer())))
                 .isPresent();
     }
 
@@ -134,9 +135,9 @@ public final class Tiebreak {
     }
 
     /** The wait that is shown while an isolated peer may not have stopped its groups. */
-    public Optional<Wait> currentWait(Moment now, String subject) {
-        return onlyPeer.filter(this::isSilentAndMayRun)
-                .filter(it -> !isUndecided(now) && !now.hasReached(takeoverAt(it.peer())))
+    public Optional<Wait> pendingTakeoverWait(Moment now, String subject) {
+        return onlyPeer.filter(this::isDeadButMayRunGroups)
+                .filter(it -> !mayThisNodeBeIsolated(now) && !now.hasReached(takeoverAt(it.peer())))
                 .map(
                         it ->
                                 Wait.until(
@@ -147,7 +148,7 @@ public final class Tiebreak {
     }
 
     /** Whether enough tie-breakers answer, or none is configured. */
-    boolean reachesEnough(Moment now) {
+    boolean reachesEnoughTiebreakers(Moment now) {
         return !isEnabled() || countReachable(now) >= repliesNeeded();
     }
 
@@ -161,7 +162,7 @@ public final class Tiebreak {
     private int countReachable(Moment now) {
         Moment holdStart = new Moment(now.nanos() - holdTime().toNanos());
         Moment lastHeartbeatAt =
-                onlyPeer.filter(this::isSilentAndMayRun)
+                onlyPeer.filter(this::isDeadButMayRunGroups)
                         .map(it -> it.peer().lastHeartbeatAt())
                         .orElse(Moment.LONG_AGO);
         return monitor.countReachedSince(Moment.later(holdStart, lastHeartbeatAt));
@@ -173,7 +174,7 @@ public final class Tiebreak {
         }
         Moment wake = holdsGroups && !isIsolated(now) ? isolatedFrom() : Moment.NEVER;
         Moment takeoverAt =
-                onlyPeer.filter(this::isSilentAndMayRun)
+                onlyPeer.filter(this::isDeadButMayRunGroups)
                         .map(it -> takeoverAt(it.peer()))
                         .filter(from -> !now.hasReached(from))
                         .orElse(Moment.NEVER);
@@ -183,21 +184,21 @@ public final class Tiebreak {
     // ---- what operators see ----
 
     /** Updates the state, and logs once why the takeover is delayed. */
-    public void update(Moment now) {
-        boolean peerSilent = onlyPeer.filter(this::isSilentAndMayRun).isPresent();
-        if (peerSilent && !reachesEnough(now)) {
+    public void updateTakeoverDelay(Moment now) {
+        boolean peerSilent = onlyPeer.filter(this::isDeadButMayRunGroups).isPresent();
+        if (peerSilent && !reachesEnoughTiebreakers(now)) {
             // When the network returns, a ping reply may overtake the heartbeat of the new owner.
-            undecidedUntil = now.plus(policy.timing().keepalives(Peer.RECONNECT_BEATS));
+            undecidedUntil = now.plus(policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS));
         }
-        if (peerSilent && isUndecided(now) != delayLogged) {
+        if (peerSilent && mayThisNodeBeIsolated(now) != delayLogged) {
             outbox.logDecision(
                     delayLogged ? INFO : WARN,
                     delayLogged
                             ? "The tie-breaker is reachable"
                             : "Takeover from %s is delayed".formatted(onlyPeer.get().name()),
-                    describe(now));
+                    describeReachability(now));
         }
-        delayLogged = peerSilent && isUndecided(now);
+        delayLogged = peerSilent && mayThisNodeBeIsolated(now);
         if (isEnabled() && !heartbeat3Warned && onlyPeer.get().isHeartbeat3()) {
             heartbeat3Warned = true;
             outbox.log(
@@ -209,7 +210,7 @@ public final class Tiebreak {
     }
 
     /** The tie-breaker counts for messages; empty without a tie-breaker. */
-    public String describe(Moment now) {
+    public String describeReachability(Moment now) {
         return isEnabled()
                 ? "%d of %d tie-breakers reachable, %d required"
                         .formatted(

@@ -32,12 +32,12 @@ public final class VoteRenewal {
     }
 
     /** Records that a peer waits for the heartbeat with this sequence number. */
-    public void scheduleAnswer(long sequence) {
+    public void scheduleReplyHeartbeat(long sequence) {
         answerSequence = sequence;
     }
 
     /** Whether heartbeats ask for an immediate answer. */
-    boolean isRetrying(Moment now) {
+    boolean isInRetryWindow(Moment now) {
         return !expiry.equals(Moment.NEVER)
                 && !now.hasReached(expiry)
                 && now.plus(retryWindow).hasReached(expiry);
@@ -49,7 +49,7 @@ public final class VoteRenewal {
      * @param lastSentAt when the last heartbeat was sent
      * @param lastSequence its sequence number
      */
-    public Moment dueAt(Moment now, Moment lastSentAt, long lastSequence) {
+    public Moment extraHeartbeatDueAt(Moment now, Moment lastSentAt, long lastSequence) {
         Moment earliest =
                 lastSentAt.plus(
                         Durations.longer(INTERVAL_MIN, Durations.divide(retryWindow, ATTEMPTS)));

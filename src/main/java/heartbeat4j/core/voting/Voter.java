@@ -30,7 +30,7 @@ final class Voter {
         this.startedAt = startedAt;
     }
 
-    Optional<NodeName> vote(GroupName group) {
+    Optional<NodeName> currentVote(GroupName group) {
         return Optional.ofNullable(votes.get(group));
     }
 
@@ -51,7 +51,8 @@ final class Voter {
                 votes.remove(group);
             }
             if (!votes.containsKey(group) && votes.size() < OwnershipReport.ENTRIES_MAX) {
-                choose(now, group, Optional.ofNullable(candidacies.get(group)), mayElect)
+                chooseNodeToVoteFor(
+                                now, group, Optional.ofNullable(candidacies.get(group)), mayElect)
                         .ifPresent(node -> votes.put(group, node));
             }
             changed |= !Objects.equals(before, votes.get(group));
@@ -64,26 +65,29 @@ final class Voter {
      * request, so it must not elect that node while another one may run the group.
      */
     Optional<NodeName> reportedVote(Moment now, GroupName group) {
-        return vote(group)
-                .filter(node -> !isRequesting(now, node, group) || mayElect(now, node, group));
+        return currentVote(group)
+                .filter(
+                        node ->
+                                !isRequestingVotes(now, node, group)
+                                        || mayElectCandidate(now, node, group));
     }
 
-    private boolean isRequesting(Moment now, NodeName node, GroupName group) {
+    private boolean isRequestingVotes(Moment now, NodeName node, GroupName group) {
         return electorate
                 .findPeer(node)
                 .filter(it -> it.stance(now, group) == Stance.ASKING)
                 .isPresent();
     }
 
-    private boolean mayElect(Moment now, NodeName node, GroupName group) {
+    private boolean mayElectCandidate(Moment now, NodeName node, GroupName group) {
         return !electorate.memberChange().blocksStarts()
-                && mayChoose(now)
+                && isFreeOfEarlierVotes(now)
                 && !electorate.anyPeerMatches(
-                        it -> !it.name().equals(node) && it.stance(now, group).mayRun());
+                        it -> !it.name().equals(node) && it.stance(now, group).mayBeRunning());
     }
 
     /** The groups in haresources, plus any that a peer reports: its file may be newer. */
-    Set<GroupName> votedNames(Map<GroupName, Candidacy> candidacies) {
+    Set<GroupName> namesToVoteOn(Map<GroupName, Candidacy> candidacies) {
         Set<GroupName> names = new LinkedHashSet<>(candidacies.keySet());
         names.addAll(votes.keySet());
         for (PeerOwnershipState member : electorate.peers()) {
@@ -111,9 +115,9 @@ final class Voter {
      * Whether the votes of this node's previous generation have expired, or every peer has reported
      * to this generation or is gone.
      */
-    boolean mayChoose(Moment now) {
+    boolean isFreeOfEarlierVotes(Moment now) {
         boolean allAccountedFor =
-                !electorate.anyPeerMatches(each -> !each.isInContact() && !each.isGone(now));
+                !electorate.anyPeerMatches(each -> !each.hasTwoWayContact() && !each.isGone(now));
         // An earlier vote for a node that may still run the group binds until that node is off.
         boolean earlierVotesExpired =
                 now.hasReached(startedAt.plus(electorate.longestVoteTimeout()));
@@ -140,7 +144,7 @@ final class Voter {
      * An owner gets the vote even from a node that may not choose: while the owner has a majority,
      * no other node can have one.
      */
-    private Optional<NodeName> choose(
+    private Optional<NodeName> chooseNodeToVoteFor(
             Moment now, GroupName group, Optional<Candidacy> candidacy, boolean mayElect) {
         if (candidacy.filter(it -> it.stance().holdsVotes()).isEmpty()
                 && !electorate.isClaimedByPeer(now, group)) {
@@ -149,7 +153,7 @@ final class Voter {
         // The highest-priority node for each stance.
         Map<Stance, NodeName> firstByStance = new TreeMap<>();
         for (NodeName node :
-                candidacy.map(Candidacy::priority).orElseGet(electorate.policy()::nodes)) {
+                candidacy.map(Candidacy::ownersByPriority).orElseGet(electorate.policy()::nodes)) {
             firstByStance.putIfAbsent(effectiveStance(now, node, group, candidacy), node);
         }
         if (firstByStance.containsKey(Stance.OWNING) || !mayElect) {
@@ -185,6 +189,8 @@ final class Voter {
         Stance reported = member.stance(now, group);
         boolean requesting = reported == Stance.ASKING || reported == Stance.FOUND;
         boolean stillReportedOff = reported == Stance.ASKING && electorate.isReportedOff(now, node);
-        return stillReportedOff || (requesting && !member.isInContact()) ? Stance.IDLE : reported;
+        return stillReportedOff || (requesting && !member.hasTwoWayContact())
+                ? Stance.IDLE
+                : reported;
     }
 }

@@ -29,7 +29,10 @@ public final class Voting {
     private final Transmitter transmitter;
     private final VoteRenewal renewal = new VoteRenewal();
 
-    /** Derived by {@link #update}: the peer is silent, and this node may be the isolated one. */
+    /**
+     * Derived by {@link #updateConnectivityState}: the peer is silent, and this node may be the
+     * isolated one.
+     */
     private boolean tiebreakLost;
 
     public Voting(
@@ -56,17 +59,20 @@ public final class Voting {
     }
 
     /** Updates the state that depends on connectivity; called before the groups are evaluated. */
-    public void update(Moment now, Tiebreak tiebreak, Collection<ClaimState> claims) {
-        tiebreakLost = tiebreak.isUndecided(now);
+    public void updateConnectivityState(
+            Moment now, Tiebreak tiebreak, Collection<ClaimState> claims) {
+        tiebreakLost = tiebreak.mayThisNodeBeIsolated(now);
         StartupWait.shortenForMissingPeers(electorate.policy(), electorate, watchdog);
         dualOwnership.updateDeclaredDead(now, claims);
         if (electorate.majority().isRequired()) {
-            renewal.setExpiry(electorate.majority().recordQuorum(now), electorate.voteTimeout());
+            renewal.setExpiry(
+                    electorate.majority().updateQuorumExpiry(now), electorate.voteTimeout());
             return;
         }
         renewal.setExpiry(tiebreak.isolatedFrom(), electorate.voteTimeout());
         for (PeerOwnershipState member : electorate.peers()) {
-            member.updateAbstention(now, transmitter.generation(), tiebreak.reachesEnough(now));
+            member.updateAbstention(
+                    now, transmitter.generation(), tiebreak.reachesEnoughTiebreakers(now));
         }
     }
 
@@ -81,18 +87,19 @@ public final class Voting {
                                 peer.name(), peer.generation(), peer.lastHeartbeatSequence()));
             }
         }
-        Duration wait = Durations.longer(electorate.voteTimeout(), watchdog.advertisedWait());
+        Duration wait =
+                Durations.longer(electorate.voteTimeout(), watchdog.advertisedTakeoverWait());
         return new OwnershipReport(
-                        electorate.isWilling(),
+                        electorate.isWillingToOwnGroups(),
                         electorate.hasQuorum(now) && !tiebreakLost,
                         wait,
                         echoes,
                         entries)
                 .withConnectivity(
                         new Connectivity(
-                                renewal.isRetrying(now),
-                                dualOwnership.declaredDead(),
-                                relay.holders(now),
+                                renewal.isInRetryWindow(now),
+                                dualOwnership.peersDeclaredDead(),
+                                relay.holdersWithOtherConfig(now),
                                 relay.reportsToRelay()));
     }
 
@@ -100,7 +107,7 @@ public final class Voting {
         return electorate;
     }
 
-    public AdminRules admin() {
+    public AdminRules adminRules() {
         return admin;
     }
 
@@ -112,7 +119,7 @@ public final class Voting {
         return dualOwnership;
     }
 
-    public ReportRelay relay() {
+    public ReportRelay reportRelay() {
         return relay;
     }
 
@@ -120,7 +127,7 @@ public final class Voting {
         return watchdog;
     }
 
-    public VoteRenewal renewal() {
+    public VoteRenewal voteRenewal() {
         return renewal;
     }
 }

@@ -20,17 +20,18 @@ public interface WatchdogGuard {
      * vote is missing. A restarted daemon may not vote until it has waited for every absent peer,
      * and meanwhile keeps the group if the others still vote for it.
      */
-    boolean awaitsOwnVote(Moment now, Moment foundAt, Electorate electorate, ClaimState claim);
+    boolean mayKeepWithoutOwnVote(
+            Moment now, Moment foundAt, Electorate electorate, ClaimState claim);
 
     /** Whether the given peer, or this node if none is given, reports an unarmed watchdog. */
     boolean lacksWatchdog(Optional<PeerOwnershipState> member);
 
     /** Whether only an operator can confirm that this silent peer runs nothing. */
-    boolean awaitsOperator(PeerOwnershipState member);
+    boolean needsManualFenceConfirm(PeerOwnershipState member);
 
     /** How long voters must keep their votes for this node when it falls silent. */
-    Duration advertisedWait();
+    Duration advertisedTakeoverWait();
 
     /** The wait for a peer that has sent no heartbeat: it may still rely on a forgotten vote. */
-    Duration initialWait();
+    Duration initialTakeoverWait();
 }

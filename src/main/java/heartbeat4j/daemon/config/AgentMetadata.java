@@ -32,13 +32,13 @@ public final class AgentMetadata {
     private AgentMetadata() {}
 
     /** Runs the agent with these arguments; empty if it does not print valid metadata. */
-    static Optional<AgentInterface> read(String agent, List<String> arguments) {
+    static Optional<AgentInterface> queryAgent(String agent, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(agent));
         command.addAll(arguments);
         try {
             Path output = Files.createTempFile("heartbeat-metadata", ".xml");
             try {
-                return run(command, output) ? readFile(output) : Optional.empty();
+                return runWithOutputToFile(command, output) ? readFile(output) : Optional.empty();
             } finally {
                 Files.delete(output);
             }
@@ -60,11 +60,11 @@ public final class AgentMetadata {
     }
 
     /** Runs a fence agent with this input, and returns its output if it fails. */
-    static Optional<String> failureOutput(String agent, String input) {
+    static Optional<String> runForFailureOutput(String agent, String input) {
         try {
             Path output = Files.createTempFile("heartbeat-validation", ".txt");
             try (InputStream text = Files.newInputStream(output)) {
-                return fails(agent, input, output)
+                return runAndDetectFailure(agent, input, output)
                         ? Optional.of(new String(text.readNBytes(OUTPUT_BYTES_MAX), ISO_8859_1))
                         : Optional.empty();
             } finally {
@@ -78,7 +78,7 @@ public final class AgentMetadata {
         }
     }
 
-    private static boolean fails(String agent, String input, Path output)
+    private static boolean runAndDetectFailure(String agent, String input, Path output)
             throws IOException, InterruptedException {
         Process process =
                 new ProcessBuilder(agent)
@@ -97,7 +97,7 @@ public final class AgentMetadata {
         }
     }
 
-    private static boolean run(List<String> command, Path output)
+    private static boolean runWithOutputToFile(List<String> command, Path output)
             throws IOException, InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(command)
@@ -137,14 +137,14 @@ public final class AgentMetadata {
                 unfencing |=
                         actions.getLast().equals("on")
                                 && attribute(reader, "automatic").matches("1|true");
-            } else if (!parameters.isEmpty() && waivesRequirement(reader)) {
+            } else if (!parameters.isEmpty() && makesParameterOptional(reader)) {
                 parameters.add(new Parameter(parameters.removeLast().name(), false));
             }
         }
         return new AgentInterface(parameters, actions, formerNames, unfencing);
     }
 
-    private static boolean waivesRequirement(XMLStreamReader reader) {
+    private static boolean makesParameterOptional(XMLStreamReader reader) {
         return reader.getLocalName().equals("deprecated")
                 || (reader.getLocalName().equals("content")
                         && !attribute(reader, "default").isEmpty());

@@ -51,8 +51,8 @@ public final class ConfigMapper {
                 PlacementFactory.STANDARD);
     }
 
-    public static List<RespawnedPrograms.Line> programs(Configuration configuration) {
-        return configuration.programs().stream()
+    public static List<RespawnedPrograms.Line> respawnLines(Configuration configuration) {
+        return configuration.respawnedPrograms().stream()
                 .map(c -> new RespawnedPrograms.Line(c.user(), c.command(), c.failfast()))
                 .toList();
     }
@@ -65,7 +65,7 @@ public final class ConfigMapper {
     static Keyring keyring(AuthKeys keys) {
         List<Key> all = new ArrayList<>();
         for (AuthKeys.Key key : keys.keys()) {
-            Method method = Method.parse(key.method().word()).orElseThrow();
+            Method method = Method.parse(key.method().keyword()).orElseThrow();
             all.add(Key.of(key.number(), method, key.bytes()));
         }
         return Keyring.of(keys.signingKeyNumber(), all);
@@ -85,26 +85,26 @@ public final class ConfigMapper {
                 wire.traditional());
     }
 
-    public static List<Medium> media(Configuration configuration) {
-        return configuration.media().stream().flatMap(m -> medium(m).stream()).toList();
+    public static List<Medium> udpMedia(Configuration configuration) {
+        return configuration.media().stream().flatMap(m -> toUdpMedium(m).stream()).toList();
     }
 
-    public static List<PingTarget> pings(Configuration configuration) {
+    public static List<PingTarget> pingTargets(Configuration configuration) {
         List<PingTarget> targets = new ArrayList<>();
         configuration.media().stream()
-                .flatMap(medium -> ping(medium).stream())
+                .flatMap(medium -> toPingTarget(medium).stream())
                 .filter(p -> configuration.pings().find(NodeName.of(p.name())).isPresent())
                 .forEach(targets::add);
         if (configuration.nodes().size() == 2) {
             configuration.tiebreaker().addresses().stream()
                     .filter(address -> configuration.pings().find(address).isEmpty())
-                    .map(ConfigMapper::tiebreaker)
+                    .map(ConfigMapper::tiebreakerPingTarget)
                     .forEach(targets::add);
         }
         return targets;
     }
 
-    private static PingTarget tiebreaker(NodeName address) {
+    private static PingTarget tiebreakerPingTarget(NodeName address) {
         boolean v6 = address.text().contains(":");
         return new PingTarget(
                 address.text(),
@@ -112,7 +112,7 @@ public final class ConfigMapper {
                 v6 ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET);
     }
 
-    private static Optional<PingTarget> ping(MediumConfig medium) {
+    private static Optional<PingTarget> toPingTarget(MediumConfig medium) {
         return switch (medium) {
             case MediumConfig.Ping m ->
                     Optional.of(
@@ -134,7 +134,7 @@ public final class ConfigMapper {
         };
     }
 
-    private static Optional<Medium> medium(MediumConfig medium) {
+    private static Optional<Medium> toUdpMedium(MediumConfig medium) {
         return switch (medium) {
             case MediumConfig.Bcast m ->
                     Optional.of(new Medium.Bcast(m.networkInterface(), m.port()));

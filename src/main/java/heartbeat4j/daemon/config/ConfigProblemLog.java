@@ -23,7 +23,8 @@ public final class ConfigProblemLog {
     }
 
     public static void log(List<Problem> problems, boolean withHeartbeat3Note) {
-        Heartbeat3Notes.fold(problems, withHeartbeat3Note).forEach(problem -> log(problem));
+        Heartbeat3Notes.mergeOrRemove(problems, withHeartbeat3Note)
+                .forEach(problem -> log(problem));
     }
 
     private static void log(Problem problem) {

@@ -26,16 +26,16 @@ public final class ConfigReader {
      * @param node the node name to validate as; empty for this host's name
      */
     public static ConfigResult read(Path directory, Optional<String> node) {
-        return check(directory, new LocalHostFacts(directory, node));
+        return readAndValidate(directory, new LocalHostFacts(directory, node));
     }
 
     /** As {@link #read}, and runs agents for their metadata, which is too slow for a daemon. */
-    public static ConfigResult readWithAgents(Path directory, Optional<String> node) {
-        return check(directory, new LocalHostFacts(directory, node, true));
+    public static ConfigResult readWithAgentMetadata(Path directory, Optional<String> node) {
+        return readAndValidate(directory, new LocalHostFacts(directory, node, true));
     }
 
     /** The first error for which a daemon that runs with this policy refuses to load the files. */
-    public static Optional<Problem> reloadError(
+    public static Optional<Problem> findReloadError(
             Path directory, ConfigResult files, Policy running) {
         return switch (files) {
             case ConfigResult.Rejected(List<Problem> problems) ->
@@ -49,7 +49,7 @@ public final class ConfigReader {
         };
     }
 
-    private static ConfigResult check(Path directory, LocalHostFacts host) {
+    private static ConfigResult readAndValidate(Path directory, LocalHostFacts host) {
         ConfigFiles files =
                 new ConfigFiles(
                         readText(directory.resolve(ConfigFiles.HA_CF)),

@@ -63,7 +63,8 @@ public final class DirectorFiles {
 
         /** Whether the file was skipped, because the calling user may not read it. */
         public boolean isUnreadable() {
-            return problems.contains(ReadableConfig.warning(file.getFileName().toString()));
+            return problems.contains(
+                    ReadableConfig.unreadableFileWarning(file.getFileName().toString()));
         }
     }
 
@@ -72,7 +73,7 @@ public final class DirectorFiles {
      *
      * @param live whether these are this host's active files, so that its firewall is checked too
      */
-    public static List<Verdict> read(Path directory, ConfigResult checked, boolean live) {
+    public static List<Verdict> validateAll(Path directory, ConfigResult checked, boolean live) {
         boolean installed =
                 new LocalHostFacts(directory, Optional.empty())
                         .resourceScriptPath("ldirectord")
@@ -112,14 +113,14 @@ public final class DirectorFiles {
     }
 
     /** Parses the file; blocks on DNS if it contains host names. */
-    public static DirectorFile.Read read(Path file, ServiceCache cache) throws IOException {
+    public static DirectorFile.Read parse(Path file, ServiceCache cache) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX) {
                 throw new IOException("it has more than " + BYTES_MAX + " bytes");
             }
             String text = ConfigFiles.decode(bytes);
-            return DirectorFileParser.read(
+            return DirectorFileParser.parse(
                     PlainText.normalize(text), new LocalHostResolver(), cache);
         }
     }
@@ -131,12 +132,12 @@ public final class DirectorFiles {
         String name = file.getFileName().toString();
         DirectorFile.Read read;
         try {
-            read = read(file, new ServiceCache());
+            read = parse(file, new ServiceCache());
         } catch (IOException e) {
             Problem problem =
-                    LocalHostFacts.needsRoot(file.toString())
-                            ? ReadableConfig.warning(name)
-                            : readFailure(name, e);
+                    LocalHostFacts.needsRootToRead(file.toString())
+                            ? ReadableConfig.unreadableFileWarning(name)
+                            : readFailureProblem(name, e);
             return new Verdict(file, used, false, List.of(problem), List.of());
         }
         List<Problem> findings = new ArrayList<>(read.problems());
@@ -164,19 +165,20 @@ public final class DirectorFiles {
                                 "nft is not installed, so the load balancer cannot forward"
                                         + " connections; install nftables"));
             }
-            description = valid ? visible(DirectorExplanation.of(directorFile)) : description;
+            description =
+                    valid ? printableLines(DirectorExplanation.of(directorFile)) : description;
         }
         List<Problem> problems =
                 Stream.concat(
                                 findings.stream()
-                                        .map(finding -> problem(name, finding))
+                                        .map(finding -> printableProblem(name, finding))
                                         .sorted(ORDER),
                                 firewall.stream())
                         .toList();
         return new Verdict(file, used, valid, problems, description);
     }
 
-    private static Problem readFailure(String name, IOException failure) {
+    private static Problem readFailureProblem(String name, IOException failure) {
         return failure instanceof NoSuchFileException
                 ? new Problem(
                         name,
@@ -195,11 +197,11 @@ public final class DirectorFiles {
                 .toList();
     }
 
-    private static List<String> visible(List<String> lines) {
+    private static List<String> printableLines(List<String> lines) {
         return lines.stream().map(ConfigText::printable).toList();
     }
 
-    private static Problem problem(String file, Problem finding) {
+    private static Problem printableProblem(String file, Problem finding) {
         return new Problem(
                 file, finding.line(), finding.severity(), ConfigText.printable(finding.text()));
     }

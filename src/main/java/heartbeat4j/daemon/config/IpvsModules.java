@@ -26,9 +26,9 @@ final class IpvsModules {
             Path kernel = root.resolve("proc/sys/kernel");
             Path modules =
                     root.resolve("lib/modules").resolve(readSysctl(kernel.resolve("osrelease")));
-            return isListed(modules.resolve("modules.builtin"), module)
+            return isListedInIndex(modules.resolve("modules.builtin"), module)
                     || (readSysctl(kernel.resolve("modules_disabled")).equals("0")
-                            && isListed(modules.resolve("modules.dep"), module));
+                            && isListedInIndex(modules.resolve("modules.dep"), module));
         } catch (IOException | UncheckedIOException _) {
             // Containers and monolithic kernels have no index; the kernel decides on first use.
             return running;
@@ -41,7 +41,7 @@ final class IpvsModules {
         }
     }
 
-    private static boolean isListed(Path index, String module) throws IOException {
+    private static boolean isListedInIndex(Path index, String module) throws IOException {
         String file = "/" + module + ".ko";
         try (Stream<String> lines = Files.lines(index, StandardCharsets.ISO_8859_1)) {
             return lines.anyMatch(line -> line.contains(file));

@@ -19,13 +19,15 @@ final class LocalAddresses {
     /** Empty if the netlink query fails. */
     static List<HostAddress> read() {
         try (Netlink netlink = Netlink.open()) {
-            return of(valuesOf(netlink.interfaces()), valuesOf(netlink.addresses()));
+            return of(
+                    valuesOrEmpty(netlink.listInterfaces()),
+                    valuesOrEmpty(netlink.listAddresses()));
         } catch (IOException _) {
             return List.of();
         }
     }
 
-    private static <T> List<T> valuesOf(NetlinkAnswer<List<T>> answer) {
+    private static <T> List<T> valuesOrEmpty(NetlinkAnswer<List<T>> answer) {
         return switch (answer) {
             case NetlinkAnswer.Success<List<T>>(List<T> list) -> list;
             case NetlinkAnswer.Refused<List<T>> _ -> List.of();
@@ -38,17 +40,17 @@ final class LocalAddresses {
         Map<String, InterfaceAddress> firsts = new HashMap<>();
         for (InterfaceAddress address : addresses) {
             if (address.isIpv4()) {
-                firsts.putIfAbsent(family(address), address);
+                firsts.putIfAbsent(interfaceFamilyKey(address), address);
             } else if (address.scope() == 0) {
                 // The kernel lists the newest IPv6 address first.
-                firsts.put(family(address), address);
+                firsts.put(interfaceFamilyKey(address), address);
             }
         }
         List<HostAddress> all = new ArrayList<>();
         for (InterfaceAddress address : addresses) {
             InterfaceState state = byIndex.get(address.index());
             if (state != null) {
-                boolean first = address.equals(firsts.get(family(address)));
+                boolean first = address.equals(firsts.get(interfaceFamilyKey(address)));
                 all.add(
                         new HostAddress(
                                 state.name(),
@@ -61,7 +63,7 @@ final class LocalAddresses {
         return all;
     }
 
-    private static String family(InterfaceAddress address) {
+    private static String interfaceFamilyKey(InterfaceAddress address) {
         return address.index() + (address.isIpv4() ? " 4" : " 6");
     }
 }

@@ -62,16 +62,17 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public String nodeName() {
-        return nodeName.orElseGet(this::ownName);
+        return nodeName.orElseGet(this::localNodeName);
     }
 
     @Override
-    public boolean isNamedNode() {
-        return nodeName().equalsIgnoreCase(ownName());
+    public boolean isValidatingOwnNode() {
+        return nodeName().equalsIgnoreCase(localNodeName());
     }
 
-    private String ownName() {
-        return HostFacts.nodeName(HostName.read(), read(directory.resolve("nodeinfo")));
+    private String localNodeName() {
+        return HostFacts.nodeName(
+                HostName.read(), readFileIfReadable(directory.resolve("nodeinfo")));
     }
 
     @Override
@@ -87,7 +88,7 @@ public final class LocalHostFacts implements HostFacts {
 
     private static NetworkInterface toNetworkInterface(
             InterfaceState interfaceState, NetworkSnapshot network) {
-        int index = interfaceState.ipInterface(network.interfaces()).index();
+        int index = interfaceState.topmostMasterOrSelf(network.interfaces()).index();
         List<NetworkInterface.V4> v4 = new ArrayList<>();
         List<Inet6Address> v6 = new ArrayList<>();
         for (InterfaceAddress own : network.addresses()) {
@@ -107,15 +108,15 @@ public final class LocalHostFacts implements HostFacts {
     }
 
     @Override
-    public Optional<Inet4Address> resolve(String host) {
-        return NameResolver.find(host, Inet4Address.class::isInstance)
+    public Optional<Inet4Address> resolveHostName(String host) {
+        return NameResolver.resolveWithTimeout(host, Inet4Address.class::isInstance)
                 .map(Inet4Address.class::cast);
     }
 
     @Override
     public boolean userExists(String name) {
         try {
-            return principals().lookupPrincipalByName(name) != null;
+            return principalLookupService().lookupPrincipalByName(name) != null;
         } catch (IOException _) {
             return false;
         }
@@ -124,13 +125,13 @@ public final class LocalHostFacts implements HostFacts {
     @Override
     public boolean groupExists(String name) {
         try {
-            return principals().lookupPrincipalByGroupName(name) != null;
+            return principalLookupService().lookupPrincipalByGroupName(name) != null;
         } catch (IOException _) {
             return false;
         }
     }
 
-    private UserPrincipalLookupService principals() {
+    private UserPrincipalLookupService principalLookupService() {
         return directory.getFileSystem().getUserPrincipalLookupService();
     }
 
@@ -143,7 +144,7 @@ public final class LocalHostFacts implements HostFacts {
             return FileKind.MISSING;
         }
         if (!Files.exists(path)) {
-            return isHidden(name) ? FileKind.EXECUTABLE : FileKind.MISSING;
+            return isPathInaccessible(name) ? FileKind.EXECUTABLE : FileKind.MISSING;
         }
         if (Files.isDirectory(path)) {
             return FileKind.DIRECTORY;
@@ -156,20 +157,20 @@ public final class LocalHostFacts implements HostFacts {
 
     /** Never for the daemon, which must be able to read its files whichever user it runs as. */
     @Override
-    public boolean isHidden(String name) {
-        if (runsAgents && needsRoot(name)) {
+    public boolean isPathInaccessible(String name) {
+        if (runsAgents && needsRootToRead(name)) {
             hidden.add(name);
         }
         return hidden.contains(name);
     }
 
     /** The paths that validation had to skip so far. */
-    List<String> hiddenPaths() {
+    List<String> unreadablePaths() {
         return List.copyOf(hidden);
     }
 
     /** Whether this process does not run as root and has no permission to read the file. */
-    static boolean needsRoot(String name) {
+    static boolean needsRootToRead(String name) {
         try {
             Path path = Path.of(name);
             path.getFileSystem().provider().checkAccess(path, AccessMode.READ);
@@ -182,7 +183,7 @@ public final class LocalHostFacts implements HostFacts {
     }
 
     @Override
-    public Optional<Entry> entry(String name) {
+    public Optional<Entry> directoryEntry(String name) {
         try {
             return entry(Path.of(name), LinkOption.NOFOLLOW_LINKS);
         } catch (java.nio.file.InvalidPathException _) {
@@ -228,7 +229,7 @@ public final class LocalHostFacts implements HostFacts {
         try {
             long device = ((Number) Files.getAttribute(path, "unix:rdev")).longValue();
             String major = "" + (device >>> 8 & 0xfff);
-            return read(Path.of("/proc/tty/drivers"))
+            return readFileIfReadable(Path.of("/proc/tty/drivers"))
                     .orElse("")
                     .lines()
                     .map(line -> line.strip().split("\\s+"))
@@ -252,46 +253,50 @@ public final class LocalHostFacts implements HostFacts {
                 .map(scripts -> scripts + "/" + name)
                 .filter(path -> fileKind(path) == FileKind.EXECUTABLE)
                 .findFirst()
-                .map(path -> AddressScripts.installed().substitute(Path.of(path)).toString());
+                .map(
+                        path ->
+                                AddressScripts.installed()
+                                        .bundledIfSuperseded(Path.of(path))
+                                        .toString());
     }
 
     @Override
-    public Optional<String> resourceScript(String name) {
+    public Optional<String> readResourceScript(String name) {
         return resourceScriptPath(name).flatMap(this::readText);
     }
 
     @Override
-    public Optional<AgentInterface> agentInterface(String agent, List<String> arguments) {
+    public Optional<AgentInterface> queryAgentMetadata(String agent, List<String> arguments) {
         return runsAgents
-                ? metadata.computeIfAbsent(agent, _ -> AgentMetadata.read(agent, arguments))
+                ? metadata.computeIfAbsent(agent, _ -> AgentMetadata.queryAgent(agent, arguments))
                 : Optional.empty();
     }
 
     @Override
-    public Optional<String> agentFailure(String agent, String input) {
-        return runsAgents ? AgentMetadata.failureOutput(agent, input) : Optional.empty();
+    public Optional<String> runAgentForError(String agent, String input) {
+        return runsAgents ? AgentMetadata.runForFailureOutput(agent, input) : Optional.empty();
     }
 
     @Override
     public OptionalInt servicePort(String service) {
-        return udpServices(service)
+        return udpServiceEntries(service)
                 .filter(line -> Arrays.asList(line).indexOf(service) >= 0)
                 .filter(line -> !line[1].equals(service))
-                .mapToInt(LocalHostFacts::port)
+                .mapToInt(LocalHostFacts::parseServicePort)
                 .findFirst();
     }
 
     @Override
-    public Optional<String> serviceOf(int port) {
-        return udpServices(port + "/udp")
-                .filter(line -> port(line) == port)
+    public Optional<String> serviceOnPort(int port) {
+        return udpServiceEntries(port + "/udp")
+                .filter(line -> parseServicePort(line) == port)
                 .map(line -> line[0])
                 .findFirst();
     }
 
     /** The lines of /etc/services that contain the text, split into name, port/udp and aliases. */
-    private static Stream<String[]> udpServices(String text) {
-        return read(Path.of("/etc/services"))
+    private static Stream<String[]> udpServiceEntries(String text) {
+        return readFileIfReadable(Path.of("/etc/services"))
                 .orElse("")
                 .lines()
                 .filter(line -> line.contains(text))
@@ -299,22 +304,22 @@ public final class LocalHostFacts implements HostFacts {
                 .filter(line -> line.length > 1 && line[1].matches("\\d{1,5}/udp"));
     }
 
-    private static int port(String[] line) {
+    private static int parseServicePort(String[] line) {
         return Integer.parseInt(line[1].substring(0, line[1].indexOf('/')));
     }
 
     @Override
-    public Optional<Entry> authkeys() {
+    public Optional<Entry> authkeysEntry() {
         return entry(directory.resolve("authkeys"));
     }
 
     @Override
-    public Optional<List<String>> unitStarters(String unit) {
+    public Optional<List<String>> activatingUnits(String unit) {
         return runsAgents ? UnitStarters.query(unit) : Optional.empty();
     }
 
     @Override
-    public String directory() {
+    public String configDirectory() {
         return directory.toAbsolutePath().normalize().toString();
     }
 
@@ -325,7 +330,7 @@ public final class LocalHostFacts implements HostFacts {
 
     /** With an explicit node name, the capabilities of this process are irrelevant. */
     @Override
-    public boolean lacks(Capability capability) {
+    public boolean lacksCapability(Capability capability) {
         return nodeName.isEmpty() && ProcessCapabilities.ofThisProcess().lacksAsRoot(capability);
     }
 
@@ -335,12 +340,12 @@ public final class LocalHostFacts implements HostFacts {
     }
 
     @Override
-    public List<InetAddress> unroutable(List<InetAddress> addresses) {
-        if (addresses.isEmpty() || !isNamedNode()) {
+    public List<InetAddress> unroutableAddresses(List<InetAddress> addresses) {
+        if (addresses.isEmpty() || !isValidatingOwnNode()) {
             return List.of();
         }
         try (Netlink netlink = Netlink.open()) {
-            var routes = netlink.routes(addresses).orThrow();
+            var routes = netlink.listRoutesTo(addresses).orThrow();
             return addresses.stream()
                     .filter(address -> routes.stream().noneMatch(route -> route.covers(address)))
                     .toList();
@@ -360,10 +365,10 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public Optional<String> readText(String path) {
-        return read(Path.of(path));
+        return readFileIfReadable(Path.of(path));
     }
 
-    private static Optional<String> read(Path path) {
+    private static Optional<String> readFileIfReadable(Path path) {
         try {
             return Optional.of(Files.readString(path, StandardCharsets.ISO_8859_1));
         } catch (IOException _) {

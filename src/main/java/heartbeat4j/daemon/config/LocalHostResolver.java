@@ -17,17 +17,18 @@ import java.util.OptionalInt;
 /** Resolves host and port names on this host for the ldirectord.cf parser. */
 final class LocalHostResolver implements HostResolver {
     @Override
-    public String name() {
+    public String localHostName() {
         return HostName.read();
     }
 
     @Override
     public Optional<InetAddress> resolve(String host, boolean v6) {
-        return NameResolver.find(host, address -> address instanceof Inet6Address == v6);
+        return NameResolver.resolveWithTimeout(
+                host, address -> address instanceof Inet6Address == v6);
     }
 
     @Override
-    public OptionalInt port(String service, String protocol) {
+    public OptionalInt resolveServicePort(String service, String protocol) {
         try {
             return Files.readString(Path.of("/etc/services"), StandardCharsets.ISO_8859_1)
                     .lines()

@@ -18,7 +18,7 @@ final class NameResolver {
     private NameResolver() {}
 
     /** The host's first address that matches {@code kind}; empty on failure or timeout. */
-    static Optional<InetAddress> find(String host, Predicate<InetAddress> kind) {
+    static Optional<InetAddress> resolveWithTimeout(String host, Predicate<InetAddress> kind) {
         CompletableFuture<Optional<InetAddress>> answer = new CompletableFuture<>();
         Thread.ofPlatform().daemon().start(() -> answer.complete(lookUp(host, kind)));
         try {

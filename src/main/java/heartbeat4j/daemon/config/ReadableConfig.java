@@ -23,7 +23,7 @@ public record ReadableConfig(
     private static final String PLACEHOLDER_KEYS =
             "auth 1\n1 sha1 placeholder-for-unreadable-keys\n";
 
-    /** Validates like {@link ConfigReader#readWithAgents}. */
+    /** Validates like {@link ConfigReader#readWithAgentMetadata}. */
     public static ReadableConfig read(Path directory, Optional<String> node) {
         LocalHostFacts host = new LocalHostFacts(directory, node, true);
         Path haCf = directory.resolve(ConfigFiles.HA_CF);
@@ -31,11 +31,11 @@ public record ReadableConfig(
         Path haresources = directory.resolve(ConfigFiles.HARESOURCES);
         List<Path> hidden =
                 Stream.of(haCf, authkeys, haresources)
-                        .filter(file -> host.isHidden(file.toString()))
+                        .filter(file -> host.isPathInaccessible(file.toString()))
                         .toList();
         boolean keysKnown = !hidden.contains(authkeys);
         if (hidden.contains(haCf) || hidden.contains(haresources)) {
-            return new ReadableConfig(Optional.empty(), host.hiddenPaths(), keysKnown);
+            return new ReadableConfig(Optional.empty(), host.unreadablePaths(), keysKnown);
         }
         Optional<String> keys =
                 keysKnown ? ConfigReader.readText(authkeys) : Optional.of(PLACEHOLDER_KEYS);
@@ -45,15 +45,15 @@ public record ReadableConfig(
                                 keys,
                                 ConfigReader.readText(haresources))
                         .check(host);
-        return new ReadableConfig(Optional.of(result), host.hiddenPaths(), keysKnown);
+        return new ReadableConfig(Optional.of(result), host.unreadablePaths(), keysKnown);
     }
 
     /** One warning for each unreadable path. */
-    public List<Problem> warnings() {
-        return unreadable.stream().map(ReadableConfig::warning).toList();
+    public List<Problem> unreadableFileWarnings() {
+        return unreadable.stream().map(ReadableConfig::unreadableFileWarning).toList();
     }
 
-    static Problem warning(String file) {
+    static Problem unreadableFileWarning(String file) {
         return new Problem(
                 ConfigText.printable(file),
                 0,

@@ -35,7 +35,7 @@ final class UnitStarters {
                 String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);
                 // In a chroot, systemctl succeeds without printing even an empty line.
                 return process.waitFor() == 0 && !text.isEmpty()
-                        ? Optional.of(names(text))
+                        ? Optional.of(parseUnitNames(text))
                         : Optional.empty();
             }
         } catch (IOException _) {
@@ -47,7 +47,7 @@ final class UnitStarters {
     }
 
     /** systemctl quotes a name that contains a backslash. */
-    private static List<String> names(String text) {
+    private static List<String> parseUnitNames(String text) {
         return text.replace("\"", "")
                 .replace("\\\\", "\\")
                 .replace(' ', '\n')

@@ -32,10 +32,10 @@ public final class WriteProbe {
                 configuration.daemon().generationFrom() != Configuration.Source.TIME;
         Optional<String> state =
                 storesGeneration
-                        ? probe(paths.state()).or(() -> unusableFile(paths))
+                        ? probeDirectory(paths.state()).or(() -> unusableFileReason(paths))
                         : Optional.empty();
-        return state.or(() -> probe(paths.controlSocket().toAbsolutePath().getParent()))
-                .or(() -> probe(paths.pidFile().toAbsolutePath().getParent()));
+        return state.or(() -> probeDirectory(paths.controlSocket().toAbsolutePath().getParent()))
+                .or(() -> probeDirectory(paths.pidFile().toAbsolutePath().getParent()));
     }
 
     /**
@@ -57,16 +57,17 @@ public final class WriteProbe {
                             file, StandardOpenOption.CREATE, StandardOpenOption.DELETE_ON_CLOSE)) {
                 out.write(0);
             } catch (IOException e) {
-                return Optional.of("cannot write to %s: %s".formatted(state, DurableFile.cause(e)));
+                return Optional.of(
+                        "cannot write to %s: %s".formatted(state, DurableFile.describeCause(e)));
             }
         }
         // Some file systems report no size at all.
         return disk.getTotalSpace() > 0 && disk.getFreeSpace() < PROBE_BYTES
                 ? Optional.of("less than %d KiB is free in %s".formatted(PROBE_BYTES / 1024, state))
-                : unusableFile(paths);
+                : unusableFileReason(paths);
     }
 
-    private static synchronized Optional<String> probe(Path directory) {
+    private static synchronized Optional<String> probeDirectory(Path directory) {
         if (!Files.isDirectory(directory)) {
             return Files.exists(directory)
                     ? Optional.of(directory + " is not a directory; remove it")
@@ -84,7 +85,7 @@ public final class WriteProbe {
         }
     }
 
-    private static Optional<String> unusableFile(RuntimePaths paths) {
+    private static Optional<String> unusableFileReason(RuntimePaths paths) {
         Path generation = paths.state().resolve("hb_generation");
         // If the directory is writable, only the immutable attribute or a mount protects the file.
         if (Files.isWritable(paths.state())

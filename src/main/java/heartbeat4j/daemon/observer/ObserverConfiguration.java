@@ -27,7 +27,7 @@ record ObserverConfiguration(ConfigResult checked, boolean nonMember) {
     static ObserverConfiguration read(Path directory) {
         ConfigResult own = ConfigReader.read(directory, Optional.empty());
         if (own instanceof ConfigResult.Rejected) {
-            Optional<String> node = firstNode(directory);
+            Optional<String> node = readFirstNodeName(directory);
             if (node.isPresent()
                     && ConfigReader.read(directory, node)
                             instanceof ConfigResult.Accepted accepted) {
@@ -37,7 +37,7 @@ record ObserverConfiguration(ConfigResult checked, boolean nonMember) {
         return new ObserverConfiguration(own, false);
     }
 
-    private static Optional<String> firstNode(Path directory) {
+    private static Optional<String> readFirstNodeName(Path directory) {
         try {
             byte[] bytes = Files.readAllBytes(directory.resolve(ConfigFiles.HA_CF));
             Matcher line = NODE.matcher(ConfigFiles.decode(bytes));
@@ -49,6 +49,7 @@ record ObserverConfiguration(ConfigResult checked, boolean nonMember) {
 
     /** Whether all links are unicast, whose packets never reach a host outside the cluster. */
     static boolean hasOnlyUnicast(Configuration configuration) {
-        return ConfigMapper.media(configuration).stream().allMatch(Medium.Ucast.class::isInstance);
+        return ConfigMapper.udpMedia(configuration).stream()
+                .allMatch(Medium.Ucast.class::isInstance);
     }
 }

@@ -39,7 +39,7 @@ final class ObserverControlHandler implements ControlHandler {
     @Override
     public void handle(ControlRequest request, Consumer<ControlAnswer> reply) {
         switch (request) {
-            case ControlRequest.Status _ -> loop.post(engine -> reply.accept(status(engine)));
+            case ControlRequest.Status _ -> loop.post(engine -> reply.accept(statusAnswer(engine)));
             case ControlRequest.Stop _ ->
                     loop.post(
                             engine -> {
@@ -71,7 +71,7 @@ final class ObserverControlHandler implements ControlHandler {
         }
     }
 
-    private ControlAnswer status(ObserverEngine engine) {
+    private ControlAnswer statusAnswer(ObserverEngine engine) {
         Moment now = BootClock.now();
         StatusDocument.DaemonState daemonState =
                 new StatusDocument.DaemonState(

@@ -72,34 +72,34 @@ public final class ObserverDaemon implements TapListener {
 
     private int observe() throws StartRefusal, InterruptedException {
         ObserverConfiguration files = ObserverConfiguration.read(options.paths().configuration());
-        Configuration configuration = requireValid(files);
+        Configuration configuration = requireValidConfiguration(files);
         process.claimPidFile(
                 options.paths().observerPidFile(),
                 "an observer is already running",
                 "heartbeat --observe -k");
-        process.logTo(LogSetup.forObserver(options, configuration));
+        process.replaceJournal(LogSetup.openObserverJournal(options, configuration));
         log(
                 INFO,
                 "heartbeat %s is observing the cluster of %s passively"
                         .formatted(Version.text(), configuration.nodes()));
-        warnOfLimits(configuration, files.nonMember());
+        warnIfObservationIsLimited(configuration, files.nonMember());
         TapSet taps =
                 new TapSet(
-                        ConfigMapper.media(configuration),
+                        ConfigMapper.udpMedia(configuration),
                         new LinkDevices(_ -> false),
                         ObserverDaemon::openTap,
                         this,
                         () -> BootClock.now().nanos());
-        process.closeAtEnd(taps);
-        start(taps);
+        process.closeOnExit(taps);
+        startTaps(taps);
         Path directory = options.paths().configuration();
         String host = new LocalHostFacts(directory, Optional.empty()).nodeName();
-        process.require(
+        process.requireOpenAndRegister(
                 ControlServer.open(
                         options.paths().observerSocket(),
                         new ObserverControlHandler(loop, configuration, counters, host),
                         client -> PeerCredentials.of(client).uid()));
-        listenToSignals();
+        installSignalHandlers();
         process.reportReady();
         EngineConfig engineConfig =
                 ConfigMapper.engineConfig(configuration, NodeUuid.UNKNOWN, true);
@@ -112,7 +112,8 @@ public final class ObserverDaemon implements TapListener {
         return 0;
     }
 
-    private Configuration requireValid(ObserverConfiguration files) throws StartRefusal {
+    private Configuration requireValidConfiguration(ObserverConfiguration files)
+            throws StartRefusal {
         ConfigProblemLog.log(files.checked().problems(), true);
         return switch (files.checked()) {
             case ConfigResult.Rejected(List<Problem> _) ->
@@ -134,7 +135,7 @@ public final class ObserverDaemon implements TapListener {
     }
 
     /** Warns of configurations that limit what can be observed. */
-    private void warnOfLimits(Configuration configuration, boolean nonMember) {
+    private void warnIfObservationIsLimited(Configuration configuration, boolean nonMember) {
         if (nonMember && ObserverConfiguration.hasOnlyUnicast(configuration)) {
             log(
                     WARN,
@@ -149,7 +150,7 @@ public final class ObserverDaemon implements TapListener {
         }
     }
 
-    private void start(TapSet taps) throws StartRefusal {
+    private void startTaps(TapSet taps) throws StartRefusal {
         for (String reason : taps.start()) {
             if (reason.contains("CAP_NET_RAW")) {
                 throw new StartRefusal(Daemon.EXIT_FAILED, ERROR, reason);
@@ -172,9 +173,9 @@ public final class ObserverDaemon implements TapListener {
         };
     }
 
-    private void listenToSignals() {
+    private void installSignalHandlers() {
         for (Signals.Name name : List.of(Signals.Name.TERM, Signals.Name.INT)) {
-            process.handleSignal(name, () -> loop.post(ObserverEngine::end));
+            process.installSignalHandler(name, () -> loop.post(ObserverEngine::end));
         }
     }
 
@@ -188,7 +189,7 @@ public final class ObserverDaemon implements TapListener {
     public void onPacket(Datagram packet) {
         LinkName link = new LinkName(packet.link());
         boolean queued =
-                loop.offer(
+                loop.offerPacket(
                         packet.sender(),
                         packet.bytes().length,
                         engine -> engine.onPacket(BootClock.now(), packet.bytes(), link));

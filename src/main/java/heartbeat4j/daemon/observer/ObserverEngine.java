@@ -35,7 +35,7 @@ final class ObserverEngine implements EventLoop.Driven {
     }
 
     void onPacket(Moment now, byte[] packet, LinkName link) {
-        switch (codec.open(packet)) {
+        switch (codec.verifyAndDecodePacket(packet)) {
             case SignedMessageCodec.Result.Accepted(Message message) ->
                     log(observer.onMessage(now, message, link));
             case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
@@ -72,7 +72,7 @@ final class ObserverEngine implements EventLoop.Driven {
     }
 
     @Override
-    public boolean isSilent() {
+    public boolean areHeartbeatsSuspended() {
         return true;
     }
 }

@@ -24,7 +24,7 @@ final class DataPlaneCheck {
      *
      * @param groups that have a load balancer resource
      */
-    Optional<Event.BuiltInCheck> sample(Optional<String> error, List<GroupName> groups) {
+    Optional<Event.BuiltInCheck> recordSample(Optional<String> error, List<GroupName> groups) {
         boolean reported = failures == FAILURES_MAX;
         boolean good = error.isEmpty() || groups.isEmpty();
         failures = good ? 0 : Math.min(failures + 1, FAILURES_MAX);

@@ -147,28 +147,30 @@ public final class DirectorManager implements AutoCloseable {
 
     /** Applies the configuration, at startup and after a reload; on the event loop's thread. */
     public void applyConfiguration() {
-        List<Path> wanted = files(context.configuration().groups());
+        List<Path> wanted = configFilesOf(context.configuration().groups());
         // A previous daemon left these load balancers active.
         List<Path> leftActive =
-                initialized ? List.of() : files(markers.readAll(context.configuration().groups()));
+                initialized
+                        ? List.of()
+                        : configFilesOf(markers.readAll(context.configuration().groups()));
         initialized = true;
         if (!wanted.isEmpty() || running.isPresent()) {
             fileReader.execute(() -> reloadFiles(wanted, leftActive));
         }
     }
 
-    private List<Path> files(List<Group> groups) {
+    private List<Path> configFilesOf(List<Group> groups) {
         return groups.stream()
                 .flatMap(group -> group.resources().stream())
-                .filter(this::handles)
-                .map(this::file)
+                .filter(this::handlesResource)
+                .map(this::configFileOf)
                 .distinct()
                 .toList();
     }
 
     /** Prepares for a start: a peer is about to hand groups over, or may be dead. */
-    public void prepareForStart() {
-        withDirector(Director::prepare);
+    public void prepareForTakeover() {
+        withDirector(Director::prepareForTakeover);
     }
 
     /** Calls the load balancer directly if it runs, otherwise after pending files are read. */
@@ -177,14 +179,14 @@ public final class DirectorManager implements AutoCloseable {
     }
 
     /** Whether the built-in load balancer handles the resource; an installed ldirectord wins. */
-    boolean handles(Resource resource) {
+    boolean handlesResource(Resource resource) {
         return resource.script().equals("director")
                 || (resource.script().equals("ldirectord")
-                        && context.scripts().locate("ldirectord")
+                        && context.scriptLocator().locate("ldirectord")
                                 instanceof ScriptLocator.Located.Missing);
     }
 
-    private Path file(Resource resource) {
+    private Path configFileOf(Resource resource) {
         return DirectorFiles.locate(context.options().paths().configuration(), resource);
     }
 
@@ -197,18 +199,18 @@ public final class DirectorManager implements AutoCloseable {
             running.ifPresent(Director::close);
             running = Optional.empty();
         } else {
-            wanted.forEach(this::load);
-            applyFiles(leftActive);
+            wanted.forEach(this::loadFileIfValid);
+            startOrReconfigureDirector(leftActive);
         }
         filesInUse = Set.copyOf(files.keySet());
     }
 
     /** Loads a file; an invalid one changes nothing. */
-    private void load(Path file) {
+    private void loadFileIfValid(Path file) {
         Optional<FileTime> modified = modifiedTime(file);
         readAt.put(file, modified);
-        DirectorFile.Read read = read(file);
-        Optional<String> obstacle = obstacle(file, read);
+        DirectorFile.Read read = parseFile(file);
+        Optional<String> obstacle = fileRefusalReason(file, read);
         recordValidation(file, modified, obstacle);
         if (obstacle.isPresent()) {
             log(Notice.Level.WARN, file + " is not used: " + obstacle.get());
@@ -220,20 +222,20 @@ public final class DirectorManager implements AutoCloseable {
     /** Validates edited files without loading them; may block on the disk. */
     public void validateChangedFiles() {
         for (Path file : validatedAt.keySet()) {
-            if (isEdited(file)) {
-                fileReader.execute(() -> validate(file));
+            if (isModifiedSinceValidation(file)) {
+                fileReader.execute(() -> validateIfModified(file));
             }
         }
     }
 
-    private boolean isEdited(Path file) {
+    private boolean isModifiedSinceValidation(Path file) {
         return validatedAt.containsKey(file) && !modifiedTime(file).equals(validatedAt.get(file));
     }
 
-    private void validate(Path file) {
-        if (isEdited(file)) {
+    private void validateIfModified(Path file) {
+        if (isModifiedSinceValidation(file)) {
             Optional<FileTime> modified = modifiedTime(file);
-            recordValidation(file, modified, obstacle(file, read(file)));
+            recordValidation(file, modified, fileRefusalReason(file, parseFile(file)));
         }
     }
 
@@ -249,16 +251,16 @@ public final class DirectorManager implements AutoCloseable {
     }
 
     /** The first file that cannot be loaded as it is on disk. */
-    public Optional<Path> refusedFile() {
+    public Optional<Path> firstUnloadableFile() {
         return refusedFiles.stream().min(Path::compareTo);
     }
 
     /** How many real servers fit into the heap, which the launcher sizes by the same figures. */
-    static long serversMax(long memory) {
+    static long realServersMaxForHeap(long memory) {
         return (memory - OTHER_BYTES) / SERVER_BYTES;
     }
 
-    private Optional<String> obstacle(Path file, DirectorFile.Read read) {
+    private Optional<String> fileRefusalReason(Path file, DirectorFile.Read read) {
         if (!(read instanceof DirectorFile.Read.Accepted(DirectorFile parsed, _))
                 || !parsed.isSupported()) {
             return Optional.of(firstError(read));
@@ -269,7 +271,7 @@ public final class DirectorManager implements AutoCloseable {
                                 .filter(other -> !other.getKey().equals(file))
                                 .mapToInt(other -> other.getValue().serverCount())
                                 .sum();
-        if (servers > serversMax(Runtime.getRuntime().maxMemory())) {
+        if (servers > realServersMaxForHeap(Runtime.getRuntime().maxMemory())) {
             return Optional.of(servers + " real servers need a larger heap; run ha restart");
         }
         return files.entrySet().stream()
@@ -286,7 +288,7 @@ public final class DirectorManager implements AutoCloseable {
      *
      * @param adopted the files that were active under that daemon
      */
-    private void applyFiles(List<Path> adopted) {
+    private void startOrReconfigureDirector(List<Path> adopted) {
         if (!files.isEmpty()) {
             Map<String, DirectorFile> all = new LinkedHashMap<>();
             files.forEach((file, read) -> all.put(file.toString(), read));
@@ -296,9 +298,9 @@ public final class DirectorManager implements AutoCloseable {
         }
     }
 
-    private DirectorFile.Read read(Path file) {
+    private DirectorFile.Read parseFile(Path file) {
         try {
-            return DirectorFiles.read(
+            return DirectorFiles.parse(
                     file, serviceCaches.computeIfAbsent(file, _ -> new ServiceCache()));
         } catch (IOException e) {
             return new DirectorFile.Read.Refused(
@@ -332,7 +334,7 @@ public final class DirectorManager implements AutoCloseable {
                             new OperatorCommands(stateDirectory, runDirectory.resolve("director")));
             var _ =
                     timer.scheduleWithFixedDelay(
-                            () -> context.loop().post(this::checkDataPlane),
+                            () -> context.eventLoop().post(this::checkDataPlane),
                             1,
                             1,
                             TimeUnit.SECONDS);
@@ -347,8 +349,8 @@ public final class DirectorManager implements AutoCloseable {
                         this::log,
                         runDirectory.resolve("director.settings"),
                         stateDirectory.resolve("director.orders"),
-                        this::sendOverrides,
-                        this::reread,
+                        this::sendWeightOverrides,
+                        this::reloadIfModified,
                         new HostNetfilter(line -> log(Notice.Level.WARN, line))));
     }
 
@@ -358,23 +360,23 @@ public final class DirectorManager implements AutoCloseable {
                     runner.run(
                             new Command(line, "root"),
                             arguments,
-                            context.environment().forResources(),
+                            context.scriptEnvironment().forResources(),
                             limit);
             return new ProgramRunner.ProgramResult(
-                    result.succeeded(), OperatorCommands.describe(result));
+                    result.succeeded(), OperatorCommands.describeResult(result));
         };
     }
 
     /** Reloads a file whose modification time has changed ({@code autoreload}). */
-    private void reread(String name) {
+    private void reloadIfModified(String name) {
         Path file = Path.of(name);
         Optional<FileTime> modified = modifiedTime(file);
         if (modified.isPresent() && !modified.equals(readAt.get(file))) {
             readAt.put(file, modified);
             fileReader.execute(
                     () -> {
-                        load(file);
-                        applyFiles(List.of());
+                        loadFileIfValid(file);
+                        startOrReconfigureDirector(List.of());
                     });
         }
     }
@@ -394,11 +396,14 @@ public final class DirectorManager implements AutoCloseable {
                 error.isEmpty()
                         ? List.of()
                         : context.configuration().groups().stream()
-                                .filter(group -> group.resources().stream().anyMatch(this::handles))
+                                .filter(
+                                        group ->
+                                                group.resources().stream()
+                                                        .anyMatch(this::handlesResource))
                                 .map(Group::name)
                                 .toList();
         dataPlaneCheck
-                .sample(error, groups)
+                .recordSample(error, groups)
                 .ifPresent(it -> engine.onBuiltInCheck(context.now(), it));
     }
 
@@ -409,13 +414,13 @@ public final class DirectorManager implements AutoCloseable {
     // --- as a resource -------------------------------------------------------------------------
 
     /** Returns immediately. A start from a loaded file does not wait for other files being read. */
-    void run(Action.RunScript job, Consumer<ScriptResult> callback) {
+    void runResourceOperation(Action.RunScript job, Consumer<ScriptResult> callback) {
         if (job.verb() != Verb.STATUS) {
             context.log(Notice.Level.INFO, "director: " + job.verb().word() + " " + job.resource());
         }
-        Path file = file(job.resource());
+        Path file = configFileOf(job.resource());
         if (filesInUse.contains(file)) {
-            execute(job.verb(), file, callback);
+            executeVerb(job.verb(), file, callback);
         } else {
             fileReader.execute(
                     () -> {
@@ -423,7 +428,7 @@ public final class DirectorManager implements AutoCloseable {
                                 job.verb() == Verb.START ? ensureLoaded(file) : Optional.empty();
                         obstacle.ifPresentOrElse(
                                 reason -> callback.accept(resultOf(reason)),
-                                () -> execute(job.verb(), file, callback));
+                                () -> executeVerb(job.verb(), file, callback));
                     });
         }
     }
@@ -431,17 +436,19 @@ public final class DirectorManager implements AutoCloseable {
     /** Loads the file if necessary; returns why it cannot be used. */
     private Optional<String> ensureLoaded(Path file) {
         if (!files.containsKey(file)) {
-            load(file);
-            applyFiles(List.of());
+            loadFileIfValid(file);
+            startOrReconfigureDirector(List.of());
             filesInUse = Set.copyOf(files.keySet());
         }
         return files.containsKey(file)
                 ? Optional.empty()
                 : Optional.of(
-                        file + " is not used: " + obstacle(file, read(file)).orElse("try again"));
+                        file
+                                + " is not used: "
+                                + fileRefusalReason(file, parseFile(file)).orElse("try again"));
     }
 
-    private void execute(Verb verb, Path file, Consumer<ScriptResult> callback) {
+    private void executeVerb(Verb verb, Path file, Consumer<ScriptResult> callback) {
         Optional<Director> director = running;
         String name = file.toString();
         CompletableFuture<ScriptResult> answer =
@@ -449,17 +456,17 @@ public final class DirectorManager implements AutoCloseable {
                     case START ->
                             director.map(
                                             it ->
-                                                    it.activate(name)
+                                                    it.activateFile(name)
                                                             .thenApply(DirectorManager::toResult))
                                     .orElseGet(() -> completedFuture(resultOf(NOT_RUNNING_TEXT)));
                     case STOP ->
                             director.map(
                                             it ->
-                                                    it.deactivate(name)
+                                                    it.deactivateFile(name)
                                                             .thenApply(DirectorManager::toResult))
                                     .orElseGet(() -> completedFuture(resultOf("")));
                     case STATUS ->
-                            director.map(it -> it.owns(name))
+                            director.map(it -> it.queryFileActive(name))
                                     .orElseGet(() -> completedFuture(false))
                                     .thenApply(DirectorManager::statusResult);
                 };
@@ -515,20 +522,20 @@ public final class DirectorManager implements AutoCloseable {
                 summary.services(), summary.idle(), problems, summary.notes());
     }
 
-    public void view(Consumer<ControlAnswer> reply) {
+    public void replyWithStatus(Consumer<ControlAnswer> reply) {
         // Serialising thousands of servers is slow, so it gets its own thread.
-        reply(
+        queryAndReply(
                 reply,
                 director ->
-                        director.view()
+                        director.requestView()
                                 .thenApplyAsync(
                                         view -> ControlAnswer.Ok.of(new Gson().toJson(view)),
                                         work -> Thread.ofPlatform().daemon().start(work)));
     }
 
     /** The virtual services and their real servers; empty where no load balancer runs. */
-    public CompletableFuture<List<DirectorView.Service>> services() {
-        return running.map(it -> it.view().thenApply(DirectorView::services))
+    public CompletableFuture<List<DirectorView.Service>> requestServiceViews() {
+        return running.map(it -> it.requestView().thenApply(DirectorView::services))
                 .orElseGet(() -> completedFuture(List.of()))
                 .completeOnTimeout(List.of(), OPERATION_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
@@ -542,10 +549,10 @@ public final class DirectorManager implements AutoCloseable {
                 request.weight() == ControlRequest.Weigh.CONFIGURED
                         ? Optional.empty()
                         : Optional.of(new WeightOverride(request.weight(), end));
-        reply(
+        queryAndReply(
                 reply,
                 director ->
-                        director.setOverride(request.server(), wanted)
+                        director.setWeightOverride(request.server(), wanted)
                                 .thenApply(
                                         matchedServers ->
                                                 matchedServers.isEmpty()
@@ -556,7 +563,7 @@ public final class DirectorManager implements AutoCloseable {
                                                         : new ControlAnswer.Ok(matchedServers)));
     }
 
-    private void reply(
+    private void queryAndReply(
             Consumer<ControlAnswer> reply,
             Function<Director, CompletableFuture<ControlAnswer>> query) {
         CompletableFuture<ControlAnswer> answer =
@@ -583,7 +590,7 @@ public final class DirectorManager implements AutoCloseable {
         }
         if (type.equals(OVERRIDES)) {
             List<String> overrides = List.of(texts.getOrDefault(OVERRIDES, "").split(","));
-            withDirector(it -> it.receiveOverrides(node, overrides));
+            withDirector(it -> it.mergePeerWeightOverrides(node, overrides));
         } else if (type.equals("status")) {
             // A Heartbeat 3 peer gets no message types that it does not know.
             boolean supportsOverrides =
@@ -592,13 +599,13 @@ public final class DirectorManager implements AutoCloseable {
                 capablePeers.remove(node);
             } else {
                 capablePeers.add(node);
-                withDirector(Director::advertiseOverrides);
+                withDirector(Director::advertiseWeightOverrides);
             }
         }
     }
 
     /** Sends weight overrides to the peers, in batches small enough to avoid fragmentation. */
-    private void sendOverrides(List<String> overrides) {
+    private void sendWeightOverrides(List<String> overrides) {
         for (String node : capablePeers) {
             for (int i = 0; i < overrides.size(); i += OVERRIDES_MAX) {
                 List<String> batch =
@@ -608,7 +615,9 @@ public final class DirectorManager implements AutoCloseable {
                                 new Message.Text("t", OVERRIDES),
                                 new Message.Text("dest", node),
                                 new Message.Text(OVERRIDES, String.join(",", batch)));
-                context.loop().postAsync(engine -> engine.onScriptMessage(context.now(), texts));
+                context.eventLoop()
+                        .postWithoutBlocking(
+                                engine -> engine.onScriptMessage(context.now(), texts));
             }
         }
     }

@@ -37,12 +37,12 @@ final class FailedScripts {
     }
 
     /** Called on the script's thread with every result. */
-    synchronized void record(Moment now, Action.RunScript job, ScriptResult result) {
+    synchronized void recordResult(Moment now, Action.RunScript job, ScriptResult result) {
         if (job.purpose() == Action.RunScript.Purpose.STRAY_CHECK) {
             // It may fail on a standby, and must not replace the output of a failed monitor.
             return;
         }
-        boolean failed = !result.errorOutput().isEmpty() && !isExpected(job, result);
+        boolean failed = !result.errorOutput().isEmpty() && !isExpectedStoppedStatus(job, result);
         if (!failed && failures.isEmpty()) {
             return;
         }
@@ -55,20 +55,20 @@ final class FailedScripts {
         if (failures.size() > FAILURES_MAX) {
             failures.pollFirstEntry();
         }
-        if (previous == null || !isRepeat(job.verb(), previous, result)) {
+        if (previous == null || !isRepeatedFailure(job.verb(), previous, result)) {
             result.errorNotices(call.describe()).forEach(log);
         }
     }
 
     /** The status "stopped" is a failure only for a monitor. */
-    private static boolean isExpected(Action.RunScript job, ScriptResult result) {
+    private static boolean isExpectedStoppedStatus(Action.RunScript job, ScriptResult result) {
         return job.verb() == Verb.STATUS
                 && job.purpose() != Action.RunScript.Purpose.MONITOR
                 && ResourceStatus.of(job.resource(), result) == ResourceStatus.STOPPED;
     }
 
     /** Stops and status calls are repeated within seconds, which would flood the log. */
-    private static boolean isRepeat(Verb verb, Failure previous, ScriptResult result) {
+    private static boolean isRepeatedFailure(Verb verb, Failure previous, ScriptResult result) {
         return switch (verb) {
             case START -> false;
             case STOP -> previous.output().equals(result.errorOutput());
@@ -77,7 +77,7 @@ final class FailedScripts {
     }
 
     /** The lines for {@code ha explain}, each preceded by its group and a tab. */
-    synchronized List<String> lines(Moment now) {
+    synchronized List<String> describeFailures(Moment now) {
         List<String> lines = new ArrayList<>();
         failures.forEach(
                 (call, failure) -> {

@@ -48,12 +48,12 @@ public final class GroupMarkerFiles {
     private static Group read(Path file, List<Group> known) {
         String text = URLDecoder.decode(file.getFileName().toString(), StandardCharsets.UTF_8);
         GroupName name = new GroupName(text);
-        return Group.parse(name, contents(file))
+        return Group.parse(name, readOrEmpty(file))
                 .or(() -> known.stream().filter(group -> group.name().equals(name)).findFirst())
                 .orElseGet(() -> new Group(name, NOBODY, List.of(Resource.parse(text))));
     }
 
-    private static String contents(Path file) {
+    private static String readOrEmpty(Path file) {
         try {
             return Files.readString(file);
         } catch (IOException _) {
@@ -68,7 +68,7 @@ public final class GroupMarkerFiles {
             if (!Files.isDirectory(directory)) {
                 Files.createDirectories(directory);
             }
-            Files.writeString(file(group.name()), group.line() + "\n");
+            Files.writeString(markerPath(group.name()), group.toHaresourcesLine() + "\n");
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of("cannot mark group " + group.name() + " as running: " + e);
@@ -77,13 +77,13 @@ public final class GroupMarkerFiles {
 
     public void remove(GroupName group) {
         try {
-            Files.deleteIfExists(file(group));
+            Files.deleteIfExists(markerPath(group));
         } catch (IOException _) {
             // A stale marker costs one unnecessary claim at the next start.
         }
     }
 
-    private Path file(GroupName group) {
+    private Path markerPath(GroupName group) {
         String name = URLEncoder.encode(group.text(), StandardCharsets.UTF_8);
         return directory.resolve(name.replace(".", "%2E"));
     }

@@ -23,7 +23,7 @@ final class HostNetfilter implements Netfilter {
 
     @Override
     public void deleteConnections(int mark, int mask) {
-        if (TrackedConnections.delete(mark, mask) instanceof Outcome.Failed(String reason)) {
+        if (TrackedConnections.deleteByMark(mark, mask) instanceof Outcome.Failed(String reason)) {
             warnings.accept(reason);
         }
     }
@@ -31,7 +31,7 @@ final class HostNetfilter implements Netfilter {
     @Override
     public void deleteUnmarkedUdpFlows(Set<Endpoint> destinations, int mark, int mask) {
         try {
-            TrackedConnections.deleteUdp(
+            TrackedConnections.deleteUdpFlows(
                     (to, flowMark) ->
                             (flowMark & mask) != mark
                                     && destinations.contains(
@@ -44,7 +44,7 @@ final class HostNetfilter implements Netfilter {
     @Override
     public Map<Integer, Integer> countConnections(int mark, int mask) {
         try {
-            return TrackedConnections.count(mark, mask);
+            return TrackedConnections.countOpenByMark(mark, mask);
         } catch (IOException e) {
             warnings.accept("cannot count connections: " + e.getMessage());
             return Map.of();
@@ -52,7 +52,8 @@ final class HostNetfilter implements Netfilter {
     }
 
     @Override
-    public Optional<Runnable> listen(int mark, int mask, Listener listener, Runnable round) {
+    public Optional<Runnable> listenForConntrackEvents(
+            int mark, int mask, Listener listener, Runnable round) {
         try {
             return Optional.of(
                     ConnectionMonitor.start(mark, mask, listener::onEvent, round)::close);
@@ -63,12 +64,12 @@ final class HostNetfilter implements Netfilter {
     }
 
     @Override
-    public Monitor monitor(String table) throws IOException {
+    public Monitor openTransactionMonitor(String table) throws IOException {
         NftablesMonitor monitor = new NftablesMonitor(table);
         return new Monitor() {
             @Override
             public Transactions poll() throws IOException {
-                NftablesMonitor.Transactions seen = monitor.poll();
+                NftablesMonitor.Transactions seen = monitor.pollTransactions();
                 return new Transactions(seen.all(), seen.ofTable(), seen.process());
             }
 

@@ -18,7 +18,7 @@ final class ResourceAdapters {
 
     /** A script and its arguments, without the action. */
     record Command(Path script, List<String> arguments) {
-        List<String> arguments(Verb verb) {
+        List<String> argumentsWithVerb(Verb verb) {
             List<String> all = new ArrayList<>(arguments);
             all.add(verb.word());
             return all;
@@ -41,11 +41,11 @@ final class ResourceAdapters {
     }
 
     /** For a resource that has no script in resource.d or init.d. */
-    Optional<Command> withoutScript(Resource resource) {
+    Optional<Command> agentOrUnitCommand(Resource resource) {
         Optional<AgentAdapter> agent = AgentAdapter.named(resource.script());
         if (agent.isPresent()) {
             return agent.get()
-                    .translate(resource.arguments())
+                    .toOcfArguments(resource.arguments())
                     .flatMap(it -> bundledCommand(OCF, it));
         }
         return units.unitOf(resource).flatMap(unit -> bundledCommand(SYSTEMD, List.of(unit)));

@@ -74,38 +74,38 @@ public final class ResourceExecutor implements AutoCloseable {
         this.vips = vips;
         this.leases = leases;
         this.director = director;
-        this.scripts = new ScriptCache(context.scripts()::locate, context::runLater);
+        this.scripts = new ScriptCache(context.scriptLocator()::locate, context::runOnEventLoop);
         Path configuration = context.options().paths().configuration();
         this.adapters =
                 new ResourceAdapters(
                         DaemonContext.HOME,
                         new SystemdUnits(new LocalHostFacts(configuration, Optional.empty())),
-                        SystemdNotifier.ofThisProcess().isPresent());
-        this.worker = new AddressWorker(Netlink::open, context::enableRealtime);
+                        SystemdNotifier.ofThisProcess().isRunningUnderSystemd());
+        this.worker = new AddressWorker(Netlink::open, context::makeCurrentThreadRealtime);
     }
 
     /** Runs an operation that needs no address state; the result goes to the engine. */
     public void run(Action.RunScript job) {
-        if (director.handles(job.resource())) {
-            director.run(job, result -> reportResult(job, result));
+        if (director.handlesResource(job.resource())) {
+            director.runResourceOperation(job, result -> reportResult(job, result));
         } else {
-            run(List.of(job), false, false);
+            runJobs(List.of(job), false, false);
         }
     }
 
-    public void query(AddressAction.Query command) {
-        run(command.jobs(), false, false);
+    public void queryAddresses(AddressAction.Query command) {
+        runJobs(command.jobs(), false, false);
     }
 
-    public void add(AddressAction.Add command) {
-        run(command.jobs(), command.leased(), command.force());
-        command.jobs().forEach(job -> leases.expectAdded(address(job)));
+    public void addAddresses(AddressAction.Add command) {
+        runJobs(command.jobs(), command.leased(), command.force());
+        command.jobs().forEach(job -> leases.expectOwnAddition(addressResourceOf(job)));
     }
 
-    public void remove(AddressAction.Remove command) {
+    public void removeAddresses(AddressAction.Remove command) {
         vips.stopAnnouncing(
                 command.jobs().stream().map(Action.RunScript::resource).toList(),
-                () -> run(command.jobs(), false, false));
+                () -> runJobs(command.jobs(), false, false));
     }
 
     /** Kills a running script. Built-in calls are short and finish. */
@@ -116,20 +116,20 @@ public final class ResourceExecutor implements AutoCloseable {
     }
 
     /** The output of the scripts that have failed; may be called on any thread. */
-    public List<String> errorOutput() {
-        return failures.lines(context.now());
+    public List<String> failedScriptOutput() {
+        return failures.describeFailures(context.now());
     }
 
     public boolean supportsLease(Resource address) {
         return scripts.lookUp(address.script()).supportsLease();
     }
 
-    private void run(List<Action.RunScript> jobs, boolean leased, boolean force) {
+    private void runJobs(List<Action.RunScript> jobs, boolean leased, boolean force) {
         List<Call> builtIn = new ArrayList<>();
         for (Action.RunScript job : jobs) {
             String name = job.resource().script();
             switch (scripts.lookUp(name).located()) {
-                case ScriptLocator.Located.Missing(String reason) -> runWithoutScript(job, reason);
+                case ScriptLocator.Located.Missing(String reason) -> runAdapterOrFail(job, reason);
                 case ScriptLocator.Located.Found(Path script) -> {
                     Call call =
                             new Call(
@@ -137,10 +137,10 @@ public final class ResourceExecutor implements AutoCloseable {
                                     new Command(script, job.resource().arguments()),
                                     leased,
                                     force);
-                    if (isBuiltIn(job.resource())) {
+                    if (usesBuiltInImplementation(job.resource())) {
                         builtIn.add(call);
                     } else {
-                        log(call);
+                        logCall(call);
                         runScript(call);
                     }
                 }
@@ -148,15 +148,15 @@ public final class ResourceExecutor implements AutoCloseable {
         }
         if (!builtIn.isEmpty()) {
             runBuiltIn(builtIn);
-            builtIn.forEach(this::log);
+            builtIn.forEach(this::logCall);
         }
     }
 
-    private void runWithoutScript(Action.RunScript job, String missing) {
-        Optional<Command> adapter = adapters.withoutScript(job.resource());
+    private void runAdapterOrFail(Action.RunScript job, String missing) {
+        Optional<Command> adapter = adapters.agentOrUnitCommand(job.resource());
         if (adapter.isPresent()) {
             Call call = new Call(job, adapter.get(), false, false);
-            log(call);
+            logCall(call);
             runScript(call);
             return;
         }
@@ -174,16 +174,17 @@ public final class ResourceExecutor implements AutoCloseable {
     }
 
     /** If the daemon may not send announcements, the script has to. */
-    private boolean isBuiltIn(Resource resource) {
+    private boolean usesBuiltInImplementation(Resource resource) {
         return vips.canAnnounce()
                 && vips.resolve(resource)
                         .filter(it -> scripts.lookUp(resource.script()).isUnmodified(!isIpv4(it)))
                         .isPresent();
     }
 
-    private void log(Call call) {
+    private void logCall(Call call) {
         if (call.job().verb() != Verb.STATUS) {
-            String arguments = String.join(" ", call.command().arguments(call.job().verb()));
+            String arguments =
+                    String.join(" ", call.command().argumentsWithVerb(call.job().verb()));
             context.log(Notice.Level.INFO, "Running " + call.command().script() + " " + arguments);
         }
     }
@@ -192,17 +193,17 @@ public final class ResourceExecutor implements AutoCloseable {
         Action.RunScript job = call.job();
         Optional<AddressResource> address = vips.resolve(job.resource());
         Map<String, String> environment =
-                vips.environment(
-                        address.filter(_ -> supportsLease(job.resource())), environment(job));
+                vips.scriptEnvironment(
+                        address.filter(_ -> supportsLease(job.resource())), scriptEnvironment(job));
         Command command = adapters.wrapInitScript(call.command());
         runner.run(
                 job.job(),
                 command.script(),
-                command.arguments(job.verb()),
+                command.argumentsWithVerb(job.verb()),
                 () -> call.leased() ? leases.withLeaseVariables(environment) : environment,
                 job.limit(),
                 result -> {
-                    failures.record(context.now(), job, result);
+                    failures.recordResult(context.now(), job, result);
                     if (address.isPresent() && job.verb() == Verb.START && result.succeeded()) {
                         vips.onAddedByScript(
                                 address.get(),
@@ -210,7 +211,7 @@ public final class ResourceExecutor implements AutoCloseable {
                                 reason ->
                                         reportResult(
                                                 job,
-                                                reason.map(ResourceExecutor::failure)
+                                                reason.map(ResourceExecutor::failureResult)
                                                         .orElse(result)));
                     } else {
                         reportResult(job, result);
@@ -219,13 +220,13 @@ public final class ResourceExecutor implements AutoCloseable {
     }
 
     /** Agents spend much of their limit on a graceful stop, so the long default is not passed. */
-    private Map<String, String> environment(Action.RunScript job) {
+    private Map<String, String> scriptEnvironment(Action.RunScript job) {
         Map<String, String> environment =
                 new HashMap<>(
                         context.configuration().parameter(Directive.SCRIPT_TIMEOUT).isPresent()
-                                        || hasOwnTimeout(job)
-                                ? context.environment().forResource(job.limit())
-                                : context.environment().forResources());
+                                        || hasPerResourceTimeout(job)
+                                ? context.scriptEnvironment().forResourceWithTimeout(job.limit())
+                                : context.scriptEnvironment().forResources());
         if (job.purpose() == Action.RunScript.Purpose.MONITOR) {
             // Without it, an OCF agent takes the call for the first probe.
             environment.put(
@@ -245,11 +246,11 @@ public final class ResourceExecutor implements AutoCloseable {
     }
 
     /** A resource that a reload has removed still has its timeout, but no line in ha.cf. */
-    private boolean hasOwnTimeout(Action.RunScript job) {
+    private boolean hasPerResourceTimeout(Action.RunScript job) {
         ScriptLimits limits = context.configuration().limits();
         return job.verb() != Verb.STATUS
                 && (limits.specificTimeout(job.resource(), job.verb()).isPresent()
-                        || !job.limit().equals(limits.of(job.verb())));
+                        || !job.limit().equals(limits.timeoutFor(job.verb())));
     }
 
     private void runBuiltIn(List<Call> calls) {
@@ -259,7 +260,7 @@ public final class ResourceExecutor implements AutoCloseable {
             tasks.add(
                     new AddressActions.Task(
                             call.job().verb(),
-                            address(call.job()),
+                            addressResourceOf(call.job()),
                             call.leased() ? leases::currentLease : Optional::empty));
         }
         worker.submit(new AddressWorker.Request(tasks, answers -> onWorkerAnswers(calls, answers)));
@@ -273,16 +274,19 @@ public final class ResourceExecutor implements AutoCloseable {
             if (job.verb() == Verb.START
                     && answers.get(i) instanceof AddressActions.Answer.Done(ScriptResult result)
                     && result.succeeded()) {
-                added.add(address(job));
+                added.add(addressResourceOf(job));
             }
         }
         vips.startAnnouncing(added);
-        context.loop()
-                .post(engine -> engine.onScriptsFinished(context.now(), finish(calls, answers)));
+        context.eventLoop()
+                .post(
+                        engine ->
+                                engine.onScriptsFinished(
+                                        context.now(), finishOrFallBackToScripts(calls, answers)));
     }
 
     /** Returns the calls that have ended, and hands the others to their scripts. */
-    private List<Event.ScriptFinished> finish(
+    private List<Event.ScriptFinished> finishOrFallBackToScripts(
             List<Call> calls, List<AddressActions.Answer> answers) {
         List<Event.ScriptFinished> ended = new ArrayList<>();
         for (int i = 0; i < calls.size(); i++) {
@@ -312,15 +316,16 @@ public final class ResourceExecutor implements AutoCloseable {
 
     /** On any thread. */
     private void reportResult(Action.RunScript job, ScriptResult result) {
-        context.loop()
-                .postAsync(engine -> engine.onScriptFinished(context.now(), job.job(), result));
+        context.eventLoop()
+                .postWithoutBlocking(
+                        engine -> engine.onScriptFinished(context.now(), job.job(), result));
     }
 
-    private AddressResource address(Action.RunScript job) {
+    private AddressResource addressResourceOf(Action.RunScript job) {
         return vips.resolve(job.resource()).orElseThrow();
     }
 
-    private static ScriptResult failure(String reason) {
+    private static ScriptResult failureResult(String reason) {
         return new ScriptResult(1, false, "", reason);
     }
 

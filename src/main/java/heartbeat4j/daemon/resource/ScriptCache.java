@@ -34,7 +34,9 @@ final class ScriptCache {
         boolean supportsLease() {
             if (supportsLease.isEmpty()) {
                 supportsLease =
-                        Optional.of(file().filter(AddressResource::supportsVariables).isPresent());
+                        Optional.of(
+                                file().filter(AddressResource::scriptSupportsAddressVariables)
+                                        .isPresent());
             }
             return supportsLease.get();
         }

@@ -47,19 +47,22 @@ public final class TakeoverCheck implements AutoCloseable {
             schedule =
                     Optional.of(
                             executor.scheduleWithFixedDelay(
-                                    this::check, 0, INTERVAL.toSeconds(), TimeUnit.SECONDS));
+                                    this::checkPrerequisites,
+                                    0,
+                                    INTERVAL.toSeconds(),
+                                    TimeUnit.SECONDS));
         }
     }
 
-    private void check() {
+    private void checkPrerequisites() {
         var host = new LocalHostFacts(context.options().paths().configuration(), Optional.empty());
         var found =
                 Prerequisites.findMissing(
                         context.configuration().policy(), host, capabilities::lacks);
-        context.loop().post(_ -> report(found));
+        context.eventLoop().post(_ -> updateFindings(found));
     }
 
-    private void report(Map<String, Set<GroupName>> found) {
+    private void updateFindings(Map<String, Set<GroupName>> found) {
         found.forEach(
                 (finding, groups) -> {
                     if (!findings.containsKey(finding)) {
@@ -84,7 +87,7 @@ public final class TakeoverCheck implements AutoCloseable {
     }
 
     /** One row for each finding. */
-    public List<StatusDocument.Helper> view() {
+    public List<StatusDocument.Helper> statusRows() {
         return findings.entrySet().stream()
                 .map(
                         it ->

@@ -26,9 +26,9 @@ final class CachingHostResolver implements HostResolver {
     }
 
     @Override
-    public String name() {
+    public String localHostName() {
         if (name.isEmpty()) {
-            name = Optional.of(delegate.name());
+            name = Optional.of(delegate.localHostName());
         }
         return name.get();
     }
@@ -40,9 +40,9 @@ final class CachingHostResolver implements HostResolver {
     }
 
     @Override
-    public OptionalInt port(String service, String protocol) {
+    public OptionalInt resolveServicePort(String service, String protocol) {
         lookupCount++;
-        return delegate.port(service, protocol);
+        return delegate.resolveServicePort(service, protocol);
     }
 
     @Override

@@ -36,7 +36,9 @@ public final class DataPlaneChoice {
         String value = directive.map(Setting::text).orElse("");
         if (value.equals("nftables")) {
             services.forEach(
-                    (line, service) -> ipvsOnlyFeature(service).ifPresent(f -> refuse(line, f)));
+                    (line, service) ->
+                            ipvsOnlyFeature(service)
+                                    .ifPresent(f -> reportNftablesConflict(line, f)));
             return DataPlaneKind.NFTABLES;
         }
         if (value.equals("ipvs")) {
@@ -53,7 +55,7 @@ public final class DataPlaneChoice {
 
     /** The first setting of a service that nftables cannot provide. */
     private static Optional<String> ipvsOnlyFeature(VirtualService service) {
-        if (service.uses(ForwardingMethod.IPIP)) {
+        if (service.usesForwardingMethod(ForwardingMethod.IPIP)) {
             return Optional.of("ipip");
         }
         return Optional.of(service.scheduler())
@@ -61,7 +63,7 @@ public final class DataPlaneChoice {
                 .map(name -> "scheduler " + name);
     }
 
-    private void refuse(int line, String feature) {
+    private void reportNftablesConflict(int line, String feature) {
         problems.at(line)
                 .error(
                         "%s needs IPVS, but the file sets dataplane = nftables; set dataplane ="
@@ -97,7 +99,7 @@ public final class DataPlaneChoice {
             return Optional.of(
                     "this kernel has no ip_vs module; boot a kernel that has it (CONFIG_IP_VS)");
         }
-        return LinuxIpvs.candidatePaths("ipvsadm").anyMatch(host::fileExists)
+        return LinuxIpvs.candidateProgramPaths("ipvsadm").anyMatch(host::fileExists)
                 ? Optional.empty()
                 : Optional.of("ipvsadm is not installed; install the package ipvsadm");
     }

@@ -70,7 +70,7 @@ final class DataPlaneLimits {
         services.forEach(
                 (line, service) -> {
                     limits.line = line;
-                    limits.validateCommon(service);
+                    limits.validateForAnyDataPlane(service);
                     switch (plane) {
                         case NFTABLES -> limits.validateForNftables(service);
                         case IPVS -> limits.validateForIpvs(service);
@@ -125,7 +125,7 @@ final class DataPlaneLimits {
         addIf(Severity.NOTE, applies, text);
     }
 
-    private void validateCommon(VirtualService service) {
+    private void validateForAnyDataPlane(VirtualService service) {
         String scheduler = service.scheduler();
         errorIf(
                 !IPVS_SCHEDULERS.contains(scheduler) && !scheduler.equals("random"),
@@ -137,13 +137,13 @@ final class DataPlaneLimits {
                 service.onePacket() && !service.virtual().isUdp(),
                 "ops has no effect: it applies only to services with protocol = udp");
         noteIf(
-                service.schedulerFlags().isPresent() && !isSourceHash(service),
+                service.schedulerFlags().isPresent() && !usesSourceHashScheduler(service),
                 "schedflags has no effect: only the schedulers sh and mh have flags");
-        unknownFlag(service)
+        findUnknownSchedulerFlag(service)
                 .ifPresent(
                         flag ->
                                 warnIf(
-                                        isSourceHash(service),
+                                        usesSourceHashScheduler(service),
                                         "schedflags: ignoring unknown flag " + flag));
         noteIf(
                 service.servers().stream()
@@ -154,14 +154,14 @@ final class DataPlaneLimits {
     // --- nftables ------------------------------------------------------------------------------
 
     private void validateForNftables(VirtualService service) {
-        validateNftablesCounting(service);
+        validateNftConnectionCounting(service);
         warnIf(
                 isFtp(service),
                 "FTP: nftables forwards only the control connection, so a passive data connection"
                         + " fails, and with masq an active one too"
                         + USE_IPVS);
         warnIf(
-                isWeightedRr(service),
+                usesRrWithUnequalWeights(service),
                 "scheduler rr: nftables shares connections by weight, IPVS shares them equally;"
                         + " use wrr, or dataplane = ipvs for equal shares");
         warnIf(
@@ -170,12 +170,12 @@ final class DataPlaneLimits {
                         + " connections and never overflows to the next"
                         + USE_IPVS);
         noteIf(
-                service.persistentSeconds().isPresent() && !isHash(service),
+                service.persistentSeconds().isPresent() && !usesHashScheduler(service),
                 "persistent: on nftables a client may get another server after a takeover; set"
                         + " dataplane = ipvs, which synchronises persistence, or scheduler = mh");
         warnIf(
                 service.virtual() instanceof ServiceAddress.Mark
-                        && service.uses(ForwardingMethod.GATE),
+                        && service.usesForwardingMethod(ForwardingMethod.GATE),
                 "gate with a firewall mark: nftables does not pass ICMP \"fragmentation needed\" to"
                         + " the real server, so large replies stall on a path with a small MTU"
                         + USE_IPVS);
@@ -185,7 +185,7 @@ final class DataPlaneLimits {
                         + " is idle"
                         + USE_IPVS);
         warnIf(
-                service.passive() && (service.virtual().isUdp() || hasGate(service)),
+                service.passive() && (service.virtual().isUdp() || hasGateServer(service)),
                 "passive has no effect on UDP services and gate servers: it needs the TCP replies"
                         + " of masq servers");
         warnIf(
@@ -193,17 +193,17 @@ final class DataPlaneLimits {
                 "cleanstop = no: on nftables forwarding ends when heartbeat stops" + USE_IPVS);
     }
 
-    private void validateNftablesCounting(VirtualService service) {
+    private void validateNftConnectionCounting(VirtualService service) {
         String scheduler = "scheduler " + service.scheduler();
         boolean counts = CONNECTION_COUNTING_SCHEDULERS.contains(service.scheduler());
         warnIf(
-                counts && hasGate(service),
+                counts && hasGateServer(service),
                 scheduler
                         + ": nftables cannot count the open connections of gate servers and treats"
                         + " them as idle"
                         + USE_IPVS);
         noteIf(
-                counts && !hasGate(service),
+                counts && !hasGateServer(service),
                 scheduler
                         + ": nftables chooses at random, weighted by connection counts that are up"
                         + " to a second old; dataplane = ipvs counts exactly");
@@ -255,7 +255,10 @@ final class DataPlaneLimits {
                         + " of the load balancer");
         warnIf(
                 service.fallback()
-                        .filter(it -> !IpvsService.destination(service, it).equals(it.endpoint()))
+                        .filter(
+                                it ->
+                                        !IpvsService.fallbackEndpoint(service, it)
+                                                .equals(it.endpoint()))
                         .isPresent(),
                 "fallback: with gate and ipip IPVS keeps the port of the service; use that port,"
                         + " or masq with an address other than loopback");
@@ -276,7 +279,8 @@ final class DataPlaneLimits {
         noteIf(
                 (name.equals("rr") || name.equals("lc")) && hasUnequalWeights(service),
                 scheduler + ": IPVS ignores weights other than 0; use w" + name + " to use them");
-        if (isHash(service) && (name.equals("dh") || !flags(service).contains("flag-1"))) {
+        if (usesHashScheduler(service)
+                && (name.equals("dh") || !schedulerFlags(service).contains("flag-1"))) {
             boolean expected =
                     service.servers().stream().anyMatch(it -> it.quiescent() || it.weight() == 0);
             addIf(
@@ -312,8 +316,8 @@ final class DataPlaneLimits {
         warnIf(
                 service.persistentSeconds().isEmpty()
                         && (!helper
-                                || service.uses(ForwardingMethod.GATE)
-                                || service.uses(ForwardingMethod.IPIP)),
+                                || service.usesForwardingMethod(ForwardingMethod.GATE)
+                                || service.usesForwardingMethod(ForwardingMethod.IPIP)),
                 "FTP: with gate, ipip or IPv6 a passive data connection needs persistence; set"
                         + " persistent = 600");
         warnIf(
@@ -348,28 +352,32 @@ final class DataPlaneLimits {
                         && exchange.server().equals(server);
     }
 
-    private static boolean isSourceHash(VirtualService service) {
+    private static boolean usesSourceHashScheduler(VirtualService service) {
         return service.scheduler().equals("sh") || service.scheduler().equals("mh");
     }
 
-    private static boolean isHash(VirtualService service) {
-        return isSourceHash(service) || service.scheduler().equals("dh");
+    private static boolean usesHashScheduler(VirtualService service) {
+        return usesSourceHashScheduler(service) || service.scheduler().equals("dh");
     }
 
-    private static List<String> flags(VirtualService service) {
-        String flags = IpvsService.flags(service.scheduler(), service.schedulerFlags().orElse(""));
+    private static List<String> schedulerFlags(VirtualService service) {
+        String flags =
+                IpvsService.canonicalSchedulerFlags(
+                        service.scheduler(), service.schedulerFlags().orElse(""));
         return flags.isEmpty() ? List.of() : List.of(flags.split(","));
     }
 
-    private static Optional<String> unknownFlag(VirtualService service) {
-        return flags(service).stream().filter(flag -> !IpvsService.isKnownFlag(flag)).findFirst();
+    private static Optional<String> findUnknownSchedulerFlag(VirtualService service) {
+        return schedulerFlags(service).stream()
+                .filter(flag -> !IpvsService.isKnownFlag(flag))
+                .findFirst();
     }
 
     /**
      * Whether the service uses the scheduler rr with unequal weights, which nftables honours and
      * IPVS ignores.
      */
-    static boolean isWeightedRr(VirtualService service) {
+    static boolean usesRrWithUnequalWeights(VirtualService service) {
         return service.scheduler().equals("rr") && hasUnequalWeights(service);
     }
 
@@ -382,7 +390,7 @@ final class DataPlaneLimits {
                 > 1;
     }
 
-    private static boolean hasGate(VirtualService service) {
+    private static boolean hasGateServer(VirtualService service) {
         return service.servers().stream()
                 .anyMatch(server -> server.forward() == ForwardingMethod.GATE);
     }

@@ -176,7 +176,7 @@ public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
     }
 
     /** Returns the names of the directives that are allowed in a scope. */
-    public static List<String> names(Scope scope) {
+    public static List<String> namesAllowedIn(Scope scope) {
         return ALL.values().stream()
                 .filter(directive -> directive.isAllowedIn(scope))
                 .map(DirectorDirective::name)

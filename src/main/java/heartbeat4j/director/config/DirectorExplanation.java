@@ -48,7 +48,7 @@ public final class DirectorExplanation {
             }
             lines.add("  when " + describeBriefly(service) + ": " + describeFallback(service));
         }
-        lines.addAll(requirements(file));
+        lines.addAll(realServerRequirements(file));
         return lines;
     }
 
@@ -62,7 +62,7 @@ public final class DirectorExplanation {
     }
 
     /** Lists the setup that the real servers need, which the file cannot express. */
-    private static List<String> requirements(DirectorFile file) {
+    private static List<String> realServerRequirements(DirectorFile file) {
         List<String> requirements = new ArrayList<>();
         List<RealServer> all =
                 file.services().stream().flatMap(service -> service.servers().stream()).toList();
@@ -87,7 +87,8 @@ public final class DirectorExplanation {
                     "servers with ipip need the virtual IP on a tunnel interface"
                             + " (tunl0, or ip6tnl0 for IPv6), with rp_filter off for it");
         }
-        List<Endpoint> lost = ipvs ? List.of() : new SharedServers(file).unrecoverableServers();
+        List<Endpoint> lost =
+                ipvs ? List.of() : new SharedServers(file).serversLosingConnectionsOnTakeover();
         if (!lost.isEmpty()) {
             requirements.add(
                     ("connections to %s do not survive a failover: it is shared by a"
@@ -115,7 +116,7 @@ public final class DirectorExplanation {
                         : "; persistence timeout " + service.persistentSeconds().getAsInt() + " s";
         return "balanced by "
                 + describeScheduler(
-                        !ipvs && DataPlaneLimits.isWeightedRr(service)
+                        !ipvs && DataPlaneLimits.usesRrWithUnequalWeights(service)
                                 ? "wrr"
                                 : service.scheduler())
                 + " across "
@@ -175,23 +176,27 @@ public final class DirectorExplanation {
                             : "checked every %s: %s; %s"
                                     .formatted(
                                             Formats.seconds(server.interval()),
-                                            describe(server.healthCheck()),
+                                            describeCheck(server.healthCheck()),
                                             fall);
-            description += server.agent().map(agent -> "; " + describe(agent)).orElse("");
+            description += server.agent().map(agent -> "; " + describeCheck(agent)).orElse("");
             hosts.computeIfAbsent(description, _ -> new ArrayList<>())
                     .add(server.endpoint().toString());
         }
         return hosts.entrySet().stream()
-                .map(entry -> "  " + subject(entry.getValue(), hosts.size() == 1) + entry.getKey())
+                .map(
+                        entry ->
+                                "  "
+                                        + serverSentencePrefix(entry.getValue(), hosts.size() == 1)
+                                        + entry.getKey())
                 .toList();
     }
 
-    private static String subject(List<String> hosts, boolean all) {
+    private static String serverSentencePrefix(List<String> hosts, boolean all) {
         String who = all ? "each server" : String.join(", ", hosts);
         return who + (all || hosts.size() == 1 ? " is " : " are ");
     }
 
-    private static String describe(ServerCheck check) {
+    private static String describeCheck(ServerCheck check) {
         return switch (check) {
             case ServerCheck.Fixed(boolean healthy) -> healthy ? "always up" : "always down";
             case ServerCheck.Ping p ->
@@ -213,15 +218,15 @@ public final class DirectorExplanation {
                                     t.kind().word(),
                                     t.server().port(),
                                     Formats.seconds(t.timeout()),
-                                    describeReceive(t.receive()));
+                                    describeReceivePattern(t.receive()));
             case ServerCheck.Agent a ->
                     "its agent on port %d is polled".formatted(a.server().port());
             case ServerCheck.Alternating a ->
                     "%d times %s, then once %s"
                             .formatted(
                                     a.connectCount(),
-                                    describe(a.connectCheck()),
-                                    describe(a.negotiateCheck()));
+                                    describeCheck(a.connectCheck()),
+                                    describeCheck(a.negotiateCheck()));
         };
     }
 
@@ -234,10 +239,10 @@ public final class DirectorExplanation {
                         httpCheck.server().port(),
                         httpCheck.healthyCodes(),
                         Formats.seconds(httpCheck.timeout()),
-                        describeReceive(httpCheck.receive()));
+                        describeReceivePattern(httpCheck.receive()));
     }
 
-    private static String describeReceive(Optional<String> receive) {
+    private static String describeReceivePattern(Optional<String> receive) {
         return receive.map(text -> ", and matches \"" + FileText.decode(text) + "\"").orElse("");
     }
 

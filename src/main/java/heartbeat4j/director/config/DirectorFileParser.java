@@ -12,8 +12,8 @@ public final class DirectorFileParser {
     private DirectorFileParser() {}
 
     /** Parses a file and reports all its problems in one run. */
-    public static Read read(String text, HostResolver host) {
-        return read(text, host, new ServiceCache());
+    public static Read parse(String text, HostResolver host) {
+        return parse(text, host, new ServiceCache());
     }
 
     /**
@@ -21,19 +21,19 @@ public final class DirectorFileParser {
      *
      * @param cache the file's cache; warnings and notes about cached services are not repeated
      */
-    public static Read read(String text, HostResolver host, ServiceCache cache) {
+    public static Read parse(String text, HostResolver host, ServiceCache cache) {
         Problems problems = newProblems();
         CachingHostResolver resolver = new CachingHostResolver(host);
-        ServiceCache.SplitFile split = cache.split(text);
+        ServiceCache.SplitFile split = cache.splitOffCachedServices(text);
         SectionParser sections = SectionParser.parse(split.textToParse, problems, resolver);
         ServiceAssembler assembler =
                 new ServiceAssembler(sections, split.cachedServices, problems, resolver);
         DirectorFile file = assembler.assemble();
         if (problems.hasErrors()) {
-            return new Read.Refused(problems.sorted());
+            return new Read.Refused(problems.toSortedList());
         }
-        cache.update(split, assembler.cacheable());
-        return new Read.Accepted(file, problems.sorted());
+        cache.update(split, assembler.cacheableServices());
+        return new Read.Accepted(file, problems.toSortedList());
     }
 
     /**

@@ -28,7 +28,7 @@ final class EndpointResolver {
 
     /** Resolves an address (IPv6 in brackets) or a host name, or reports an error. */
     Optional<InetAddress> resolveAddress(int line, String host, boolean v6) {
-        Optional<InetAddress> found = find(host, v6);
+        Optional<InetAddress> found = parseOrResolve(host, v6);
         if (found.isEmpty()) {
             problems.at(line)
                     .error(
@@ -38,7 +38,7 @@ final class EndpointResolver {
         return found;
     }
 
-    private Optional<InetAddress> find(String host, boolean v6) {
+    private Optional<InetAddress> parseOrResolve(String host, boolean v6) {
         boolean literal = v6 ? host.contains(":") : V4_LIKE.matcher(host).matches();
         return literal ? Endpoint.parseLiteral(host, v6) : resolver.resolve(host, v6);
     }
@@ -51,7 +51,7 @@ final class EndpointResolver {
     OptionalInt resolvePort(int line, String port, String protocol) {
         OptionalInt found =
                 !NUMBER.matcher(port).matches()
-                        ? resolver.port(port, protocol)
+                        ? resolver.resolveServicePort(port, protocol)
                         : port.length() < 9 && Integer.parseInt(port) <= Endpoint.PORT_MAX
                                 ? OptionalInt.of(Integer.parseInt(port))
                                 : OptionalInt.empty();
@@ -67,12 +67,12 @@ final class EndpointResolver {
     }
 
     /** Whether {@code first} is less than or equal to {@code last}. */
-    static boolean isRange(InetAddress first, InetAddress last) {
+    static boolean isAscendingRange(InetAddress first, InetAddress last) {
         return Arrays.compareUnsigned(first.getAddress(), last.getAddress()) <= 0;
     }
 
     /** Returns the next address, wrapping around after the highest. */
-    static InetAddress next(InetAddress address) {
+    static InetAddress nextAddress(InetAddress address) {
         byte[] bytes = address.getAddress();
         for (int i = bytes.length - 1; i >= 0 && ++bytes[i] == 0; i--) {}
         try {

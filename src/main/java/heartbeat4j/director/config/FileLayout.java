@@ -24,7 +24,7 @@ public record FileLayout(List<Entry> globals, List<Service> services) {
             return new Entry("", "", Optional.of(text));
         }
 
-        private void addTo(List<String> lines, String indent) {
+        private void appendLinesTo(List<String> lines, String indent) {
             comment.ifPresent(text -> lines.add(indent + text));
             if (!name.isEmpty()) {
                 lines.add(indent + name + " = " + value);
@@ -56,20 +56,20 @@ public record FileLayout(List<Entry> globals, List<Service> services) {
     }
 
     /** Validates each line without resolving host names. */
-    public static Parsed read(String text, HostResolver host) {
+    public static Parsed parse(String text, HostResolver host) {
         Problems problems = DirectorFileParser.newProblems();
         FileLayout layout = SectionParser.parse(text, problems, host).layout();
-        return new Parsed(layout, !problems.hasErrors(), problems.retained());
+        return new Parsed(layout, !problems.hasErrors(), problems.sortedWithinLimits());
     }
 
     /** Returns the file in canonical form. */
-    public String text() {
+    public String canonicalText() {
         List<String> lines = new ArrayList<>();
-        globals.forEach(entry -> entry.addTo(lines, ""));
+        globals.forEach(entry -> entry.appendLinesTo(lines, ""));
         for (Service service : services) {
             lines.add("");
-            service.title().forEach(entry -> entry.addTo(lines, ""));
-            service.entries().forEach(entry -> entry.addTo(lines, "    "));
+            service.title().forEach(entry -> entry.appendLinesTo(lines, ""));
+            service.entries().forEach(entry -> entry.appendLinesTo(lines, "    "));
         }
         String text = String.join("\n", lines).replaceAll("\n{3,}", "\n\n").strip();
         return text.isEmpty() ? "" : text + "\n";

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 /** The host lookups that the ldirectord.cf parser needs. */
 public interface HostResolver {
     /** This host's own name. */
-    String name();
+    String localHostName();
 
     /** Resolves a host name. */
     Optional<InetAddress> resolve(String host, boolean v6);
@@ -18,7 +18,7 @@ public interface HostResolver {
      *
      * @param protocol tcp or udp; empty for any
      */
-    OptionalInt port(String service, String protocol);
+    OptionalInt resolveServicePort(String service, String protocol);
 
     /** Whether the file exists. */
     boolean fileExists(String file);

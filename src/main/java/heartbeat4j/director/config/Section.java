@@ -57,14 +57,14 @@ final class Section {
         return Optional.ofNullable(directives.get(directive));
     }
 
-    Optional<String> text(String directive) {
+    Optional<String> directiveValue(String directive) {
         return get(directive).map(Setting::text);
     }
 
     /** Returns the IPVS synchronisation settings; only for the global section. */
     SyncSettings syncSettings() {
         return new SyncSettings(
-                text("ipvs_sync").filter(value -> !value.equals("yes")),
-                get("ipvs_syncid").stream().mapToInt(Setting::number).findFirst());
+                directiveValue("ipvs_sync").filter(value -> !value.equals("yes")),
+                get("ipvs_syncid").stream().mapToInt(Setting::intValue).findFirst());
     }
 }

@@ -103,7 +103,7 @@ final class SectionParser {
         String name =
                 service.isFirewallMark()
                         ? "mark " + service.title + (service.v6 ? " (IPv6)" : "")
-                        : service.title + " " + protocol(service);
+                        : service.title + " " + protocolOrDefault(service);
         Integer before = serviceLines.putIfAbsent(name, service.line);
         if (before != null) {
             problems.at(service.line)
@@ -112,9 +112,9 @@ final class SectionParser {
     }
 
     /** Returns the service's protocol; the default is UDP for DNS and TCP otherwise. */
-    static String protocol(Section service) {
+    static String protocolOrDefault(Section service) {
         boolean isDns = DNS_SERVICE.matcher(service.title).matches();
-        return service.text("protocol").orElse(isDns ? "udp" : "tcp");
+        return service.directiveValue("protocol").orElse(isDns ? "udp" : "tcp");
     }
 
     private void parseIndentedLine(int line, String text, String content) {
@@ -225,7 +225,7 @@ final class SectionParser {
         values.parse(directive, line.number(), setting.group(2), section)
                 .ifPresent(
                         parsed -> {
-                            put(directive, parsed, section);
+                            storeSetting(directive, parsed, section);
                             String written = directive.formatValue(parsed.text(), setting.group(2));
                             section.entries.add(new Entry(name, written, line.comment()));
                         });
@@ -238,7 +238,7 @@ final class SectionParser {
         server.ifPresent(
                 parsed -> {
                     section.servers.add(parsed);
-                    section.entries.add(new Entry(name, parsed.text(), line.comment()));
+                    section.entries.add(new Entry(name, parsed.canonicalText(), line.comment()));
                 });
     }
 
@@ -246,7 +246,7 @@ final class SectionParser {
         return v6 ? "IPv6" : "IPv4";
     }
 
-    private void put(DirectorDirective directive, Setting setting, Section section) {
+    private void storeSetting(DirectorDirective directive, Setting setting, Section section) {
         if (directive.name().equals("checkcount")) {
             problems.at(setting.line())
                     .note(
@@ -280,7 +280,7 @@ final class SectionParser {
                 switch (name) {
                     case "timeout" -> "; use checktimeout or negotiatetimeout";
                     case "connecttimeout" -> "; use negotiatetimeout";
-                    default -> host.didYouMean(name, DirectorDirective.names(scope));
+                    default -> host.didYouMean(name, DirectorDirective.namesAllowedIn(scope));
                 };
         problems.at(line).error("unknown directive \"%s\"%s", name, hint);
     }

@@ -68,26 +68,26 @@ final class ServerCheckBuilder {
         };
     }
 
-    Optional<ServerCheck.Agent> agent(ServerLine line, Endpoint server) {
+    Optional<ServerCheck.Agent> agentCheck(ServerLine line, Endpoint server) {
         return directiveValue(line, "agentport")
                 .map(Integer::parseInt)
                 .map(port -> new ServerCheck.Agent(server.withPort(port), checkTimeout(line)));
     }
 
     private Optional<String> directiveValue(ServerLine line, String directive) {
-        return line.options().text(directive).or(() -> section.text(directive));
+        return line.options().directiveValue(directive).or(() -> section.directiveValue(directive));
     }
 
     /** checktimeout and negotiatetimeout default to each other. */
     private Duration checkTimeout(ServerLine line) {
-        return timeout(line, "checktimeout", "negotiatetimeout", CHECK_TIMEOUT_SECONDS);
+        return resolveTimeout(line, "checktimeout", "negotiatetimeout", CHECK_TIMEOUT_SECONDS);
     }
 
     private Duration negotiateTimeout(ServerLine line) {
-        return timeout(line, "negotiatetimeout", "checktimeout", NEGOTIATE_TIMEOUT_SECONDS);
+        return resolveTimeout(line, "negotiatetimeout", "checktimeout", NEGOTIATE_TIMEOUT_SECONDS);
     }
 
-    private Duration timeout(
+    private Duration resolveTimeout(
             ServerLine line, String directive, String fallbackDirective, int defaultSeconds) {
         return Stream.of(
                         line.options().get("checktimeout"),
@@ -97,7 +97,7 @@ final class ServerCheckBuilder {
                         globals.get(fallbackDirective))
                 .flatMap(Optional::stream)
                 .findFirst()
-                .map(Setting::number)
+                .map(Setting::intValue)
                 .map(Duration::ofSeconds)
                 .orElse(Duration.ofSeconds(defaultSeconds));
     }
@@ -106,13 +106,13 @@ final class ServerCheckBuilder {
         int attempts =
                 section.get("checkcount")
                         .or(() -> globals.get("checkcount"))
-                        .map(Setting::number)
+                        .map(Setting::intValue)
                         .orElse(1);
         return new ServerCheck.Ping(server.address(), attempts, checkTimeout(line));
     }
 
     private ServerCheck programCheck(ServerLine line, Endpoint server, boolean perl) {
-        String command = section.text("checkcommand").orElse("/bin/true");
+        String command = section.directiveValue("checkcommand").orElse("/bin/true");
         List<String> service =
                 switch (virtual) {
                     case ServiceAddress.Address a ->
@@ -134,7 +134,7 @@ final class ServerCheckBuilder {
         if (virtual instanceof ServiceAddress.Address a && a.protocol() == Protocol.UDP) {
             return pingCheck(line, server);
         }
-        Endpoint endpoint = checkEndpoint(line, server);
+        Endpoint endpoint = endpointToCheck(line, server);
         if (endpoint.port() == 0) {
             problems.at(line.line())
                     .error("real server %s has no port to check; set checkport", server);
@@ -142,31 +142,31 @@ final class ServerCheckBuilder {
         return new ServerCheck.Connect(endpoint, checkTimeout(line));
     }
 
-    private Endpoint checkEndpoint(ServerLine line, Endpoint server) {
+    private Endpoint endpointToCheck(ServerLine line, Endpoint server) {
         int port =
                 directiveValue(line, "checkport")
                         .map(Integer::parseInt)
-                        .orElse(server.port() > 0 ? server.port() : kind(line).port());
+                        .orElse(server.port() > 0 ? server.port() : serviceKind(line).port());
         return server.withPort(port);
     }
 
-    private ServiceKind kind(ServerLine line) {
+    private ServiceKind serviceKind(ServerLine line) {
         return directiveValue(line, "service")
                 .flatMap(ServiceKind::parse)
                 .orElse(
                         switch (virtual) {
                             case ServiceAddress.Address a ->
-                                    ServiceKind.forPort(a.endpoint().port());
+                                    ServiceKind.fromDefaultPort(a.endpoint().port());
                             case ServiceAddress.Mark _ -> ServiceKind.NONE;
                         });
     }
 
     private ServerCheck negotiateCheck(ServerLine line, Endpoint server) {
-        ServiceKind kind = kind(line);
+        ServiceKind kind = serviceKind(line);
         if (kind == ServiceKind.NONE) {
             return new ServerCheck.Fixed(true);
         }
-        Endpoint endpoint = checkEndpoint(line, server);
+        Endpoint endpoint = endpointToCheck(line, server);
         if (endpoint.port() == 0) {
             problems.at(line.line())
                     .error("real server %s has no port to check; set checkport", server);
@@ -174,38 +174,49 @@ final class ServerCheckBuilder {
         String request =
                 line.checkRequest()
                         .map(ServerLine.CheckRequest::request)
-                        .or(() -> section.text("request"))
+                        .or(() -> section.directiveValue("request"))
                         .orElse("");
         Optional<String> receive =
                 line.checkRequest()
                         .map(ServerLine.CheckRequest::receive)
-                        .or(() -> section.text("receive"))
+                        .or(() -> section.directiveValue("receive"))
                         .filter(text -> !text.isEmpty());
-        receive.ifPresent(text -> validateReceive(line, text));
+        receive.ifPresent(text -> validateReceivePattern(line, text));
         return switch (kind) {
             case HTTP ->
-                    httpCheck(line, endpoint, Scheme.HTTP, target(line, kind, request), receive);
+                    httpCheck(
+                            line,
+                            endpoint,
+                            Scheme.HTTP,
+                            httpRequestTarget(line, kind, request),
+                            receive);
             case HTTPS ->
-                    httpCheck(line, endpoint, Scheme.HTTPS, target(line, kind, request), receive);
+                    httpCheck(
+                            line,
+                            endpoint,
+                            Scheme.HTTPS,
+                            httpRequestTarget(line, kind, request),
+                            receive);
             case HTTP_PROXY ->
-                    httpCheck(line, endpoint, Scheme.PROXY, request(kind, request), receive);
+                    httpCheck(
+                            line, endpoint, Scheme.PROXY, normaliseRequest(kind, request), receive);
             default ->
                     new ServerCheck.Exchange(
                             endpoint,
                             kind,
                             usesUdp(kind),
-                            decodeForLibrary(kind, request(kind, request)),
-                            receive.filter(_ -> usesReceive(kind)),
+                            decodeIfClientUsesUtf8(kind, normaliseRequest(kind, request)),
+                            receive.filter(_ -> usesReceivePattern(kind)),
                             credentials(kind),
                             new TlsTrust(
                                     directiveValue(line, "virtualhost").orElse(""),
-                                    section.text("cafile")),
+                                    section.directiveValue("cafile")),
                             negotiateTimeout(line));
         };
     }
 
     /** Whether the protocol's check evaluates {@code receive}; the others need only succeed. */
-    private static boolean usesReceive(ServiceKind kind) {
+    private static boolean usesReceivePattern(ServiceKind kind) {
         return switch (kind) {
             case DNS, FTP, LDAP, LDAPS, REDIS, SIMPLETCP -> true;
             default -> false;
@@ -221,15 +232,15 @@ final class ServerCheckBuilder {
     }
 
     /** Follows ldirectord, which prepends a slash to every request and strips it from non-paths. */
-    private static String request(ServiceKind kind, String written) {
+    private static String normaliseRequest(ServiceKind kind, String written) {
         return switch (kind) {
-            case FTP -> written.isEmpty() ? "" : path(written);
+            case FTP -> written.isEmpty() ? "" : withLeadingSlash(written);
             case SIMPLETCP -> written;
             default -> written.replaceFirst("^/", "");
         };
     }
 
-    private void validateReceive(ServerLine line, String receive) {
+    private void validateReceivePattern(ServerLine line, String receive) {
         if (validatedPatterns.contains(receive)) {
             return;
         }
@@ -246,13 +257,13 @@ final class ServerCheckBuilder {
     }
 
     /** As in ldirectord, only a server's own request may be a whole URL. */
-    private static String target(ServerLine line, ServiceKind kind, String request) {
-        String url = request(kind, request);
+    private static String httpRequestTarget(ServerLine line, ServiceKind kind, String request) {
+        String url = normaliseRequest(kind, request);
         boolean isFullUrl = line.checkRequest().isPresent() && url.startsWith(kind.word() + "://");
-        return isFullUrl ? url : path(request);
+        return isFullUrl ? url : withLeadingSlash(request);
     }
 
-    private static String path(String request) {
+    private static String withLeadingSlash(String request) {
         return request.startsWith("/") ? request : "/" + request;
     }
 
@@ -273,19 +284,19 @@ final class ServerCheckBuilder {
         return new ServerCheck.Http(
                 endpoint,
                 scheme,
-                section.text("httpmethod").orElse("GET"),
+                section.directiveValue("httpmethod").orElse("GET"),
                 request,
                 host,
                 receive,
                 directiveValue(line, "status")
                         .flatMap(StatusCodes::parse)
                         .orElse(StatusCodes.SUCCESS),
-                new TlsTrust(host.replaceFirst(":\\d+$", ""), section.text("cafile")),
+                new TlsTrust(host.replaceFirst(":\\d+$", ""), section.directiveValue("cafile")),
                 negotiateTimeout(line));
     }
 
     private Credentials credentials(ServiceKind kind) {
-        String defaultIdentity = "ldirectord@" + host.name();
+        String defaultIdentity = "ldirectord@" + host.localHostName();
         String login =
                 switch (kind) {
                     case FTP -> "anonymous";
@@ -293,17 +304,17 @@ final class ServerCheckBuilder {
                     default -> "";
                 };
         return new Credentials(
-                decodeForLibrary(kind, section.text("login").orElse(login)),
-                decodeForLibrary(
+                decodeIfClientUsesUtf8(kind, section.directiveValue("login").orElse(login)),
+                decodeIfClientUsesUtf8(
                         kind,
-                        section.text("passwd")
+                        section.directiveValue("passwd")
                                 .orElse(kind == ServiceKind.FTP ? defaultIdentity : "")),
-                decodeForLibrary(kind, section.text("database").orElse("")),
-                decodeForLibrary(kind, section.text("secret").orElse("")));
+                decodeIfClientUsesUtf8(kind, section.directiveValue("database").orElse("")),
+                decodeIfClientUsesUtf8(kind, section.directiveValue("secret").orElse("")));
     }
 
     /** The server must get the file's bytes, and these libraries encode their text as UTF-8. */
-    private static String decodeForLibrary(ServiceKind kind, String value) {
+    private static String decodeIfClientUsesUtf8(ServiceKind kind, String value) {
         return switch (kind) {
             case LDAP, LDAPS, MYSQL, ORACLE, PGSQL, RADIUS, REDIS, SIP -> FileText.decode(value);
             default -> value;

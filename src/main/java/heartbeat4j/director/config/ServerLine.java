@@ -43,7 +43,7 @@ record ServerLine(
     record CheckRequest(String request, String receive) {}
 
     /** Returns the value of {@code real =} in canonical form. */
-    String text() {
+    String canonicalText() {
         StringBuilder text = new StringBuilder(host);
         last.ifPresent(end -> text.append("->").append(end));
         port.ifPresent(number -> text.append(':').append(number));
@@ -74,7 +74,10 @@ record ServerLine(
                 .flatMap(
                         end ->
                                 Endpoint.parseLiteral(address.group(1), section.v6)
-                                        .map(begin -> EndpointResolver.isRange(begin, end)))
+                                        .map(
+                                                begin ->
+                                                        EndpointResolver.isAscendingRange(
+                                                                begin, end)))
                 .equals(Optional.of(false))) {
             problems.at(line).error(EndpointResolver.DESCENDING_RANGE_ERROR);
             return Optional.empty();
@@ -88,7 +91,7 @@ record ServerLine(
             return Optional.empty();
         }
         Parts parts = new Parts(line, section, problems, host);
-        if (!parts.read(address.group(5))) {
+        if (!parts.parse(address.group(5))) {
             return Optional.empty();
         }
         return Optional.of(
@@ -126,7 +129,7 @@ record ServerLine(
             this.options = new Section(line, section.v6, section.title);
         }
 
-        boolean read(String text) {
+        boolean parse(String text) {
             Matcher part = PART.matcher(text);
             boolean valid = true;
             int end = 0;
@@ -173,7 +176,8 @@ record ServerLine(
                         .warn(
                                 "ignoring \"%s\"%s",
                                 word,
-                                host.didYouMean(parts[0], DirectorDirective.names(Scope.SERVER)));
+                                host.didYouMean(
+                                        parts[0], DirectorDirective.namesAllowedIn(Scope.SERVER)));
                 return true;
             }
             return reportUnexpected(word);

@@ -74,7 +74,7 @@ final class ServiceAssembler {
         for (String suffix : List.of("", "6")) {
             globals.get("fallback" + suffix).ifPresent(f -> parseFallback(f, !suffix.isEmpty(), 0));
         }
-        noteExtensions(globals);
+        reportExtensionDirectives(globals);
         services.forEach(
                 (line, service) -> {
                     if (registerService(line, service.virtual())) {
@@ -93,10 +93,10 @@ final class ServiceAssembler {
         }
         DataPlaneKind dataPlane = features.chooseDataPlane(globals, services);
         return new DirectorFile(
-                flag(globals, "autoreload", false),
-                globals.text("callback"),
-                flag(globals, "readdquiescent", false),
-                globals.text("maintenancedir"),
+                booleanSetting(globals, "autoreload", false),
+                globals.directiveValue("callback"),
+                booleanSetting(globals, "readdquiescent", false),
+                globals.directiveValue("maintenancedir"),
                 dataPlane,
                 globals.syncSettings(),
                 List.copyOf(services.values()),
@@ -104,7 +104,7 @@ final class ServiceAssembler {
     }
 
     /** Returns the services that can be cached, by line number. */
-    Map<Integer, VirtualService> cacheable() {
+    Map<Integer, VirtualService> cacheableServices() {
         return cacheable;
     }
 
@@ -121,7 +121,7 @@ final class ServiceAssembler {
         }
         int colon = title.lastIndexOf(':');
         String port = title.substring(colon + 1);
-        String protocol = SectionParser.protocol(section);
+        String protocol = SectionParser.protocolOrDefault(section);
         Optional<InetAddress> address =
                 endpointResolver.resolveAddress(line, title.substring(0, colon), section.v6);
         OptionalInt number = endpointResolver.resolvePort(line, port, protocol);
@@ -148,31 +148,33 @@ final class ServiceAssembler {
         int port = virtual instanceof ServiceAddress.Address a ? a.endpoint().port() : 0;
         List<RealServer> real = buildServers(section, virtual, port);
         int weight = real.stream().mapToInt(RealServer::weight).sum();
-        noteExtensions(section);
-        int quorum = cappedNumber(section, "quorum", 1, Math.max(weight, 1));
-        int hysteresis = cappedNumber(section, "hysteresis", 0, Math.max(weight, 1) - quorum);
+        reportExtensionDirectives(section);
+        int quorum = cappedQuorumSetting(section, "quorum", 1, Math.max(weight, 1));
+        int hysteresis =
+                cappedQuorumSetting(section, "hysteresis", 0, Math.max(weight, 1) - quorum);
         VirtualService service =
                 new VirtualService(
                         virtual,
-                        section.text("scheduler").orElse("wrr"),
-                        section.text("schedflags"),
-                        flag(section, "ops", false),
+                        section.directiveValue("scheduler").orElse("wrr"),
+                        section.directiveValue("schedflags"),
+                        booleanSetting(section, "ops", false),
                         persistentSeconds(section),
-                        section.text("netmask").map(mask -> mask(mask, section.v6)),
+                        section.directiveValue("netmask")
+                                .map(mask -> parseNetmask(mask, section.v6)),
                         real,
-                        ownOrGlobal(section, section.v6 ? "fallback6" : "fallback")
+                        sectionOrGlobalSetting(section, section.v6 ? "fallback6" : "fallback")
                                 .flatMap(f -> parseFallback(f, section.v6, port)),
-                        ownOrGlobal(section, "fallbackcommand").map(Setting::text),
-                        flag(section, "passive", false),
+                        sectionOrGlobalSetting(section, "fallbackcommand").map(Setting::text),
+                        booleanSetting(section, "passive", false),
                         quorum,
                         hysteresis,
                         new QuorumCommands(
-                                section.text("quorum_up"),
-                                section.text("quorum_down"),
-                                flag(section, "omega", false)),
-                        flag(section, "cleanstop", true),
-                        alerts(section),
-                        section.text("monitorfile"));
+                                section.directiveValue("quorum_up"),
+                                section.directiveValue("quorum_down"),
+                                booleanSetting(section, "omega", false)),
+                        booleanSetting(section, "cleanstop", true),
+                        buildAlertSettings(section),
+                        section.directiveValue("monitorfile"));
         features.validateService(section.line, service);
         return Optional.of(service);
     }
@@ -185,7 +187,7 @@ final class ServiceAssembler {
         return before == null;
     }
 
-    private void noteExtensions(Section section) {
+    private void reportExtensionDirectives(Section section) {
         section.directives()
                 .forEach(
                         (directive, setting) -> {
@@ -200,8 +202,8 @@ final class ServiceAssembler {
     }
 
     /** Caps a quorum setting at the value that the total server weight can reach. */
-    private int cappedNumber(Section section, String directive, int defaultValue, int max) {
-        int wanted = number(section, directive, defaultValue);
+    private int cappedQuorumSetting(Section section, String directive, int defaultValue, int max) {
+        int wanted = intSetting(section, directive, defaultValue);
         if (wanted > max) {
             problems.at(section.get(directive).orElseThrow().line())
                     .warn(
@@ -213,17 +215,19 @@ final class ServiceAssembler {
 
     private OptionalInt persistentSeconds(Section section) {
         Optional<Setting> seconds = section.get("persistent");
-        if (seconds.filter(s -> s.number() == 0).isPresent()) {
+        if (seconds.filter(s -> s.intValue() == 0).isPresent()) {
             problems.at(seconds.get().line()).warn("persistent = 0 disables persistence");
         }
-        return seconds.filter(s -> s.number() > 0).stream().mapToInt(Setting::number).findFirst();
+        return seconds.filter(s -> s.intValue() > 0).stream()
+                .mapToInt(Setting::intValue)
+                .findFirst();
     }
 
-    private static InetAddress mask(String text, boolean v6) {
-        return InetAddress.ofLiteral(v6 ? prefixMask(Integer.parseInt(text)) : text);
+    private static InetAddress parseNetmask(String text, boolean v6) {
+        return InetAddress.ofLiteral(v6 ? ipv6MaskOfPrefix(Integer.parseInt(text)) : text);
     }
 
-    private static String prefixMask(int bits) {
+    private static String ipv6MaskOfPrefix(int bits) {
         List<String> parts = new ArrayList<>();
         for (int i = 0; i < 128; i += 16) {
             int ones = Math.clamp(bits - i, 0, 16);
@@ -303,7 +307,7 @@ final class ServiceAssembler {
             effectivePort = port;
         }
         InetAddress address = first.get();
-        if (!EndpointResolver.isRange(address, last.get())) {
+        if (!EndpointResolver.isAscendingRange(address, last.get())) {
             problems.at(line.line()).error(EndpointResolver.DESCENDING_RANGE_ERROR);
             return;
         }
@@ -312,7 +316,7 @@ final class ServiceAssembler {
             if (address.equals(last.get())) {
                 return;
             }
-            address = EndpointResolver.next(address);
+            address = EndpointResolver.nextAddress(address);
         }
         problems.at(line.line()).error("more than %d real servers in this file", SERVERS_MAX);
     }
@@ -327,11 +331,13 @@ final class ServiceAssembler {
                 line.lowerThreshold(),
                 line.upperThreshold(),
                 checks.build(line, endpoint),
-                checks.agent(line, endpoint),
-                Duration.ofSeconds(number(line, section, "checkinterval", INTERVAL_SECONDS)),
-                number(line, section, "failurecount", 1),
-                number(line, section, "risecount", 1),
-                quiescent.map(Setting::isYes).orElseGet(() -> flag(section, "quiescent", false)));
+                checks.agentCheck(line, endpoint),
+                Duration.ofSeconds(intSetting(line, section, "checkinterval", INTERVAL_SECONDS)),
+                intSetting(line, section, "failurecount", 1),
+                intSetting(line, section, "risecount", 1),
+                quiescent
+                        .map(Setting::isYes)
+                        .orElseGet(() -> booleanSetting(section, "quiescent", false)));
     }
 
     private Optional<Fallback> parseFallback(Setting setting, boolean v6, int port) {
@@ -353,12 +359,15 @@ final class ServiceAssembler {
                         a -> new Fallback(new Endpoint(a, configuredPort.getAsInt()), forward));
     }
 
-    private AlertSettings alerts(Section section) {
+    private AlertSettings buildAlertSettings(Section section) {
         List<String> to =
-                ownOrGlobal(section, "emailalert").stream()
+                sectionOrGlobalSetting(section, "emailalert").stream()
                         .flatMap(s -> Arrays.stream(s.text().split("\\s*,\\s*")))
                         .toList();
-        String when = ownOrGlobal(section, "emailalertstatus").map(Setting::text).orElse("all");
+        String when =
+                sectionOrGlobalSetting(section, "emailalertstatus")
+                        .map(Setting::text)
+                        .orElse("all");
         List<State> states =
                 Arrays.stream(State.values())
                         .filter(
@@ -371,28 +380,31 @@ final class ServiceAssembler {
                         .toList();
         return new AlertSettings(
                 to,
-                number(section, "emailalertfreq", 0),
+                intSetting(section, "emailalertfreq", 0),
                 states,
-                globals.text("emailalertfrom").orElse("ldirectord@" + host.name()),
-                ownOrGlobal(section, "smtp").map(Setting::text));
+                globals.directiveValue("emailalertfrom")
+                        .orElse("ldirectord@" + host.localHostName()),
+                sectionOrGlobalSetting(section, "smtp").map(Setting::text));
     }
 
-    private Optional<Setting> ownOrGlobal(Section section, String directive) {
+    private Optional<Setting> sectionOrGlobalSetting(Section section, String directive) {
         return section.get(directive).or(() -> globals.get(directive));
     }
 
-    private int number(ServerLine line, Section section, String directive, int defaultValue) {
+    private int intSetting(ServerLine line, Section section, String directive, int defaultValue) {
         return line.options()
                 .get(directive)
-                .map(Setting::number)
-                .orElseGet(() -> number(section, directive, defaultValue));
+                .map(Setting::intValue)
+                .orElseGet(() -> intSetting(section, directive, defaultValue));
     }
 
-    private int number(Section section, String directive, int defaultValue) {
-        return ownOrGlobal(section, directive).map(Setting::number).orElse(defaultValue);
+    private int intSetting(Section section, String directive, int defaultValue) {
+        return sectionOrGlobalSetting(section, directive)
+                .map(Setting::intValue)
+                .orElse(defaultValue);
     }
 
-    private boolean flag(Section section, String directive, boolean defaultValue) {
-        return ownOrGlobal(section, directive).map(Setting::isYes).orElse(defaultValue);
+    private boolean booleanSetting(Section section, String directive, boolean defaultValue) {
+        return sectionOrGlobalSetting(section, directive).map(Setting::isYes).orElse(defaultValue);
     }
 }

@@ -36,7 +36,7 @@ public final class ServiceCache {
             StringBuilder others = new StringBuilder();
             for (int i = 0; i < lines.length; i++) {
                 if (lines[i].startsWith("virtual")) {
-                    int end = serviceEnd(lines, i);
+                    int end = findServiceEndLine(lines, i);
                     blocks.put(i + 1, String.join("\n", Arrays.asList(lines).subList(i, end)));
                     i = end - 1;
                 } else if (!lines[i].isBlank() && !lines[i].startsWith("#")) {
@@ -50,7 +50,8 @@ public final class ServiceCache {
                             VirtualService service = cache.services.get(block);
                             if (service != null) {
                                 cachedServices.put(first, service);
-                                Arrays.fill(lines, first - 1, serviceEnd(lines, first - 1), "");
+                                Arrays.fill(
+                                        lines, first - 1, findServiceEndLine(lines, first - 1), "");
                             }
                         });
             }
@@ -58,7 +59,7 @@ public final class ServiceCache {
         }
 
         /** A service ends at an empty line, or at an unindented line that is not a comment. */
-        private static int serviceEnd(String[] lines, int first) {
+        private static int findServiceEndLine(String[] lines, int first) {
             int end = first + 1;
             while (end < lines.length
                     && !lines[end].isEmpty()
@@ -69,7 +70,7 @@ public final class ServiceCache {
         }
     }
 
-    SplitFile split(String text) {
+    SplitFile splitOffCachedServices(String text) {
         return new SplitFile(text, this);
     }
 

@@ -6,7 +6,7 @@ package heartbeat4j.director.config;
  * @param text normalised: without quotation marks and without the parts that ldirectord ignores
  */
 record Setting(int line, String text) {
-    int number() {
+    int intValue() {
         return Integer.parseInt(text);
     }
 

@@ -66,7 +66,7 @@ final class UnsupportedFeatures {
                                                         + " server has weight 0 until its first"
                                                         + " successful health check"));
         globals.get("callback").ifPresent(it -> validateCommand(it.line(), "callback", it.text()));
-        return problems.sorted();
+        return problems.toSortedList();
     }
 
     /**

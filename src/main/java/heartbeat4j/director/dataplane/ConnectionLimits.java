@@ -30,13 +30,13 @@ public final class ConnectionLimits {
      *
      * @param openConnections gives a server's current number of connections
      */
-    public void update(VirtualService service, ToIntFunction<Endpoint> openConnections) {
+    public void updateFullServers(VirtualService service, ToIntFunction<Endpoint> openConnections) {
         for (RealServer server : service.servers()) {
             int upper = server.upperThreshold().orElse(0);
             int lower =
                     server.lowerThreshold().orElse(0) > 0
                             ? server.lowerThreshold().getAsInt()
-                            : defaultLower(upper);
+                            : defaultLowerThreshold(upper);
             int connections = upper == 0 ? 0 : openConnections.applyAsInt(server.endpoint());
             if (upper > 0 && connections >= upper) {
                 fullServers.add(server.endpoint());
@@ -46,7 +46,7 @@ public final class ConnectionLimits {
         }
     }
 
-    private static int defaultLower(int upper) {
+    private static int defaultLowerThreshold(int upper) {
         return (int) (upper * LOWER_FRACTION);
     }
 

@@ -15,7 +15,7 @@ import java.util.Set;
  * too. All methods are called on one thread, and may block.
  */
 public interface DataPlane extends AutoCloseable {
-    /** The files to serve from the next {@link #apply} on, by name. */
+    /** The files to serve from the next {@link #applyDistributions} on, by name. */
     void configure(Map<String, DirectorFile> files);
 
     /**
@@ -25,30 +25,30 @@ public interface DataPlane extends AutoCloseable {
      *
      * @param distributions one for each configured service
      */
-    void apply(List<TrafficDistribution> distributions);
+    void applyDistributions(List<TrafficDistribution> distributions);
 
     /**
      * Restores kernel state that is missing or was altered, and does periodic work. Called ten
-     * times a second, also before the first {@link #apply}.
+     * times a second, also before the first {@link #applyDistributions}.
      */
     void reconcile();
 
     /** The virtual IPs of a file were on this node before the daemon started. */
-    void adopt(String file);
+    void adoptActiveFile(String file);
 
     /** Virtual IPs may move to this node soon. */
-    default void prepare() {}
+    default void prepareForTakeover() {}
 
-    /** The virtual IPs of a file have moved to this node. {@link #apply} follows. */
-    void activate(String file);
+    /** The virtual IPs of a file have moved to this node. {@link #applyDistributions} follows. */
+    void activateFile(String file);
 
     /** The virtual IPs of a file are leaving this node. Takes effect before it returns. */
-    void deactivate(String file);
+    void deactivateFile(String file);
 
     Status status();
 
     /** Removes this data plane's state from the kernel. */
-    void remove();
+    void removeKernelState();
 
     /** Releases processes and sockets; forwarding continues. */
     @Override

@@ -38,7 +38,7 @@ public final class DataPlaneWorker implements AutoCloseable {
      */
     public record Snapshot(
             boolean applied, DataPlane.Status status, Map<String, Set<ServiceAddress>> active) {
-        public boolean owns(ServiceAddress service) {
+        public boolean isServiceActive(ServiceAddress service) {
             return active.values().stream().anyMatch(services -> services.contains(service));
         }
     }
@@ -63,7 +63,7 @@ public final class DataPlaneWorker implements AutoCloseable {
         this.plane = plane;
         this.files = files;
         execute(() -> plane.configure(files));
-        worker.repeat(RECONCILE_INTERVAL, this::reconcile);
+        worker.scheduleRepeating(RECONCILE_INTERVAL, this::reconcile);
     }
 
     /** Does not block. */
@@ -82,7 +82,7 @@ public final class DataPlaneWorker implements AutoCloseable {
                 });
     }
 
-    private CompletableFuture<Boolean> run(Runnable work) {
+    private CompletableFuture<Boolean> submitRunnable(Runnable work) {
         return submit(
                 () -> {
                     work.run();
@@ -91,7 +91,7 @@ public final class DataPlaneWorker implements AutoCloseable {
     }
 
     private void execute(Runnable work) {
-        var _ = run(work);
+        var _ = submitRunnable(work);
     }
 
     private void publishSnapshot() {
@@ -106,7 +106,8 @@ public final class DataPlaneWorker implements AutoCloseable {
     }
 
     /** Of several calls while the data plane is busy, only the latest is applied. */
-    public void apply(Map<String, DirectorFile> next, List<TrafficDistribution> distributions) {
+    public void requestApply(
+            Map<String, DirectorFile> next, List<TrafficDistribution> distributions) {
         if (desired.filter(it -> it.files() == next && it.distributions() == distributions)
                 .isPresent()) {
             return;
@@ -116,83 +117,83 @@ public final class DataPlaneWorker implements AutoCloseable {
             execute(
                     () -> {
                         applyQueued.set(false);
-                        apply(configure());
+                        applyDistributions(configureLatestFiles());
                     });
         }
     }
 
-    private List<TrafficDistribution> configure() {
+    private List<TrafficDistribution> configureLatestFiles() {
         Desired latest = desired.orElseThrow();
         if (latest.files() != files) {
             files = latest.files();
             active.keySet().retainAll(files.keySet());
-            active.replaceAll((name, _) -> services(name));
+            active.replaceAll((name, _) -> serviceAddressesOf(name));
             plane.configure(files);
         }
         return latest.distributions();
     }
 
-    private void apply(List<TrafficDistribution> distributions) {
+    private void applyDistributions(List<TrafficDistribution> distributions) {
         applied = true;
-        plane.apply(distributions);
+        plane.applyDistributions(distributions);
     }
 
-    private Set<ServiceAddress> services(String name) {
+    private Set<ServiceAddress> serviceAddressesOf(String name) {
         return files.get(name).services().stream()
                 .map(VirtualService::virtual)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** See {@link DataPlane#adopt}. */
-    public void adopt(String name) {
+    /** See {@link DataPlane#adoptActiveFile}. */
+    public void adoptActiveFile(String name) {
         execute(
                 () -> {
                     if (files.containsKey(name)) {
-                        active.put(name, services(name));
-                        plane.adopt(name);
+                        active.put(name, serviceAddressesOf(name));
+                        plane.adoptActiveFile(name);
                     }
                 });
     }
 
-    /** See {@link DataPlane#prepare}. */
-    public void prepare() {
-        execute(plane::prepare);
+    /** See {@link DataPlane#prepareForTakeover}. */
+    public void prepareForTakeover() {
+        execute(plane::prepareForTakeover);
     }
 
     /** Starts to serve a file; the result is the error, if any. */
-    public CompletableFuture<Optional<String>> activate(
+    public CompletableFuture<Optional<String>> activateFile(
             String name, Map<String, DirectorFile> next, List<TrafficDistribution> distributions) {
         desired = Optional.of(new Desired(next, distributions));
         return submit(
                 () -> {
-                    List<TrafficDistribution> latest = configure();
+                    List<TrafficDistribution> latest = configureLatestFiles();
                     if (!files.containsKey(name)) {
                         return Optional.of(name + " is not loaded");
                     }
-                    if (active.put(name, services(name)) == null) {
-                        plane.activate(name);
+                    if (active.put(name, serviceAddressesOf(name)) == null) {
+                        plane.activateFile(name);
                     }
-                    apply(latest);
+                    applyDistributions(latest);
                     return plane.status().error();
                 });
     }
 
     /** Never fails: a broken data plane must not keep the group from moving. */
-    public CompletableFuture<Boolean> deactivate(String name) {
-        return run(
+    public CompletableFuture<Boolean> deactivateFile(String name) {
+        return submitRunnable(
                 () -> {
                     if (active.remove(name) != null) {
-                        plane.deactivate(name);
+                        plane.deactivateFile(name);
                     }
                 });
     }
 
     /** Stops all forwarding. */
-    public CompletableFuture<Boolean> remove() {
-        return run(
+    public CompletableFuture<Boolean> removeKernelState() {
+        return submitRunnable(
                 () -> {
                     stopped = true;
-                    plane.remove();
+                    plane.removeKernelState();
                 });
     }
 

@@ -53,11 +53,11 @@ public final class ForwardingSysctls {
         return service.v6() ? "net/ipv6/conf/all/forwarding" : "net/ipv4/ip_forward";
     }
 
-    public void set(Map<String, String> wanted) {
+    public void enforceAndLogFailures(Map<String, String> wanted) {
         enforce(wanted).forEach(log);
     }
 
-    /** Like {@link #set}, but returns the failures instead of logging them. */
+    /** Like {@link #enforceAndLogFailures}, but returns the failures instead of logging them. */
     public List<String> enforce(Map<String, String> wanted) {
         List<String> failures = new ArrayList<>();
         Map<String, String> originals = readOriginals();

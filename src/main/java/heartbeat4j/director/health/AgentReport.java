@@ -23,7 +23,7 @@ public record AgentReport(int percent, boolean draining, boolean down, String la
     /**
      * Applies a response. An unreachable agent changes nothing: the health check detects failures.
      */
-    AgentReport after(CheckResult result) {
+    AgentReport withResponse(CheckResult result) {
         if (!result.healthy()) {
             return new AgentReport(percent, draining, down, result.text());
         }
@@ -55,7 +55,7 @@ public record AgentReport(int percent, boolean draining, boolean down, String la
     }
 
     /** Scales a weight, rounding up so that a small weight does not become 0. */
-    int scale(int weight) {
+    int scaleWeight(int weight) {
         return draining ? 0 : Math.min((weight * percent + 99) / 100, RealServer.WEIGHT_MAX);
     }
 

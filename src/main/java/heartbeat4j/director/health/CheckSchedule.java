@@ -206,7 +206,7 @@ public final class CheckSchedule {
     }
 
     /** With {@code checktype = N}, connect checks follow only a full check that has succeeded. */
-    public ServerCheck nextVariant(ServerCheck check) {
+    public ServerCheck nextCheckToRun(ServerCheck check) {
         if (!(check instanceof ServerCheck.Alternating(_, var connectCheck, var negotiateCheck))) {
             return check;
         }

@@ -72,17 +72,17 @@ public final class ServerHealthTracker {
 
     public ServerHealthTracker(DirectorFile file) {
         this.file = file;
-        file.services().forEach(this::register);
+        file.services().forEach(this::registerServers);
         updateQuorums();
     }
 
     // --- inputs --------------------------------------------------------------------------------
 
-    public List<ServiceEvent> onResult(Moment now, ServerCheck check, CheckResult result) {
+    public List<ServiceEvent> onCheckResult(Moment now, ServerCheck check, CheckResult result) {
         if (check instanceof ServerCheck.Agent agent) {
             return onAgentReport(agent, result);
         }
-        return evaluateCheck(
+        return updateServersOfCheck(
                 check,
                 streaks.merge(
                         check,
@@ -94,16 +94,16 @@ public final class ServerHealthTracker {
     public List<ServiceEvent> onPassiveFailure(Moment now, ServerCheck check, CheckResult result) {
         Streak streak = new Streak(result, Streak.COUNT_MAX, now);
         streaks.put(check, streak);
-        return evaluateCheck(check, streak);
+        return updateServersOfCheck(check, streak);
     }
 
-    private List<ServiceEvent> evaluateCheck(ServerCheck check, Streak streak) {
+    private List<ServiceEvent> updateServersOfCheck(ServerCheck check, Streak streak) {
         List<ServiceEvent> events = new ArrayList<>();
         Map<ServiceAddress, VirtualService> changed = new LinkedHashMap<>();
         for (ServiceServer serviceServer : serversByCheck.getOrDefault(check, List.of())) {
-            boolean confirmed = updateConfirmation(serviceServer, streak);
+            boolean confirmed = confirmInitialState(serviceServer, streak);
             Optional<ServiceEvent> event =
-                    evaluateServer(serviceServer.service(), serviceServer.server(), streak);
+                    updateServerState(serviceServer.service(), serviceServer.server(), streak);
             event.ifPresent(events::add);
             if (confirmed || event.isPresent()) {
                 changed.put(serviceServer.service().virtual(), serviceServer.service());
@@ -114,7 +114,7 @@ public final class ServerHealthTracker {
     }
 
     /** Returns whether the state of an {@link #unconfirmed} server is now certain. */
-    private boolean updateConfirmation(ServiceServer serviceServer, Streak streak) {
+    private boolean confirmInitialState(ServiceServer serviceServer, Streak streak) {
         ServerKey key =
                 new ServerKey(serviceServer.service().virtual(), serviceServer.server().endpoint());
         boolean healthy = streak.last().healthy();
@@ -130,7 +130,7 @@ public final class ServerHealthTracker {
 
     private List<ServiceEvent> onAgentReport(ServerCheck.Agent agent, CheckResult result) {
         AgentReport before = agents.getOrDefault(agent, AgentReport.NONE);
-        AgentReport after = before.after(result);
+        AgentReport after = before.withResponse(result);
         agents.put(agent, after);
         if (after.hasSameEffect(before)) {
             return List.of();
@@ -159,11 +159,11 @@ public final class ServerHealthTracker {
                 .orElse(AgentReport.NONE);
     }
 
-    private Optional<ServiceEvent> evaluateServer(
+    private Optional<ServiceEvent> updateServerState(
             VirtualService service, RealServer server, Streak streak) {
         ServerKey key = new ServerKey(service.virtual(), server.endpoint());
         ServerState before = states.get(key);
-        ServerState after = before.after(streak, server);
+        ServerState after = before.nextState(streak, server);
         if (after == before) {
             return Optional.empty();
         }
@@ -174,14 +174,14 @@ public final class ServerHealthTracker {
                                 server.endpoint(),
                                 service.virtual(),
                                 after == ServerState.IN ? "up" : "down",
-                                reason(streak, server));
+                                describeStreak(streak, server));
         return Optional.of(
                 new ServiceEvent(
                         service, ServiceEvent.Kind.SERVER, after == ServerState.OUT, text));
     }
 
     /** Describes a result, such as "HTTP 500 after 12 ms, 2 of 2 failures". */
-    public static String reason(Streak streak, RealServer server) {
+    public static String describeStreak(Streak streak, RealServer server) {
         int needed = streak.last().healthy() ? server.rise() : server.fall();
         String count =
                 needed == 1
@@ -195,7 +195,7 @@ public final class ServerHealthTracker {
     }
 
     /** Replaces the weight overrides. */
-    public List<ServiceEvent> setOverrides(Map<Endpoint, WeightOverride> newOverrides) {
+    public List<ServiceEvent> setWeightOverrides(Map<Endpoint, WeightOverride> newOverrides) {
         if (newOverrides.equals(overrides)) {
             return List.of();
         }
@@ -230,12 +230,12 @@ public final class ServerHealthTracker {
         file = changed;
         allDistributions = Optional.empty();
         Set<ServerKey> removedKeys = new HashSet<>();
-        obsolete.values().forEach(service -> removedKeys.addAll(keys(service)));
+        obsolete.values().forEach(service -> removedKeys.addAll(serverKeys(service)));
         for (List<ServiceServer> all : serversByCheck.values()) {
             all.removeIf(serviceServer -> obsolete.containsKey(serviceServer.service().virtual()));
         }
-        addedOrChanged.forEach(this::register);
-        addedOrChanged.forEach(service -> removedKeys.removeAll(keys(service)));
+        addedOrChanged.forEach(this::registerServers);
+        addedOrChanged.forEach(service -> removedKeys.removeAll(serverKeys(service)));
         serversByCheck.values().removeIf(List::isEmpty);
         states.keySet().removeAll(removedKeys);
         unconfirmed.removeAll(removedKeys);
@@ -247,14 +247,14 @@ public final class ServerHealthTracker {
         return updateQuorums(addedOrChanged);
     }
 
-    private static List<ServerKey> keys(VirtualService service) {
+    private static List<ServerKey> serverKeys(VirtualService service) {
         return service.servers().stream()
                 .map(server -> new ServerKey(service.virtual(), server.endpoint()))
                 .toList();
     }
 
     /** Registers a service's servers. A new server may have results from another service. */
-    private void register(VirtualService service) {
+    private void registerServers(VirtualService service) {
         for (RealServer server : service.servers()) {
             ServiceServer serviceServer = new ServiceServer(service, server);
             serversByCheck
@@ -272,7 +272,7 @@ public final class ServerHealthTracker {
                                 healthy ? ServerState.IN : ServerState.OUT;
                         default ->
                                 Optional.ofNullable(streaks.get(server.healthCheck()))
-                                        .map(known -> ServerState.UNKNOWN.after(known, server))
+                                        .map(known -> ServerState.UNKNOWN.nextState(known, server))
                                         .orElse(ServerState.UNKNOWN);
                     };
             ServerKey key = new ServerKey(service.virtual(), server.endpoint());
@@ -294,7 +294,7 @@ public final class ServerHealthTracker {
     private List<ServiceEvent> updateQuorums(List<VirtualService> changed) {
         List<ServiceEvent> events = new ArrayList<>();
         for (VirtualService service : changed) {
-            List<TrafficDistribution.Member> members = members(service);
+            List<TrafficDistribution.Member> members = distributionMembers(service);
             int weight = members.stream().mapToInt(TrafficDistribution.Member::weight).sum();
             boolean before = up.getOrDefault(service.virtual(), false);
             boolean after = hasQuorum(service, weight, before);
@@ -302,7 +302,7 @@ public final class ServerHealthTracker {
             distributions.put(service.virtual(), buildDistribution(service, members, after));
             allDistributions = Optional.empty();
             if (after != before) {
-                events.add(serviceEvent(service, after, weight));
+                events.add(quorumChangeEvent(service, after, weight));
             }
         }
         return events;
@@ -317,7 +317,7 @@ public final class ServerHealthTracker {
                 : weight >= service.quorum() + service.hysteresis();
     }
 
-    private static ServiceEvent serviceEvent(VirtualService service, boolean up, int weight) {
+    private static ServiceEvent quorumChangeEvent(VirtualService service, boolean up, int weight) {
         String condition = weight == 0 ? "has no available real server" : "is below its quorum";
         String consequence =
                 service.fallback()
@@ -371,7 +371,7 @@ public final class ServerHealthTracker {
         return new TrafficDistribution(service, idle, service.fallback());
     }
 
-    private List<TrafficDistribution.Member> members(VirtualService service) {
+    private List<TrafficDistribution.Member> distributionMembers(VirtualService service) {
         Map<Endpoint, TrafficDistribution.Member> members = new LinkedHashMap<>();
         for (RealServer server : service.servers()) {
             ServerState serverState = serverState(service, server);
@@ -381,7 +381,7 @@ public final class ServerHealthTracker {
                             || unconfirmed.contains(
                                     new ServerKey(service.virtual(), server.endpoint()));
             if (serverState == ServerState.IN || undecided || server.quiescent()) {
-                int weight = serverState == ServerState.IN ? weight(server) : 0;
+                int weight = serverState == ServerState.IN ? effectiveWeight(server) : 0;
                 members.put(
                         server.endpoint(),
                         new TrafficDistribution.Member(
@@ -391,12 +391,14 @@ public final class ServerHealthTracker {
         return List.copyOf(members.values());
     }
 
-    private int weight(RealServer server) {
+    private int effectiveWeight(RealServer server) {
         if (inMaintenance.contains(server.endpoint())) {
             return 0;
         }
         WeightOverride override = overrides.get(server.endpoint());
-        return override == null ? agentReport(server).scale(server.weight()) : override.weight();
+        return override == null
+                ? agentReport(server).scaleWeight(server.weight())
+                : override.weight();
     }
 
     /** The server's state as shown in the status output. */
@@ -430,7 +432,7 @@ public final class ServerHealthTracker {
     }
 
     /** The servers that depend on these checks. */
-    public List<Endpoint> servers(Set<ServerCheck> checks) {
+    public List<Endpoint> serversCheckedBy(Set<ServerCheck> checks) {
         return checks.stream()
                 .flatMap(check -> serversByCheck.getOrDefault(check, List.of()).stream())
                 .map(serviceServer -> serviceServer.server().endpoint())
@@ -438,7 +440,7 @@ public final class ServerHealthTracker {
                 .toList();
     }
 
-    public Optional<Streak> streak(RealServer server) {
+    public Optional<Streak> resultStreak(RealServer server) {
         return Optional.ofNullable(streaks.get(server.healthCheck()));
     }
 

@@ -10,7 +10,7 @@ public enum ServerState {
     OUT;
 
     /** The first result decides; a later change needs {@code rise} or {@code fall} in a row. */
-    ServerState after(Streak streak, RealServer server) {
+    ServerState nextState(Streak streak, RealServer server) {
         if (streak.last().healthy()) {
             return this == UNKNOWN || streak.count() >= server.rise() ? IN : this;
         }

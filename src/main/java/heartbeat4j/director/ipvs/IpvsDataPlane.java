@@ -56,7 +56,9 @@ public final class IpvsDataPlane implements DataPlane {
     private final Set<String> active = new HashSet<>();
     private final Map<ServiceAddress, ConnectionLimits> connectionLimits = new HashMap<>();
 
-    /** Absent before the first {@link #apply}: until then the kernel is left as it is. */
+    /**
+     * Absent before the first {@link #applyDistributions}: until then the kernel is left as it is.
+     */
     private Optional<List<TrafficDistribution>> distributions = Optional.empty();
 
     /** The services that the kernel had at the end of the last successful update. */
@@ -97,34 +99,34 @@ public final class IpvsDataPlane implements DataPlane {
     }
 
     @Override
-    public void adopt(String file) {
+    public void adoptActiveFile(String file) {
         updateIfRoleChanged(active.add(file));
     }
 
     @Override
-    public void activate(String file) {
+    public void activateFile(String file) {
         reconfigured |= active.add(file);
         activating = true;
     }
 
     @Override
-    public void deactivate(String file) {
+    public void deactivateFile(String file) {
         updateIfRoleChanged(active.remove(file));
     }
 
     private void updateIfRoleChanged(boolean changed) {
         if (changed && distributions.isPresent()) {
-            update(false);
+            updateKernel(false);
         }
     }
 
     @Override
-    public void apply(List<TrafficDistribution> next) {
+    public void applyDistributions(List<TrafficDistribution> next) {
         boolean changed = reconfigured || activating || !distributions.equals(Optional.of(next));
         distributions = Optional.of(next);
         if (changed) {
             setup.configure(next.stream().map(TrafficDistribution::service).toList());
-            update(false);
+            updateKernel(false);
         }
     }
 
@@ -136,14 +138,14 @@ public final class IpvsDataPlane implements DataPlane {
         }
         nextPoll = now.plus(POLL_INTERVAL);
         if (now.hasReached(nextAudit) || (failingSince.isEmpty() && !isKernelUnchanged())) {
-            update(true);
+            updateKernel(true);
         }
     }
 
     private boolean isKernelUnchanged() {
         try {
             setup.ensureForwarding();
-            return verifiedChecksum.equals(OptionalLong.of(kernel.checksum()));
+            return verifiedChecksum.equals(OptionalLong.of(kernel.serviceTableChecksum()));
         } catch (IOException _) {
             // The update meets the same failure and reports it.
             return false;
@@ -155,7 +157,7 @@ public final class IpvsDataPlane implements DataPlane {
      *
      * @param audit no change was requested, so any difference was caused by another program
      */
-    private void update(boolean audit) {
+    private void updateKernel(boolean audit) {
         List<TrafficDistribution> wanted = distributions.orElseThrow();
         try {
             if (wanted.isEmpty() && ownedServices.all().isEmpty()) {
@@ -181,25 +183,25 @@ public final class IpvsDataPlane implements DataPlane {
     }
 
     private void programKernel(List<TrafficDistribution> wanted, boolean audit) throws IOException {
-        List<IpvsKernel.Address> addresses = kernel.addresses();
+        List<IpvsKernel.Address> addresses = kernel.interfaceAddresses();
         Map<String, IpvsService> services = desiredServices(wanted, addresses);
-        claim(services.keySet());
-        IpvsListing listing = converge(services, audit && services.equals(verified));
+        recordOwnedServices(services.keySet());
+        IpvsListing listing = convergeServices(services, audit && services.equals(verified));
         verified = services;
-        setup.ensure(
+        setup.ensureSysctlsSyncAndFtp(
                 services.isEmpty() ? IpvsSync.NONE : IpvsSync.plan(files.values(), addresses),
-                listing.daemons());
+                listing.syncDaemons());
         ownedServices.retain(services.keySet());
-        logChanges();
+        logNewSetupMessages();
         updateConnectionLimits(wanted, listing);
         setup.ensureForwarding();
     }
 
-    private void claim(Set<String> keys) throws IOException {
+    private void recordOwnedServices(Set<String> keys) throws IOException {
         if (ownedServices.all().containsAll(keys)) {
             return;
         }
-        IpvsListing listing = list();
+        IpvsListing listing = listKernelStateWithRetry();
         for (String key : keys) {
             if (!ownedServices.all().contains(key) && listing.service(key).isPresent()) {
                 context.log().warn("taking over the existing IPVS service " + key);
@@ -209,17 +211,17 @@ public final class IpvsDataPlane implements DataPlane {
     }
 
     /** Tries twice: ipvsadm fails if another program deletes a service while it is listed. */
-    private IpvsListing list() throws IOException {
+    private IpvsListing listKernelStateWithRetry() throws IOException {
         try {
-            return listOnce();
+            return listKernelState();
         } catch (IOException _) {
-            return listOnce();
+            return listKernelState();
         }
     }
 
-    private IpvsListing listOnce() throws IOException {
+    private IpvsListing listKernelState() throws IOException {
         IpvsListing listing = new IpvsListing();
-        kernel.ipvsadm(IpvsListing.COMMANDS, listing::parseLine);
+        kernel.runIpvsadm(IpvsListing.COMMANDS, listing::parseLine);
         return listing;
     }
 
@@ -245,14 +247,14 @@ public final class IpvsDataPlane implements DataPlane {
     }
 
     /** Returns a listing that has exactly these services, apart from other programs' services. */
-    private IpvsListing converge(Map<String, IpvsService> services, boolean repair)
+    private IpvsListing convergeServices(Map<String, IpvsService> services, boolean repair)
             throws IOException {
         String cause = "the change did not last; does another program manage this service?";
         for (int batch = 0; ; batch++) {
             // The checksum comes first: a change after it is found by the next poll.
-            long checksum = kernel.checksum();
-            IpvsListing listing = list();
-            List<String> commands = updateCommands(services, listing);
+            long checksum = kernel.serviceTableChecksum();
+            IpvsListing listing = listKernelStateWithRetry();
+            List<String> commands = diffCommands(services, listing);
             if (commands.isEmpty()) {
                 verifiedChecksum = OptionalLong.of(checksum);
                 return listing;
@@ -265,7 +267,7 @@ public final class IpvsDataPlane implements DataPlane {
                 context.log().warn(line + " first with: ipvsadm " + commands.getFirst());
             }
             try {
-                kernel.ipvsadm(commands, _ -> {});
+                kernel.runIpvsadm(commands, _ -> {});
             } catch (IOException e) {
                 // The next listing shows whether the failure matters, and for which command.
                 cause = e.getMessage();
@@ -273,11 +275,10 @@ public final class IpvsDataPlane implements DataPlane {
         }
     }
 
-    private List<String> updateCommands(Map<String, IpvsService> services, IpvsListing listing)
+    private List<String> diffCommands(Map<String, IpvsService> services, IpvsListing listing)
             throws IOException {
         List<String> commands = new ArrayList<>();
-        services.forEach(
-                (key, it) -> commands.addAll(it.updateCommands(key, listing.service(key))));
+        services.forEach((key, it) -> commands.addAll(it.diffCommands(key, listing.service(key))));
         for (String key : ownedServices.all()) {
             if (!services.containsKey(key) && listing.service(key).isPresent()) {
                 commands.add("-D " + key);
@@ -286,7 +287,7 @@ public final class IpvsDataPlane implements DataPlane {
         return commands;
     }
 
-    private void logChanges() {
+    private void logNewSetupMessages() {
         List<String> messages = new ArrayList<>(setup.warnings());
         messages.addAll(setup.notes());
         messages.stream()
@@ -306,7 +307,7 @@ public final class IpvsDataPlane implements DataPlane {
                 String key = IpvsService.key(service.virtual());
                 connectionLimits
                         .computeIfAbsent(service.virtual(), _ -> new ConnectionLimits())
-                        .update(service, server -> listing.connections(key, server));
+                        .updateFullServers(service, server -> listing.connectionCount(key, server));
             }
         }
     }
@@ -345,7 +346,7 @@ public final class IpvsDataPlane implements DataPlane {
 
     /** Services with {@code cleanstop = no} stay, with the settings that they need. */
     @Override
-    public void remove() {
+    public void removeKernelState() {
         active.clear();
         List<VirtualService> kept =
                 files.values().stream()
@@ -354,11 +355,11 @@ public final class IpvsDataPlane implements DataPlane {
                         .toList();
         if (distributions.isEmpty() && !kept.isEmpty()) {
             // No health check result is known yet, so the kernel's servers are the best there is.
-            removeAllBut(kept);
+            removeServicesExcept(kept);
             return;
         }
         reconfigured = true;
-        apply(
+        applyDistributions(
                 distributions.orElse(List.of()).stream()
                         .filter(it -> !it.service().cleanStop())
                         .toList());
@@ -367,15 +368,15 @@ public final class IpvsDataPlane implements DataPlane {
         }
     }
 
-    private void removeAllBut(List<VirtualService> kept) {
+    private void removeServicesExcept(List<VirtualService> kept) {
         try {
-            IpvsListing listing = list();
+            IpvsListing listing = listKernelStateWithRetry();
             Map<String, IpvsService> services = new HashMap<>();
             for (VirtualService service : kept) {
                 String key = IpvsService.key(service.virtual());
                 listing.service(key).ifPresent(it -> services.put(key, it));
             }
-            var _ = converge(services, false);
+            var _ = convergeServices(services, false);
             ownedServices.retain(services.keySet());
         } catch (IOException e) {
             recordFailure(e.getMessage());

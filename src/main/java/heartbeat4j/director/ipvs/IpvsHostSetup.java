@@ -69,7 +69,7 @@ public final class IpvsHostSetup {
         wantedForwarding = new TreeMap<>();
         for (VirtualService service : services) {
             // Only the replies of masq servers pass the forwarding path.
-            if (service.uses(ForwardingMethod.MASQ)) {
+            if (service.usesForwardingMethod(ForwardingMethod.MASQ)) {
                 wantedForwarding.put(ForwardingSysctls.forwardingSysctl(service.virtual()), "1");
             }
         }
@@ -77,7 +77,7 @@ public final class IpvsHostSetup {
 
     /** ip_vs_ftp handles IPv4 on port 21. */
     public static boolean needsFtpHelper(VirtualService service) {
-        return service.uses(ForwardingMethod.MASQ)
+        return service.usesForwardingMethod(ForwardingMethod.MASQ)
                 && service.virtual() instanceof ServiceAddress.Address(var protocol, var endpoint)
                 && protocol == ServiceAddress.Protocol.TCP
                 && !endpoint.isIpv6()
@@ -99,7 +99,7 @@ public final class IpvsHostSetup {
      * Sets up the IPVS sysctls, the synchronisation daemons and the FTP helper. Failures are only
      * warnings, because the services forward without them.
      */
-    void ensure(IpvsSync sync, Map<String, IpvsSync.Channel> running) {
+    void ensureSysctlsSyncAndFtp(IpvsSync sync, Map<String, IpvsSync.Channel> running) {
         List<String> problems = new ArrayList<>(sync.warnings());
         if (used) {
             problems.addAll(ipvsSysctls.enforce(EXPIRY));
@@ -108,7 +108,7 @@ public final class IpvsHostSetup {
         }
         try {
             notes = List.of();
-            synchronise(sync, running, problems);
+            updateSyncDaemons(sync, running, problems);
         } catch (IOException e) {
             problems.add("IPVS connection synchronisation failed: " + e.getMessage());
         }
@@ -122,23 +122,24 @@ public final class IpvsHostSetup {
         warnings = List.copyOf(problems);
     }
 
-    private void synchronise(
+    private void updateSyncDaemons(
             IpvsSync sync, Map<String, IpvsSync.Channel> running, List<String> problems)
             throws IOException {
-        Optional<IpvsSync.Channel> foreign = IpvsSync.foreignChannel(running, channels.all());
+        Optional<IpvsSync.Channel> foreign =
+                IpvsSync.channelOfOtherProgram(running, channels.all());
         int index =
                 sync.channel().isPresent()
                         ? kernel.interfaceIndex(sync.channel().get().device())
                         : 0;
         boolean rebind = syncIndex != 0 && index != syncIndex;
-        List<String> commands = sync.updateCommands(running, channels.all(), rebind);
+        List<String> commands = sync.daemonStartStopCommands(running, channels.all(), rebind);
         Optional<String> ownChannel = sync.channel().map(IpvsSync.Channel::toString);
         if (ownChannel.isPresent() && foreign.isEmpty()) {
             problems.addAll(ipvsSysctls.enforce(SYNC));
             channels.add(List.of(ownChannel.get()));
         }
         if (!commands.isEmpty()) {
-            kernel.ipvsadm(commands, _ -> {});
+            kernel.runIpvsadm(commands, _ -> {});
         }
         if (index != 0) {
             syncIndex = index;

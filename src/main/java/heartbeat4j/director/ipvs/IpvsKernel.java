@@ -13,19 +13,19 @@ interface IpvsKernel {
      * @param output receives the lines of standard output
      * @throws IOException if any command failed, with ipvsadm's message
      */
-    void ipvsadm(List<String> commands, Consumer<String> output) throws IOException;
+    void runIpvsadm(List<String> commands, Consumer<String> output) throws IOException;
 
     /**
      * A checksum of the services, servers and weights that needs no process. It does not cover
      * thresholds, scheduler flags or synchronisation daemons.
      */
-    long checksum() throws IOException;
+    long serviceTableChecksum() throws IOException;
 
     /** Loads ip_vs_ftp, which NAT needs for FTP data connections, unless it is loaded. */
     void loadFtpHelper() throws IOException;
 
     /** The addresses of all interfaces except loopback. */
-    List<Address> addresses() throws IOException;
+    List<Address> interfaceAddresses() throws IOException;
 
     /** The index of an interface, which changes when it is recreated; 0 if there is none. */
     int interfaceIndex(String device) throws IOException;

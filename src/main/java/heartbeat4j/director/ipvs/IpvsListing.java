@@ -50,7 +50,7 @@ final class IpvsListing {
         if (match.matches()) {
             parseServer(match);
         } else if (match.usePattern(COUNTS).matches()) {
-            current.ifPresent(service -> parseCounts(service, match));
+            current.ifPresent(service -> parseThresholdsAndCounts(service, match));
         } else if (match.usePattern(SERVICE).matches()) {
             service(match);
         } else if (match.usePattern(HEADING).matches()) {
@@ -64,7 +64,9 @@ final class IpvsListing {
 
     private void service(Matcher match) {
         String flags =
-                match.group(4) == null ? "" : IpvsService.flags(match.group(3), match.group(4));
+                match.group(4) == null
+                        ? ""
+                        : IpvsService.canonicalSchedulerFlags(match.group(3), match.group(4));
         String options = match.group(2) + (flags.isEmpty() ? "" : " -b " + flags);
         services.put(
                 canonicalKey(match.group(1)),
@@ -95,7 +97,7 @@ final class IpvsListing {
         current = written.map(IpvsListing::canonicalKey).map(services::get);
     }
 
-    private static void parseCounts(Listed service, Matcher match) {
+    private static void parseThresholdsAndCounts(Listed service, Matcher match) {
         Endpoint server = parseEndpoint(match.group(1));
         int upper = Integer.parseUnsignedInt(match.group(2));
         int lower = Integer.parseUnsignedInt(match.group(3));
@@ -129,13 +131,13 @@ final class IpvsListing {
     }
 
     /** What the kernel compares with a server's thresholds: active plus inactive connections. */
-    int connections(String key, Endpoint server) {
+    int connectionCount(String key, Endpoint server) {
         Listed service = services.get(key);
         return service == null ? 0 : service.connections().getOrDefault(server, 0);
     }
 
     /** The running synchronisation daemons, by role: master or backup. */
-    Map<String, IpvsSync.Channel> daemons() {
+    Map<String, IpvsSync.Channel> syncDaemons() {
         return daemons;
     }
 }

@@ -52,13 +52,13 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
             return new Server(method, weight, newUpper, newLower);
         }
 
-        private Server resolve(Optional<Server> kernel) {
+        private Server withKernelWeightIfUndecided(Optional<Server> kernel) {
             return weight == UNCHANGED
                     ? new Server(method, kernel.map(Server::weight).orElse(0), upper, lower)
                     : this;
         }
 
-        String arguments() {
+        String ipvsadmArguments() {
             return method + " -w " + weight + " -x " + upper + " -y " + lower;
         }
     }
@@ -88,18 +88,22 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
             int lower = server.lowerThreshold().orElse(0);
             servers.put(
                     member.endpoint(),
-                    server(member.forward(), member.undecided() ? UNCHANGED : member.weight())
+                    newServer(member.forward(), member.undecided() ? UNCHANGED : member.weight())
                             .withThresholds(upper, lower > upper ? 0 : lower));
         }
         distribution
                 .fallback()
-                .ifPresent(it -> servers.put(destination(service, it), server(it.forward(), 1)));
-        String written = flags(service.scheduler(), service.schedulerFlags().orElse(""));
+                .ifPresent(
+                        it ->
+                                servers.put(
+                                        fallbackEndpoint(service, it), newServer(it.forward(), 1)));
+        String written =
+                canonicalSchedulerFlags(service.scheduler(), service.schedulerFlags().orElse(""));
         String flags =
                 Arrays.stream(written.split(","))
                         .filter(IpvsService::isKnownFlag)
                         .collect(Collectors.joining(","));
-        return new IpvsService(options(service, service.scheduler(), flags), servers);
+        return new IpvsService(formatOptions(service, service.scheduler(), flags), servers);
     }
 
     /**
@@ -118,7 +122,7 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
         Map<Endpoint, ForwardingMethod> localServers = new LinkedHashMap<>();
         service.servers().forEach(server -> localServers.put(server.endpoint(), server.forward()));
         service.fallback()
-                .ifPresent(it -> localServers.put(destination(service, it), it.forward()));
+                .ifPresent(it -> localServers.put(fallbackEndpoint(service, it), it.forward()));
         localServers
                 .entrySet()
                 .removeIf(
@@ -131,20 +135,21 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
         }
         Map<Endpoint, Server> servers = new LinkedHashMap<>(active.servers());
         servers.replaceAll((_, it) -> new Server(it.method(), 0, it.upper(), it.lower()));
-        localServers.forEach((endpoint, forward) -> servers.put(endpoint, server(forward, 1)));
+        localServers.forEach((endpoint, forward) -> servers.put(endpoint, newServer(forward, 1)));
         // A hash scheduler would refuse the clients that it maps to a server with weight 0.
-        return new IpvsService(options(service, "rr", ""), servers);
+        return new IpvsService(formatOptions(service, "rr", ""), servers);
     }
 
     /** Only masq can change the port; otherwise ipvsadm substitutes the service's port. */
-    public static Endpoint destination(VirtualService service, VirtualService.Fallback fallback) {
+    public static Endpoint fallbackEndpoint(
+            VirtualService service, VirtualService.Fallback fallback) {
         return fallback.forward() != ForwardingMethod.MASQ
                         && service.virtual() instanceof ServiceAddress.Address address
                 ? fallback.endpoint().withPort(address.endpoint().port())
                 : fallback.endpoint();
     }
 
-    private static Server server(ForwardingMethod forward, int weight) {
+    private static Server newServer(ForwardingMethod forward, int weight) {
         String method =
                 switch (forward) {
                     case GATE -> "-g";
@@ -155,12 +160,14 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
     }
 
     /** In the order of {@code ipvsadm --save}, which omits a mask that covers one address. */
-    private static String options(VirtualService service, String scheduler, String flags) {
+    private static String formatOptions(VirtualService service, String scheduler, String flags) {
         StringBuilder options = new StringBuilder("-s " + scheduler);
         if (service.persistentSeconds().isPresent()) {
             int seconds = service.persistentSeconds().getAsInt();
             options.append(" -p ").append(Math.min(seconds, PERSISTENT_SECONDS_MAX));
-            service.netmask().flatMap(IpvsService::mask).ifPresent(m -> options.append(" -M " + m));
+            service.netmask()
+                    .flatMap(IpvsService::netmaskArgument)
+                    .ifPresent(m -> options.append(" -M " + m));
         }
         if (service.onePacket() && service.virtual().isUdp()) {
             options.append(" -o");
@@ -168,7 +175,7 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
         return options + (flags.isEmpty() ? "" : " -b " + flags);
     }
 
-    private static Optional<String> mask(InetAddress mask) {
+    private static Optional<String> netmaskArgument(InetAddress mask) {
         byte[] bytes = mask.getAddress();
         int bits = 0;
         for (byte part : bytes) {
@@ -181,7 +188,7 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
     }
 
     /** Scheduler flags by their generic names, which every version of ipvsadm accepts. */
-    public static String flags(String scheduler, String written) {
+    public static String canonicalSchedulerFlags(String scheduler, String written) {
         Set<String> flags = new TreeSet<>(Arrays.asList(written.strip().split("\\s*,\\s*", -1)));
         flags.remove("");
         if (scheduler.equals("sh") || scheduler.equals("mh")) {
@@ -197,13 +204,13 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
         return String.join(",", flags);
     }
 
-    /** Applies to the result of {@link #flags}. */
+    /** Applies to the result of {@link #canonicalSchedulerFlags}. */
     public static boolean isKnownFlag(String flag) {
         return flag.matches("flag-[123]");
     }
 
     /** The ipvsadm commands that turn the kernel's version of this service into this one. */
-    List<String> updateCommands(String key, Optional<IpvsService> kernel) {
+    List<String> diffCommands(String key, Optional<IpvsService> kernel) {
         List<String> commands = new ArrayList<>();
         if (kernel.filter(it -> it.options().equals(options)).isEmpty()) {
             commands.add((kernel.isPresent() ? "-E " : "-A ") + key + " " + options);
@@ -212,7 +219,9 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
         List<String> drainCommands = new ArrayList<>();
         servers.forEach(
                 (endpoint, wanted) -> {
-                    Server server = wanted.resolve(Optional.ofNullable(present.get(endpoint)));
+                    Server server =
+                            wanted.withKernelWeightIfUndecided(
+                                    Optional.ofNullable(present.get(endpoint)));
                     if (!server.equals(present.get(endpoint))) {
                         String verb = present.containsKey(endpoint) ? "-e " : "-a ";
                         // A batch is not atomic. Servers are drained and removed last, so that one
@@ -224,7 +233,7 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
                                                 + key
                                                 + serverOption(endpoint)
                                                 + " "
-                                                + server.arguments());
+                                                + server.ipvsadmArguments());
                     }
                 });
         commands.addAll(drainCommands);

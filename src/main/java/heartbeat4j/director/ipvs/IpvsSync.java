@@ -135,9 +135,9 @@ record IpvsSync(Optional<Channel> channel, boolean ipv6, List<String> warnings) 
      * @param owned the channels of daemons that were started here
      * @param rebind the interface was recreated, and the kernel binds daemons to its index
      */
-    List<String> updateCommands(
+    List<String> daemonStartStopCommands(
             Map<String, Channel> running, Collection<String> owned, boolean rebind) {
-        boolean foreign = foreignChannel(running, owned).isPresent();
+        boolean foreign = channelOfOtherProgram(running, owned).isPresent();
         List<String> commands = new ArrayList<>();
         for (String role : ROLES) {
             Optional<Channel> current = Optional.ofNullable(running.get(role));
@@ -162,7 +162,7 @@ record IpvsSync(Optional<Channel> channel, boolean ipv6, List<String> warnings) 
     }
 
     /** The channel of a daemon that another program has started. */
-    static Optional<Channel> foreignChannel(
+    static Optional<Channel> channelOfOtherProgram(
             Map<String, Channel> running, Collection<String> owned) {
         return running.values().stream().filter(it -> !owned.contains(it.toString())).findFirst();
     }

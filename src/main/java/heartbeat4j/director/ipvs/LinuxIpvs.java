@@ -51,17 +51,17 @@ public final class LinuxIpvs implements IpvsKernel {
     }
 
     /** The places where a program is looked for; the daemon's PATH may lack sbin. */
-    public static Stream<String> candidatePaths(String program) {
+    public static Stream<String> candidateProgramPaths(String program) {
         return PROGRAM_DIRECTORIES.stream().map(directory -> "/" + directory + "/" + program);
     }
 
     @Override
-    public void ipvsadm(List<String> commands, Consumer<String> output) throws IOException {
-        run("ipvsadm", List.of("-R"), commands, output);
+    public void runIpvsadm(List<String> commands, Consumer<String> output) throws IOException {
+        runProgram("ipvsadm", List.of("-R"), commands, output);
     }
 
     @Override
-    public long checksum() throws IOException {
+    public long serviceTableChecksum() throws IOException {
         CRC32 checksum = new CRC32();
         try (BufferedReader table = Files.newBufferedReader(root.resolve("proc/net/ip_vs"))) {
             for (String line = table.readLine(); line != null; line = table.readLine()) {
@@ -87,12 +87,12 @@ public final class LinuxIpvs implements IpvsKernel {
     @Override
     public void loadFtpHelper() throws IOException {
         if (!Files.exists(root.resolve("sys/module/ip_vs_ftp"))) {
-            run("modprobe", List.of("ip_vs_ftp"), List.of(), _ -> {});
+            runProgram("modprobe", List.of("ip_vs_ftp"), List.of(), _ -> {});
         }
     }
 
     @Override
-    public List<Address> addresses() throws IOException {
+    public List<Address> interfaceAddresses() throws IOException {
         List<Address> all = new ArrayList<>();
         for (NetworkInterface device : NetworkInterface.networkInterfaces().toList()) {
             if (!device.getName().equals("lo")) {
@@ -116,10 +116,10 @@ public final class LinuxIpvs implements IpvsKernel {
     }
 
     /** Any error output is a failure: ipvsadm's exit code only reflects the last command. */
-    private void run(
+    private void runProgram(
             String program, List<String> arguments, List<String> input, Consumer<String> output)
             throws IOException {
-        List<String> command = new ArrayList<>(List.of(locate(program)));
+        List<String> command = new ArrayList<>(List.of(locateProgram(program)));
         command.addAll(arguments);
         Process process = new ProcessBuilder(command).start();
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -127,11 +127,11 @@ public final class LinuxIpvs implements IpvsKernel {
             List<String> errors = new ArrayList<>();
             List<FutureTask<Void>> pipes =
                     List.of(
-                            start(() -> write(process, input)),
-                            start(() -> read(process.inputReader(), output)),
-                            start(
+                            startPipeThread(() -> writeInput(process, input)),
+                            startPipeThread(() -> readLines(process.inputReader(), output)),
+                            startPipeThread(
                                     () ->
-                                            read(
+                                            readLines(
                                                     process.errorReader(),
                                                     line -> addErrorLine(errors, line))));
             for (FutureTask<Void> pipe : pipes) {
@@ -160,7 +160,7 @@ public final class LinuxIpvs implements IpvsKernel {
         }
     }
 
-    private String locate(String program) throws IOException {
+    private String locateProgram(String program) throws IOException {
         return PROGRAM_DIRECTORIES.stream()
                 .map(directory -> root.resolve(directory).resolve(program))
                 .filter(Files::isExecutable)
@@ -169,13 +169,13 @@ public final class LinuxIpvs implements IpvsKernel {
                 .toString();
     }
 
-    private static FutureTask<Void> start(Runnable work) {
+    private static FutureTask<Void> startPipeThread(Runnable work) {
         FutureTask<Void> task = new FutureTask<>(work, null);
         Thread.ofPlatform().daemon().name("ipvsadm").start(task);
         return task;
     }
 
-    private static void write(Process process, List<String> lines) {
+    private static void writeInput(Process process, List<String> lines) {
         try (Writer input = process.outputWriter()) {
             for (String line : lines) {
                 input.write(line + "\n");
@@ -185,7 +185,7 @@ public final class LinuxIpvs implements IpvsKernel {
         }
     }
 
-    private static void read(BufferedReader reader, Consumer<String> lines) {
+    private static void readLines(BufferedReader reader, Consumer<String> lines) {
         try (reader) {
             reader.lines().forEach(lines);
         } catch (IOException e) {

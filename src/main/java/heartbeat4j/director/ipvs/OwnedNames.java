@@ -40,7 +40,7 @@ final class OwnedNames {
         if (!all().containsAll(more)) {
             Set<String> union = new TreeSet<>(names);
             union.addAll(more);
-            replace(union);
+            replaceAndSave(union);
         }
     }
 
@@ -49,11 +49,11 @@ final class OwnedNames {
         if (!remaining.containsAll(all())) {
             Set<String> common = new TreeSet<>(names);
             common.retainAll(remaining);
-            replace(common);
+            replaceAndSave(common);
         }
     }
 
-    private void replace(Set<String> next) throws IOException {
+    private void replaceAndSave(Set<String> next) throws IOException {
         if (next.isEmpty()) {
             Files.deleteIfExists(file);
         } else {

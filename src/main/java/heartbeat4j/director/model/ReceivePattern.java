@@ -85,9 +85,9 @@ public final class ReceivePattern {
                         ? Optional.of(Pattern.compile(plain.group(), Pattern.LITERAL))
                         : Optional.empty();
         List<PatternSyntaxException> errors = new ArrayList<>();
-        addReading(receive, false, errors);
+        addCompiledVariant(receive, false, errors);
         if (!literal || receive.chars().anyMatch(c -> c > '~')) {
-            addReading(receive, true, errors);
+            addCompiledVariant(receive, true, errors);
         }
         if (readings.isEmpty()) {
             throw errors.getFirst();
@@ -98,7 +98,8 @@ public final class ReceivePattern {
                         && !receive.matches(".*\\[[^\\]]*\\[.*");
     }
 
-    private void addReading(String source, boolean text, List<PatternSyntaxException> errors) {
+    private void addCompiledVariant(
+            String source, boolean text, List<PatternSyntaxException> errors) {
         try {
             readings.add(Reading.of(source, text));
         } catch (PatternSyntaxException e) {
@@ -116,7 +117,7 @@ public final class ReceivePattern {
     }
 
     /** Compiles a directive once for all checks. */
-    public static ReceivePattern cached(String receive) {
+    public static ReceivePattern compileCached(String receive) {
         if (CACHE.size() > CACHED_MAX) {
             CACHE.clear();
         }
@@ -124,9 +125,9 @@ public final class ReceivePattern {
     }
 
     /** Whether a short text contains a match. */
-    public static boolean find(String receive, String text) {
+    public static boolean containsMatch(String receive, String text) {
         byte[] bytes = text.getBytes(UTF_8);
-        return cached(receive).find(bytes, 0, bytes.length);
+        return compileCached(receive).containsMatch(bytes, 0, bytes.length);
     }
 
     /**
@@ -134,12 +135,12 @@ public final class ReceivePattern {
      *
      * @param from the bytes before it are context only
      */
-    public boolean find(byte[] bytes, int from, int length) {
+    public boolean containsMatch(byte[] bytes, int from, int length) {
         for (Reading reading : readings) {
-            if (!needsSearch(reading, bytes, length)) {
+            if (!needsSeparateSearch(reading, bytes, length)) {
                 continue;
             }
-            Matcher matcher = matcher(reading, false, bytes, from, length, () -> {});
+            Matcher matcher = newMatcher(reading, false, bytes, from, length, () -> {});
             boolean truncated = reading.text() && length > TEXT_BYTES_MAX;
             if (matcher.find() && !(truncated && matcher.hitEnd())) {
                 return true;
@@ -151,7 +152,7 @@ public final class ReceivePattern {
     /** A cheap {@link #findInBlock}, which leaves the answer open unless plain text decides it. */
     public Start findLiteralInBlock(byte[] bytes, int from, int length) {
         if (literal) {
-            return find(bytes, from, length) ? Start.YES : Start.NO;
+            return containsMatch(bytes, from, length) ? Start.YES : Start.NO;
         }
         Subject block = new Subject(bytes, "", length, false, () -> {});
         boolean possible = prefix.isEmpty() || prefix.get().matcher(block).find(from);
@@ -166,10 +167,10 @@ public final class ReceivePattern {
     public Start findInBlock(byte[] bytes, int from, int length, Runnable yieldCpu) {
         Start start = Start.NO;
         for (Reading reading : readings) {
-            if (!needsSearch(reading, bytes, length)) {
+            if (!needsSeparateSearch(reading, bytes, length)) {
                 continue;
             }
-            Matcher matcher = matcher(reading, true, bytes, from, length, yieldCpu);
+            Matcher matcher = newMatcher(reading, true, bytes, from, length, yieldCpu);
             try {
                 boolean found = matcher.lookingAt();
                 if (matcher.hitEnd()) {
@@ -184,7 +185,7 @@ public final class ReceivePattern {
         return start;
     }
 
-    private boolean needsSearch(Reading reading, byte[] bytes, int length) {
+    private boolean needsSeparateSearch(Reading reading, byte[] bytes, int length) {
         if (!reading.text() || !uniform) {
             return true;
         }
@@ -196,7 +197,7 @@ public final class ReceivePattern {
         return false;
     }
 
-    private static Matcher matcher(
+    private static Matcher newMatcher(
             Reading reading,
             boolean partial,
             byte[] bytes,

@@ -54,7 +54,7 @@ public enum ServiceKind {
      * Returns the protocol that ldirectord assumes for a port, or NONE. Redis is excluded because
      * ldirectord does not know it.
      */
-    public static ServiceKind forPort(int port) {
+    public static ServiceKind fromDefaultPort(int port) {
         return Arrays.stream(values())
                 .filter(kind -> kind.port == port && port > 0 && kind != REDIS)
                 .findFirst()

@@ -30,7 +30,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  *     availability, not identity
  */
 public record TlsTrust(String name, Optional<String> caFile) {
-    public SSLParameters parameters() {
+    public SSLParameters sslParameters() {
         SSLParameters parameters = new SSLParameters();
         if (isHostName()) {
             parameters.setServerNames(List.of(new SNIHostName(name)));
@@ -44,11 +44,11 @@ public record TlsTrust(String name, Optional<String> caFile) {
         return name.matches("(?=.*[A-Za-z])[A-Za-z0-9.-]+");
     }
 
-    public SSLContext context() throws IOException {
+    public SSLContext newSslContext() throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             Optional<X509ExtendedTrustManager> verifier =
-                    caFile.isEmpty() ? Optional.empty() : Optional.of(verifier());
+                    caFile.isEmpty() ? Optional.empty() : Optional.of(loadCaTrustManager());
             context.init(
                     null,
                     new TrustManager[] {new CheckTrustManager(verifier, isHostName() ? name : "")},
@@ -59,7 +59,8 @@ public record TlsTrust(String name, Optional<String> caFile) {
         }
     }
 
-    private X509ExtendedTrustManager verifier() throws IOException, GeneralSecurityException {
+    private X509ExtendedTrustManager loadCaTrustManager()
+            throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         try (InputStream file = Files.newInputStream(Path.of(caFile.orElseThrow()))) {
@@ -102,7 +103,8 @@ public record TlsTrust(String name, Optional<String> caFile) {
         }
 
         /** Java's own message names the IP address instead of the requested host name. */
-        private CertificateException nameMismatch(X509Certificate[] chain, CertificateException e) {
+        private CertificateException nameMismatchException(
+                X509Certificate[] chain, CertificateException e) {
             String subject = chain[0].getSubjectX500Principal().getName();
             return new CertificateException(
                     "the certificate is for %s, not for %s".formatted(subject, name), e);
@@ -116,7 +118,7 @@ public record TlsTrust(String name, Optional<String> caFile) {
                 try {
                     verifier.get().checkServerTrusted(chain, type, socket);
                 } catch (CertificateException e) {
-                    throw nameMismatch(chain, e);
+                    throw nameMismatchException(chain, e);
                 }
             }
         }
@@ -129,7 +131,7 @@ public record TlsTrust(String name, Optional<String> caFile) {
                 try {
                     verifier.get().checkServerTrusted(chain, type, engine);
                 } catch (CertificateException e) {
-                    throw nameMismatch(chain, e);
+                    throw nameMismatchException(chain, e);
                 }
             }
         }

@@ -33,7 +33,7 @@ public record TrafficDistribution(
     }
 
     /** Whether real servers, rather than the fallback, get new connections. */
-    public boolean isServed() {
+    public boolean isServedByRealServers() {
         return !refusesConnections() && fallback.isEmpty();
     }
 

@@ -41,7 +41,7 @@ public record VirtualService(
     }
 
     /** Whether a real server or the fallback has this forwarding method. */
-    public boolean uses(ForwardingMethod forward) {
+    public boolean usesForwardingMethod(ForwardingMethod forward) {
         return servers.stream().anyMatch(server -> server.forward() == forward)
                 || fallback.filter(it -> it.forward() == forward).isPresent();
     }

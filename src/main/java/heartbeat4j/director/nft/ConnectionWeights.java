@@ -46,19 +46,19 @@ final class ConnectionWeights {
         states.keySet().retainAll(countedServices);
     }
 
-    boolean needsCounts() {
+    boolean needsConnectionCounts() {
         return !countedServices.isEmpty();
     }
 
     /** Returns the traffic distributions for the kernel, without new connection counts. */
-    List<TrafficDistribution> adjust(List<TrafficDistribution> distributions) {
+    List<TrafficDistribution> adjustWithoutNewCounts(List<TrafficDistribution> distributions) {
         return adjust(distributions, false, (_, _) -> 0);
     }
 
     /**
      * Returns the traffic distributions for the kernel, given the open connections of each server.
      */
-    List<TrafficDistribution> adjust(
+    List<TrafficDistribution> adjustForNewCounts(
             List<TrafficDistribution> distributions,
             ToIntBiFunction<VirtualService, Endpoint> openConnections) {
         return adjust(distributions, true, openConnections);
@@ -103,12 +103,12 @@ final class ConnectionWeights {
             return before.applied();
         }
         if (hasNewCounts) {
-            before.limits().update(service, openConnections);
+            before.limits().updateFullServers(service, openConnections);
         }
         TrafficDistribution withoutFull = before.limits().withoutFullServers(distribution);
         TrafficDistribution applied =
                 LeastConnections.appliesTo(service)
-                        ? before.leastConnections().adjust(withoutFull, openConnections)
+                        ? before.leastConnections().adjustWeights(withoutFull, openConnections)
                         : withoutFull;
         states.put(
                 service.virtual(),

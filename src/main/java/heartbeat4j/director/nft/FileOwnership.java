@@ -64,7 +64,7 @@ final class FileOwnership {
                 });
     }
 
-    boolean isActive(ServiceAddress service) {
+    boolean isServiceActive(ServiceAddress service) {
         return files.values().stream().anyMatch(it -> it.active && it.services.contains(service));
     }
 
@@ -72,26 +72,26 @@ final class FileOwnership {
         return files.values().stream().anyMatch(it -> it.active);
     }
 
-    void flushIfDue(Moment now) {
+    void flushConnectionsIfDue(Moment now) {
         for (Addresses addresses : files.values()) {
             if (!addresses.active && now.hasReached(addresses.nextFlush)) {
-                flush(now, addresses);
+                flushConnections(now, addresses);
             }
         }
     }
 
     /** Keeps the connections, which an earlier daemon balanced. */
-    void adopt(String file) {
+    void activateWithoutFlush(String file) {
         files.get(file).active = true;
         files.get(file).nextFlush = Moment.NEVER;
     }
 
     /** Flushes now, since after the move a flush would hit connections that have just begun. */
-    void prepare(Moment now) {
+    void prepareForTakeover(Moment now) {
         for (Addresses addresses : files.values()) {
             if (!addresses.active && !addresses.nextFlush.equals(Moment.NEVER)) {
                 if (!addresses.flushed) {
-                    flush(now, addresses);
+                    flushConnections(now, addresses);
                 }
                 addresses.nextFlush = now.plus(LAST_FLUSH);
             }
@@ -101,9 +101,9 @@ final class FileOwnership {
     void activate(Moment now, String file) {
         Addresses addresses = files.get(file);
         if (!addresses.flushed && !addresses.nextFlush.equals(Moment.NEVER)) {
-            flush(now, addresses);
+            flushConnections(now, addresses);
         }
-        adopt(file);
+        activateWithoutFlush(file);
     }
 
     void deactivate(Moment now, String file) {
@@ -113,7 +113,7 @@ final class FileOwnership {
         addresses.nextFlush = now.plus(FIRST_FLUSH);
     }
 
-    private void flush(Moment now, Addresses addresses) {
+    private void flushConnections(Moment now, Addresses addresses) {
         addresses.nextFlush = addresses.flushed ? Moment.NEVER : now.plus(LAST_FLUSH);
         addresses.flushed = true;
         flush.accept(addresses.services);

@@ -61,7 +61,7 @@ public final class Firewall {
 
     /** Inspects this host's firewall; finds nothing without the right to list it. */
     public static Report inspect(DirectorFile file) {
-        return inspect(file, FirewallRules.read());
+        return inspect(file, FirewallRules.readTables());
     }
 
     static Report inspect(DirectorFile file, List<Table> tables) {
@@ -75,7 +75,7 @@ public final class Firewall {
             table.chains()
                     .forEach(
                             (name, chain) -> {
-                                if (affects(chain.hook, services)) {
+                                if (isHookRelevant(chain.hook, services)) {
                                     inspectChain(table, name, blocks, notes);
                                 }
                             });
@@ -84,16 +84,17 @@ public final class Firewall {
     }
 
     /** Direct routing sends a copy of each packet, which counts as locally generated. */
-    private static boolean affects(String hook, List<VirtualService> services) {
+    private static boolean isHookRelevant(String hook, List<VirtualService> services) {
         return switch (hook) {
             case "input" -> !services.isEmpty();
-            case "forward" -> uses(services, ForwardingMethod.MASQ);
-            case "output" -> uses(services, ForwardingMethod.GATE);
+            case "forward" -> hasNonLoopbackServerUsing(services, ForwardingMethod.MASQ);
+            case "output" -> hasNonLoopbackServerUsing(services, ForwardingMethod.GATE);
             default -> false;
         };
     }
 
-    private static boolean uses(List<VirtualService> services, ForwardingMethod method) {
+    private static boolean hasNonLoopbackServerUsing(
+            List<VirtualService> services, ForwardingMethod method) {
         return services.stream()
                 .flatMap(service -> service.servers().stream())
                 .anyMatch(
@@ -106,7 +107,7 @@ public final class Firewall {
             Table table, String name, List<String> blocks, List<String> notes) {
         Chain chain = table.chains().get(name);
         Outcomes outcomes = new Outcomes();
-        walk(table, name, true, chain.hook.equals("forward"), outcomes);
+        collectChainOutcomes(table, name, true, chain.hook.equals("forward"), outcomes);
         if (!outcomes.decided) {
             outcomes.mayDrop |= chain.policyDrop;
             outcomes.mayAccept |= !chain.policyDrop;
@@ -140,7 +141,7 @@ public final class Firewall {
      * @param certain every new connection reaches this chain
      * @param dnat the connections have been translated
      */
-    private static void walk(
+    private static void collectChainOutcomes(
             Table table, String name, boolean certain, boolean dnat, Outcomes outcomes) {
         Chain chain = table.chains().get(name);
         if (chain == null || !outcomes.visited.add(name)) {
@@ -156,7 +157,9 @@ public final class Firewall {
             switch (rule.verdict()) {
                 case ACCEPT -> outcomes.mayAccept = true;
                 case DROP -> outcomes.mayDrop = true;
-                case JUMP -> walk(table, rule.target(), reached && always, dnat, outcomes);
+                case JUMP ->
+                        collectChainOutcomes(
+                                table, rule.target(), reached && always, dnat, outcomes);
                 case RETURN -> reached = false;
             }
             if (always && rule.verdict() != Verdict.JUMP) {

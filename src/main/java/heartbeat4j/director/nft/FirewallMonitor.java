@@ -29,11 +29,12 @@ final class FirewallMonitor {
         outdated = true;
     }
 
-    void refresh(Moment now, DirectorFile file) {
+    void startInspectionIfDue(Moment now, DirectorFile file) {
         boolean due =
                 outdated
-                        ? hasPassed(now, INTERVAL_MIN)
-                        : hasPassed(now, LEGACY_INTERVAL) && FirewallRules.hasLegacyTables();
+                        ? hasElapsedSinceLastRead(now, INTERVAL_MIN)
+                        : hasElapsedSinceLastRead(now, LEGACY_INTERVAL)
+                                && FirewallRules.hasLegacyTables();
         if (due && reader.filter(Thread::isAlive).isEmpty()) {
             outdated = false;
             lastRead = Optional.of(now);
@@ -43,11 +44,11 @@ final class FirewallMonitor {
         }
     }
 
-    private boolean hasPassed(Moment now, Duration interval) {
+    private boolean hasElapsedSinceLastRead(Moment now, Duration interval) {
         return lastRead.map(it -> now.hasReached(it.plus(interval))).orElse(true);
     }
 
-    Firewall.Report report() {
+    Firewall.Report latestReport() {
         return report;
     }
 }

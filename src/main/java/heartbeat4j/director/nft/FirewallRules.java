@@ -65,7 +65,7 @@ final class FirewallRules {
      * @param name as shown to operators
      */
     record Table(String family, String name, Map<String, Chain> chains) {
-        Chain chain(String chain) {
+        Chain getOrCreateChain(String chain) {
             return chains.computeIfAbsent(chain, _ -> new Chain());
         }
     }
@@ -73,9 +73,9 @@ final class FirewallRules {
     private FirewallRules() {}
 
     /** Tables that cannot be listed, for example without root, are left out. */
-    static List<Table> read() {
+    static List<Table> readTables() {
         List<Table> tables = new ArrayList<>();
-        for (String table : foreignTables()) {
+        for (String table : listTablesOfOtherPrograms()) {
             String[] name = table.split(" ");
             List<String> lines =
                     readCommandOutput(
@@ -94,7 +94,7 @@ final class FirewallRules {
         return tables;
     }
 
-    private static Set<String> foreignTables() {
+    private static Set<String> listTablesOfOtherPrograms() {
         Set<String> tables = new LinkedHashSet<>();
         // "list tables" would make nft 1.0.6 fetch the elements of all sets.
         for (String line : readCommandOutput(TABLE.asMatchPredicate(), "nft", "list", "chains")) {
@@ -131,20 +131,20 @@ final class FirewallRules {
             if (line.matches("flags .*dormant.*")) {
                 break;
             } else if (begin.matches()) {
-                chain = table.chain(begin.group(1));
+                chain = table.getOrCreateChain(begin.group(1));
             } else if (line.equals("}")) {
                 chain = new Chain();
             } else if (hook.matches()) {
                 chain.hook = hook.group(1);
                 chain.policyDrop = hook.group(2) != null;
             } else if (!line.startsWith("type ")) {
-                addRules(COMMENT.matcher(" " + line).replaceAll(""), chain);
+                parseNftRuleInto(COMMENT.matcher(" " + line).replaceAll(""), chain);
             }
         }
         return table;
     }
 
-    private static void addRules(String line, Chain chain) {
+    private static void parseNftRuleInto(String line, Chain chain) {
         String rule =
                 line.replace("xt target \"REJECT\"", "reject")
                         .replace("xt target \"NFQUEUE\"", "queue");
@@ -163,7 +163,7 @@ final class FirewallRules {
                     before.replaceAll("\\b(counter( packets \\d+ bytes \\d+)?|log)\\b", "").strip();
             chain.rules.add(
                     verdict.group(2) == null
-                            ? rule(condition, verdict.group(1))
+                            ? ruleForTarget(condition, verdict.group(1))
                             : new Rule(condition, Verdict.JUMP, verdict.group(2)));
             if (verdict.group(1).startsWith("goto")) {
                 chain.rules.add(new Rule(condition, Verdict.RETURN, ""));
@@ -178,19 +178,23 @@ final class FirewallRules {
             Matcher rule =
                     TARGET.matcher(line.replaceAll(" -m comment --comment (\".*?\"|\\S+)", ""));
             if (fields.length == 3 && fields[0].equals("-P")) {
-                table.chain(fields[1]).hook = fields[1].toLowerCase(Locale.ROOT);
-                table.chain(fields[1]).policyDrop = fields[2].equals("DROP");
+                table.getOrCreateChain(fields[1]).hook = fields[1].toLowerCase(Locale.ROOT);
+                table.getOrCreateChain(fields[1]).policyDrop = fields[2].equals("DROP");
             } else if (rule.matches()) {
-                table.chain(rule.group(1)).rules.add(rule(rule.group(2).strip(), rule.group(3)));
+                table.getOrCreateChain(rule.group(1))
+                        .rules
+                        .add(ruleForTarget(rule.group(2).strip(), rule.group(3)));
                 if (line.contains(" -g ")) {
-                    table.chain(rule.group(1)).rules.add(rule(rule.group(2).strip(), "return"));
+                    table.getOrCreateChain(rule.group(1))
+                            .rules
+                            .add(ruleForTarget(rule.group(2).strip(), "return"));
                 }
             }
         }
         return table;
     }
 
-    private static Rule rule(String condition, String target) {
+    private static Rule ruleForTarget(String condition, String target) {
         return switch (target.toLowerCase(Locale.ROOT)) {
             case "accept", "queue", "nfqueue" -> new Rule(condition, Verdict.ACCEPT, "");
             case "drop", "reject" -> new Rule(condition, Verdict.DROP, "");

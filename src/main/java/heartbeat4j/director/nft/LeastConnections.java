@@ -39,7 +39,7 @@ final class LeastConnections {
      *
      * @param openConnections gives a server's current number of connections
      */
-    TrafficDistribution adjust(
+    TrafficDistribution adjustWeights(
             TrafficDistribution distribution, ToIntFunction<Endpoint> openConnections) {
         List<Member> candidates =
                 distribution.members().stream().filter(m -> m.weight() > 0).toList();
@@ -49,14 +49,22 @@ final class LeastConnections {
         }
         boolean weighted = !distribution.service().scheduler().equals("lc");
         double mean =
-                candidates.stream().mapToDouble(m -> load(m, openConnections, weighted)).sum()
+                candidates.stream()
+                                .mapToDouble(
+                                        m -> connectionsPerWeight(m, openConnections, weighted))
+                                .sum()
                         / candidates.size();
-        double weights = candidates.stream().mapToDouble(m -> weight(m, weighted)).sum();
+        double weights = candidates.stream().mapToDouble(m -> effectiveWeight(m, weighted)).sum();
         double sum = 0;
         for (Member candidate : candidates) {
-            double equal = weight(candidate, weighted) / weights;
+            double equal = effectiveWeight(candidate, weighted) / weights;
             double before = fractions.getOrDefault(candidate.endpoint(), equal);
-            double next = before * Math.sqrt(mean / load(candidate, openConnections, weighted));
+            double next =
+                    before
+                            * Math.sqrt(
+                                    mean
+                                            / connectionsPerWeight(
+                                                    candidate, openConnections, weighted));
             fractions.put(candidate.endpoint(), next);
             sum += next;
         }
@@ -74,11 +82,11 @@ final class LeastConnections {
         }
         TrafficDistribution next =
                 new TrafficDistribution(distribution.service(), members, distribution.fallback());
-        last = last.filter(before -> isNear(before, next)).or(() -> Optional.of(next));
+        last = last.filter(before -> hasSimilarWeights(before, next)).or(() -> Optional.of(next));
         return last.get();
     }
 
-    private static boolean isNear(TrafficDistribution before, TrafficDistribution next) {
+    private static boolean hasSimilarWeights(TrafficDistribution before, TrafficDistribution next) {
         if (before.members().size() != next.members().size()) {
             return false;
         }
@@ -95,12 +103,13 @@ final class LeastConnections {
     }
 
     /** Counts the next connection too, so that the load is never 0. */
-    private static double load(
+    private static double connectionsPerWeight(
             Member member, ToIntFunction<Endpoint> openConnections, boolean weighted) {
-        return (openConnections.applyAsInt(member.endpoint()) + 1) / weight(member, weighted);
+        return (openConnections.applyAsInt(member.endpoint()) + 1)
+                / effectiveWeight(member, weighted);
     }
 
-    private static double weight(Member member, boolean weighted) {
+    private static double effectiveWeight(Member member, boolean weighted) {
         return weighted ? member.weight() : 1;
     }
 }

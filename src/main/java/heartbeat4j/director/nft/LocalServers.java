@@ -50,11 +50,11 @@ record LocalServers(Set<InetAddress> addresses, Set<ServiceAddress> bypassed) {
                 service.servers().stream()
                         .filter(server -> server.forward() == ForwardingMethod.GATE)
                         .map(RealServer::endpoint),
-                service.fallback().filter(NftService::isGate).stream()
+                service.fallback().filter(NftService::isGateFallback).stream()
                         .map(VirtualService.Fallback::endpoint));
     }
 
-    static Set<InetAddress> hostAddresses() throws SocketException {
+    static Set<InetAddress> readHostAddresses() throws SocketException {
         return NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)
                 .collect(Collectors.toSet());

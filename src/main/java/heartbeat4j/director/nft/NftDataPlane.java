@@ -56,7 +56,7 @@ public final class NftDataPlane implements DataPlane {
     private final BiConsumer<NftTable.ServiceServer, String> passiveFailure;
     private final Path marksFile;
     private final ForwardingSysctls sysctls;
-    private final FileOwnership ownership = new FileOwnership(this::flush);
+    private final FileOwnership ownership = new FileOwnership(this::deleteServiceConnections);
     private final ConnectionWeights weights = new ConnectionWeights();
     private final FirewallMonitor firewall = new FirewallMonitor();
     private final SerialWorker udpSweeper = new SerialWorker("director-udp");
@@ -73,7 +73,7 @@ public final class NftDataPlane implements DataPlane {
     /** Also read by the thread that receives conntrack events. */
     private volatile NftTable table;
 
-    /** Absent until the first {@link #apply}, and from a reload until the next. */
+    /** Absent until the first {@link #applyDistributions}, and from a reload until the next. */
     private Optional<List<TrafficDistribution>> distributions = Optional.empty();
 
     /** Absent while the kernel's state is unknown. */
@@ -112,7 +112,7 @@ public final class NftDataPlane implements DataPlane {
         this.passiveFailure = passiveFailure;
         this.marksFile = context.sysctlFile().resolveSibling("director.marks");
         this.sysctls = new ForwardingSysctls(context.sysctlFile(), sysctlLog::add);
-        this.committedMarks = readMarks();
+        this.committedMarks = readServerMarks();
         this.table = new NftTable(file, local, ipvsLoaded, committedMarks);
         this.nextHousekeeping = now();
         this.nextAlterationLog = nextHousekeeping;
@@ -122,7 +122,7 @@ public final class NftDataPlane implements DataPlane {
         return context.clock().get();
     }
 
-    private ServerMarks readMarks() {
+    private ServerMarks readServerMarks() {
         try {
             return ServerMarks.read(marksFile);
         } catch (NoSuchFileException _) {
@@ -142,8 +142,8 @@ public final class NftDataPlane implements DataPlane {
         ownership.configure(now(), files);
         weights.configure(file);
         firewall.invalidate();
-        readHostAddresses();
-        local = LocalServers.of(file, hostAddresses, ownership::isActive);
+        refreshHostAddresses();
+        local = LocalServers.of(file, hostAddresses, ownership::isServiceActive);
         table =
                 new NftTable(
                         file,
@@ -154,10 +154,10 @@ public final class NftDataPlane implements DataPlane {
     }
 
     /** Returns whether the addresses have changed. */
-    private boolean readHostAddresses() {
+    private boolean refreshHostAddresses() {
         Set<InetAddress> before = hostAddresses;
         try {
-            hostAddresses = hasGates ? LocalServers.hostAddresses() : Set.of();
+            hostAddresses = hasGates ? LocalServers.readHostAddresses() : Set.of();
         } catch (IOException _) {
             // The JDK also throws when there is no address at all. The next round tries again.
         }
@@ -165,7 +165,7 @@ public final class NftDataPlane implements DataPlane {
     }
 
     private void onOwnershipChanged() {
-        LocalServers next = LocalServers.of(file, hostAddresses, ownership::isActive);
+        LocalServers next = LocalServers.of(file, hostAddresses, ownership::isServiceActive);
         if (!next.equals(local)) {
             local = next;
             table = new NftTable(file, local, ipvsLoaded, table.marks());
@@ -174,28 +174,30 @@ public final class NftDataPlane implements DataPlane {
     }
 
     @Override
-    public void apply(List<TrafficDistribution> wanted) {
+    public void applyDistributions(List<TrafficDistribution> wanted) {
         distributions = Optional.of(wanted);
-        programKernel(weights.adjust(wanted));
+        programKernel(weights.adjustWithoutNewCounts(wanted));
     }
 
     @Override
     public void reconcile() {
-        ruleset.takeAlteration(now()).filter(_ -> applied.isPresent()).ifPresent(this::restore);
-        if (ruleset.takeForeignChange()) {
+        ruleset.takeOwnTableAlteration(now())
+                .filter(_ -> applied.isPresent())
+                .ifPresent(this::restoreAlteredTables);
+        if (ruleset.getAndClearForeignChange()) {
             firewall.invalidate();
         }
-        ownership.flushIfDue(now());
+        ownership.flushConnectionsIfDue(now());
         if (now().hasReached(nextHousekeeping)) {
             nextHousekeeping = now().plus(HOUSEKEEPING_INTERVAL);
             distributions.ifPresent(this::runHousekeeping);
-            firewall.refresh(now(), file);
+            firewall.startInspectionIfDue(now(), file);
         }
     }
 
-    private void restore(NftRuleset.Alteration alteration) {
+    private void restoreAlteredTables(NftRuleset.Alteration alteration) {
         applied = Optional.empty();
-        distributions.ifPresent(this::apply);
+        distributions.ifPresent(this::applyDistributions);
         if (now().hasReached(nextAlterationLog)) {
             nextAlterationLog = now().plus(ALTERATION_LOG_INTERVAL);
             String outcome = applied.isPresent() ? "restored" : "not restored";
@@ -213,16 +215,17 @@ public final class NftDataPlane implements DataPlane {
             ipvsLoaded = true;
             table = new NftTable(file, local, ipvsLoaded, table.marks());
         }
-        if (readHostAddresses()) {
+        if (refreshHostAddresses()) {
             onOwnershipChanged();
         }
         Map<Integer, Integer> open =
-                weights.needsCounts()
+                weights.needsConnectionCounts()
                         ? netfilter.countConnections(ServerMarks.FIRST, ServerMarks.MASK)
                         : Map.of();
         programKernel(
-                weights.adjust(
-                        wanted, (service, it) -> open.getOrDefault(table.mark(service, it), 0)));
+                weights.adjustForNewCounts(
+                        wanted,
+                        (service, it) -> open.getOrDefault(table.serverMark(service, it), 0)));
         if (applied.isPresent()) {
             applySysctls();
         }
@@ -233,18 +236,20 @@ public final class NftDataPlane implements DataPlane {
 
     private void programKernel(List<TrafficDistribution> wanted) {
         if (ownershipCommands.isEmpty()) {
-            ownershipCommands = Optional.of(table.ownershipCommands(ownership::isActive, GRACE));
+            ownershipCommands =
+                    Optional.of(table.vipOwnershipCommands(ownership::isServiceActive, GRACE));
         }
         Applied next = new Applied(table, wanted, ownershipCommands.get());
         if (applied.equals(Optional.of(next))) {
             return;
         }
-        Optional<Applied> before = applied.filter(it -> table.canUpdateFrom(it.table()));
+        Optional<Applied> before =
+                applied.filter(it -> table.canUpdateIncrementallyFrom(it.table()));
         Optional<String> failure =
                 before.isPresent() && tryIncrementalUpdate(before.get(), next)
                         ? Optional.empty()
                         : rewriteTables(next);
-        recordOutcome(failure);
+        recordUpdateOutcome(failure);
         applied = failure.isEmpty() ? Optional.of(next) : Optional.empty();
         if (failure.isPresent()) {
             return;
@@ -252,7 +257,7 @@ public final class NftDataPlane implements DataPlane {
         if (before.isEmpty() || before.get().table() != table) {
             applySysctls();
         }
-        deleteDeadConnections(wanted);
+        deleteConnectionsToDeadServers(wanted);
         if (before.filter(it -> it.ownership().equals(next.ownership())).isEmpty()) {
             deleteUnbalancedUdpFlows();
         }
@@ -261,7 +266,8 @@ public final class NftDataPlane implements DataPlane {
     /** Returns whether the kernel has accepted the difference. */
     private boolean tryIncrementalUpdate(Applied before, Applied next) {
         String commands =
-                table.updateCommands(before.table(), before.distributions(), next.distributions());
+                table.incrementalUpdateCommands(
+                        before.table(), before.distributions(), next.distributions());
         if (!next.ownership().equals(before.ownership())) {
             commands += next.ownership();
         }
@@ -270,7 +276,7 @@ public final class NftDataPlane implements DataPlane {
 
     /** Flows and persistent clients are lost only if the existing tables cannot be reused. */
     private Optional<String> rewriteTables(Applied next) {
-        String rules = table.fullRules(next.distributions()) + next.ownership();
+        String rules = table.fullRewriteCommands(next.distributions()) + next.ownership();
         Optional<String> failure = ruleset.commit(rules).flatMap(_ -> ruleset.commit(rules));
         if (failure.isEmpty() || ruleset.commit(NftTable.removalCommands() + rules).isPresent()) {
             return failure;
@@ -280,7 +286,7 @@ public final class NftDataPlane implements DataPlane {
         return Optional.empty();
     }
 
-    private void recordOutcome(Optional<String> failure) {
+    private void recordUpdateOutcome(Optional<String> failure) {
         if (failure.isPresent() && error.isEmpty()) {
             context.log().warn("cannot update the nftables rules: " + failure.get());
         } else if (failure.isEmpty() && error.isPresent()) {
@@ -293,15 +299,15 @@ public final class NftDataPlane implements DataPlane {
     private void applySysctls() {
         List<String> before = List.copyOf(sysctlLog);
         sysctlLog.clear();
-        sysctls.set(ForwardingSysctls.requiredValues(file));
+        sysctls.enforceAndLogFailures(ForwardingSysctls.requiredValues(file));
         sysctlLog.stream().filter(line -> !before.contains(line)).forEach(context.log()::info);
     }
 
     // --- connections ---------------------------------------------------------------------------
 
     /** A TCP server that was only removed from the file may finish its connections. */
-    private void deleteDeadConnections(List<TrafficDistribution> wanted) {
-        Set<Integer> dead = table.deadMarks(wanted);
+    private void deleteConnectionsToDeadServers(List<TrafficDistribution> wanted) {
+        Set<Integer> dead = table.marksOfDeadServers(wanted);
         Set<Integer> newlyDead = new HashSet<>(dead);
         newlyDead.removeAll(deadMarks);
         deadMarks = dead;
@@ -316,11 +322,11 @@ public final class NftDataPlane implements DataPlane {
         if (committedMarks != table.marks()) {
             deleteConnections(committedMarks.removedUdpMarks(table.marks()), -1);
             committedMarks = table.marks();
-            writeMarks();
+            writeServerMarks();
         }
     }
 
-    private void writeMarks() {
+    private void writeServerMarks() {
         try {
             committedMarks.write(marksFile);
         } catch (IOException e) {
@@ -334,7 +340,7 @@ public final class NftDataPlane implements DataPlane {
         Set<Endpoint> services =
                 file.services().stream()
                         .map(VirtualService::virtual)
-                        .filter(it -> it.isUdp() && ownership.isActive(it))
+                        .filter(it -> it.isUdp() && ownership.isServiceActive(it))
                         .map(it -> ((ServiceAddress.Address) it).endpoint())
                         .collect(Collectors.toSet());
         if (!services.isEmpty() && udpToSweep.getAndSet(services).isEmpty()) {
@@ -347,9 +353,9 @@ public final class NftDataPlane implements DataPlane {
         }
     }
 
-    private void flush(Set<ServiceAddress> services) {
+    private void deleteServiceConnections(Set<ServiceAddress> services) {
         if (ownership.isAnyActive()) {
-            deleteConnections(table.markRows(services::contains), ServerMarks.ROW_MASK);
+            deleteConnections(table.markRowsOfServices(services::contains), ServerMarks.ROW_MASK);
         } else {
             deleteConnections(List.of(ServerMarks.FIRST), ServerMarks.MASK);
         }
@@ -368,15 +374,16 @@ public final class NftDataPlane implements DataPlane {
 
     private void updatePassiveMonitoring() {
         if (file.services().stream().noneMatch(VirtualService::passive)) {
-            stopListening();
+            stopPassiveMonitoring();
         } else if (stopListener.isEmpty()) {
             PassiveHealthCheck passiveCheck = new PassiveHealthCheck(this::onPassiveFailure);
             Optional<Runnable> started =
-                    netfilter.listen(
+                    netfilter.listenForConntrackEvents(
                             ServerMarks.FIRST,
                             ServerMarks.MASK,
                             (mark, id, answered, destroyed) ->
-                                    passiveCheck.onEvent(now(), mark, id, answered, destroyed),
+                                    passiveCheck.onConntrackEvent(
+                                            now(), mark, id, answered, destroyed),
                             () -> passiveCheck.checkTimeouts(now()));
             // A failure has been logged, and is not retried.
             stopListener = Optional.of(started.orElse(() -> {}));
@@ -389,7 +396,7 @@ public final class NftDataPlane implements DataPlane {
                 .ifPresent(serviceServer -> passiveFailure.accept(serviceServer, reason));
     }
 
-    private void stopListening() {
+    private void stopPassiveMonitoring() {
         stopListener.ifPresent(Runnable::run);
         stopListener = Optional.empty();
     }
@@ -397,33 +404,33 @@ public final class NftDataPlane implements DataPlane {
     // --- virtual IPs ---------------------------------------------------------------------------
 
     @Override
-    public void adopt(String name) {
-        ownership.adopt(name);
+    public void adoptActiveFile(String name) {
+        ownership.activateWithoutFlush(name);
         onOwnershipChanged();
-        distributions.ifPresent(this::apply);
+        distributions.ifPresent(this::applyDistributions);
     }
 
     @Override
-    public void prepare() {
-        ownership.prepare(now());
+    public void prepareForTakeover() {
+        ownership.prepareForTakeover(now());
     }
 
     @Override
-    public void activate(String name) {
+    public void activateFile(String name) {
         ownership.activate(now(), name);
         onOwnershipChanged();
     }
 
     @Override
-    public void deactivate(String name) {
+    public void deactivateFile(String name) {
         ownership.deactivate(now(), name);
         onOwnershipChanged();
-        distributions.ifPresent(this::apply);
+        distributions.ifPresent(this::applyDistributions);
     }
 
     @Override
     public Status status() {
-        Firewall.Report report = firewall.report();
+        Firewall.Report report = firewall.latestReport();
         List<String> warnings = new ArrayList<>(report.blocks());
         ruleset.monitorError()
                 .ifPresent(it -> warnings.add("changes to the nftables rules go unnoticed: " + it));
@@ -431,7 +438,7 @@ public final class NftDataPlane implements DataPlane {
     }
 
     @Override
-    public void remove() {
+    public void removeKernelState() {
         var _ = ruleset.commit(NftTable.removalCommands());
         applied = Optional.empty();
         distributions = Optional.empty();
@@ -447,7 +454,7 @@ public final class NftDataPlane implements DataPlane {
 
     @Override
     public void close() {
-        stopListening();
+        stopPassiveMonitoring();
         udpSweeper.shutDown(Duration.ZERO);
         ruleset.close();
     }

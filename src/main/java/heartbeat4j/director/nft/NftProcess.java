@@ -54,14 +54,14 @@ public final class NftProcess implements AutoCloseable {
      */
     Optional<String> runTransaction(String text) {
         if (text.length() <= LINE_MAX) {
-            return sendLine(text.strip().replace("\n", ";"));
+            return sendLineAndAwaitReply(text.strip().replace("\n", ";"));
         }
         try {
             // Only its owner may read or write it.
             Path file = Files.createTempFile("heartbeat-director", ".nft");
             try {
                 Files.writeString(file, text);
-                return sendLine("include \"" + file + "\"");
+                return sendLineAndAwaitReply("include \"" + file + "\"");
             } finally {
                 Files.delete(file);
             }
@@ -70,10 +70,10 @@ public final class NftProcess implements AutoCloseable {
         }
     }
 
-    private Optional<String> sendLine(String line) {
+    private Optional<String> sendLineAndAwaitReply(String line) {
         try {
             if (session.isEmpty() || !session.get().process().isAlive()) {
-                session = Optional.of(start());
+                session = Optional.of(startSession());
             }
             NftSession nft = session.get();
             nft.in().write(line + "\n" + SENTINEL_COMMAND + "\n");
@@ -88,14 +88,14 @@ public final class NftProcess implements AutoCloseable {
         }
     }
 
-    private NftSession start() throws IOException {
+    private NftSession startSession() throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         BlockingQueue<String> out = new LinkedBlockingQueue<>();
-        Thread.ofPlatform().daemon().name("nft").start(() -> read(process, out));
+        Thread.ofPlatform().daemon().name("nft").start(() -> readOutputLines(process, out));
         return new NftSession(process, process.outputWriter(StandardCharsets.UTF_8), out);
     }
 
-    private static void read(Process process, BlockingQueue<String> out) {
+    private static void readOutputLines(Process process, BlockingQueue<String> out) {
         try (BufferedReader lines =
                 new BufferedReader(
                         new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {

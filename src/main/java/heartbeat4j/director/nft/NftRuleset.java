@@ -31,13 +31,13 @@ final class NftRuleset implements AutoCloseable {
             startMonitor();
         }
         Optional<String> error = nft.runTransaction(commands);
-        poll(error.isEmpty() ? 1 : 0);
+        detectForeignTransactions(error.isEmpty() ? 1 : 0);
         return error;
     }
 
     private void startMonitor() {
         try {
-            monitor = Optional.of(netfilter.monitor(NftTable.NAME));
+            monitor = Optional.of(netfilter.openTransactionMonitor(NftTable.NAME));
             monitorError = Optional.empty();
         } catch (IOException e) {
             monitorError = Optional.of(e.getMessage());
@@ -48,7 +48,7 @@ final class NftRuleset implements AutoCloseable {
      * Detects transactions beyond the given number of this daemon's own. They are counted rather
      * than identified by process ID, because process IDs differ between PID namespaces.
      */
-    private void poll(int ownTransactions) {
+    private void detectForeignTransactions(int ownTransactions) {
         if (monitor.isEmpty()) {
             return;
         }
@@ -76,8 +76,8 @@ final class NftRuleset implements AutoCloseable {
      * Reports each alteration once. Alterations that are only suspected are rate-limited, because
      * rewriting the tables can cause notifications to be lost again.
      */
-    Optional<Alteration> takeAlteration(Moment now) {
-        poll(0);
+    Optional<Alteration> takeOwnTableAlteration(Moment now) {
+        detectForeignTransactions(0);
         if (!altered || (alteredBy.isEmpty() && !now.hasReached(nextSuspicion))) {
             return Optional.empty();
         }
@@ -89,7 +89,7 @@ final class NftRuleset implements AutoCloseable {
     }
 
     /** Whether another program has changed any table since the previous call. */
-    boolean takeForeignChange() {
+    boolean getAndClearForeignChange() {
         boolean changed = foreignChange;
         foreignChange = false;
         return changed;

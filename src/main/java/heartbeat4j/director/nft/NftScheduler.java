@@ -55,17 +55,17 @@ enum NftScheduler {
      * @param slots the server mark of each slot; 0 for none
      */
     String markExpression(boolean v6, int[] slots) {
-        if (this == ROUND_ROBIN && isConsecutive(slots)) {
+        if (this == ROUND_ROBIN && hasConsecutiveMarks(slots)) {
             // The kernel creates a service without its own map in half the time.
             return slotExpression(v6, slots.length) + " offset " + slots[0];
         }
         return "%s map { %s }"
                 .formatted(
                         slotExpression(v6, slots.length),
-                        String.join(", ", Slots.elements(slots, this == RANDOM)));
+                        String.join(", ", Slots.formatMapElements(slots, this == RANDOM)));
     }
 
-    private static boolean isConsecutive(int[] slots) {
+    private static boolean hasConsecutiveMarks(int[] slots) {
         for (int i = 0; i < slots.length; i++) {
             if (slots[i] == 0 || slots[i] != slots[0] + i) {
                 return false;
@@ -93,13 +93,16 @@ enum NftScheduler {
      * @param rotation rotates the round-robin sequence, because each update resets the kernel's
      *     counter
      */
-    int[] slots(List<Slots.Part> parts, int count, int rotation) {
+    int[] assignSlots(List<Slots.Part> parts, int count, int rotation) {
         return switch (this) {
             case ROUND_ROBIN ->
-                    rotate(Slots.roundRobin(sortByMark(parts), ROUND_ROBIN_SLOTS_MAX), rotation);
-            case RANDOM -> Slots.blocks(parts, RANDOM_SLOTS_MAX);
-            case SOURCE_HASH, SOURCE_PORT_HASH, DESTINATION_HASH -> Slots.rendezvous(parts, count);
-            case HIGHEST_WEIGHT -> Slots.blocks(heaviest(parts), 1);
+                    rotate(
+                            Slots.assignRoundRobin(sortByMark(parts), ROUND_ROBIN_SLOTS_MAX),
+                            rotation);
+            case RANDOM -> Slots.assignContiguousRanges(parts, RANDOM_SLOTS_MAX);
+            case SOURCE_HASH, SOURCE_PORT_HASH, DESTINATION_HASH ->
+                    Slots.assignByRendezvousHash(parts, count);
+            case HIGHEST_WEIGHT -> Slots.assignContiguousRanges(highestWeightServer(parts), 1);
         };
     }
 
@@ -115,7 +118,7 @@ enum NftScheduler {
         return rotated;
     }
 
-    private static List<Slots.Part> heaviest(List<Slots.Part> parts) {
+    private static List<Slots.Part> highestWeightServer(List<Slots.Part> parts) {
         int maxWeight = parts.stream().mapToInt(Slots.Part::weight).max().orElse(0);
         return parts.stream().filter(part -> part.weight() == maxWeight).limit(1).toList();
     }

@@ -40,7 +40,7 @@ record NftService(
      */
     record ClientProbeStep(boolean first, int next) {}
 
-    String name() {
+    String chainName() {
         return "s" + number;
     }
 
@@ -48,23 +48,23 @@ record NftService(
         return service.virtual().v6();
     }
 
-    int mark(Endpoint server) {
+    int serverMark(Endpoint server) {
         return marks.get(server);
     }
 
     /** Whether it has direct routing servers, which are handled in a separate table. */
-    boolean hasGates() {
+    boolean hasGateServers() {
         return LocalServers.gateServers(service).findAny().isPresent();
     }
 
-    static boolean isGate(Fallback fallback) {
+    static boolean isGateFallback(Fallback fallback) {
         return fallback.forward() == ForwardingMethod.GATE
                 && !fallback.endpoint().address().isLoopbackAddress();
     }
 
     /** Whether it also needs the table of its address family. */
     boolean needsFamilyTable() {
-        return hasGates() || !clientProbes.isEmpty();
+        return hasGateServers() || !clientProbes.isEmpty();
     }
 
     Family family() {
@@ -74,28 +74,29 @@ record NftService(
     // --- elements of the shared maps -----------------------------------------------------------
 
     /** These depend only on the configuration, not on server health. */
-    Set<Element> elements() {
+    Set<Element> sharedMapElements() {
         Set<Element> elements = new LinkedHashSet<>();
         String ipVersion = isIpv6() ? "6" : "4";
         switch (service.virtual()) {
             case ServiceAddress.Address a -> {
-                addDispatch(elements, "services" + ipVersion, "known" + ipVersion, key(a));
-                add(elements, "virtual" + ipVersion, key(a), "");
-                if (hasGates()) {
-                    add(
+                addDispatchElements(
+                        elements, "services" + ipVersion, "known" + ipVersion, serviceMapKey(a));
+                addInetElement(elements, "virtual" + ipVersion, serviceMapKey(a), "");
+                if (hasGateServers()) {
+                    addInetElement(
                             elements,
                             "gated" + ipVersion,
-                            key(a),
-                            "goto " + name() + ServiceRules.LOCAL);
+                            serviceMapKey(a),
+                            "goto " + chainName() + ServiceRules.LOCAL);
                 }
             }
             case ServiceAddress.Mark m -> {
-                addDispatch(
+                addDispatchElements(
                         elements,
                         "marked" + ipVersion,
                         "known_marked" + ipVersion,
                         "" + m.number());
-                add(elements, "marks" + ipVersion, "" + m.number(), "");
+                addInetElement(elements, "marks" + ipVersion, "" + m.number(), "");
             }
         }
         for (RealServer server : service.servers()) {
@@ -109,61 +110,68 @@ record NftService(
         }
         service.fallback()
                 .ifPresent(fallback -> addFallbackElements(elements, ipVersion, fallback));
-        if (hasGates()) {
+        if (hasGateServers()) {
             addGateElements(elements, ipVersion);
         }
-        clientProbes.forEach((server, step) -> addClientProbe(elements, server, step));
+        clientProbes.forEach((server, step) -> addClientProbeElements(elements, server, step));
         return elements;
     }
 
-    private static void add(Set<Element> elements, String map, String key, String data) {
+    private static void addInetElement(Set<Element> elements, String map, String key, String data) {
         elements.add(new Element(Family.INET, map, key, data));
     }
 
-    private void addDispatch(
+    private void addDispatchElements(
             Set<Element> elements, String newConnectionMap, String knownConnectionMap, String key) {
-        add(elements, newConnectionMap, key, "jump " + name());
+        addInetElement(elements, newConnectionMap, key, "jump " + chainName());
         if (scheduler.isDeterministic()) {
-            add(elements, knownConnectionMap, key, "jump " + name());
+            addInetElement(elements, knownConnectionMap, key, "jump " + chainName());
         }
     }
 
     private void addServerElements(
             Set<Element> elements, String ipVersion, Endpoint server, boolean unshared) {
-        String mark = NftTable.hex(mark(server));
+        String mark = NftTable.formatMark(serverMark(server));
         if (server.address().isLoopbackAddress()) {
             boolean same =
                     !(service.virtual() instanceof ServiceAddress.Address a)
                             || a.endpoint().port() == server.port();
-            add(elements, same ? "accepted" : "here", mark, same ? "" : "" + server.port());
+            addInetElement(
+                    elements, same ? "accepted" : "here", mark, same ? "" : "" + server.port());
             return;
         }
         if (server.port() == 0) {
-            add(elements, "host" + ipVersion, mark, NftTable.formatAddress(server.address()));
+            addInetElement(
+                    elements, "host" + ipVersion, mark, NftTable.formatAddress(server.address()));
             return;
         }
-        add(elements, "to" + ipVersion, mark, addressAndPort(server));
+        addInetElement(elements, "to" + ipVersion, mark, addressAndPort(server));
         if (unshared
                 && service.virtual()
                         instanceof ServiceAddress.Address(var protocol, Endpoint virtual)
                 && protocol == ServiceAddress.Protocol.TCP) {
-            String row = NftTable.hex(mark(server) & ServerMarks.ROW_MASK);
-            add(elements, "from" + ipVersion, addressAndPort(server), mark);
-            add(elements, "origin" + ipVersion, row, addressAndPort(virtual));
-            add(elements, "address" + ipVersion, row, NftTable.formatAddress(virtual.address()));
-            add(elements, "port" + ipVersion, row, "" + virtual.port());
+            String row = NftTable.formatMark(serverMark(server) & ServerMarks.ROW_MASK);
+            addInetElement(elements, "from" + ipVersion, addressAndPort(server), mark);
+            addInetElement(elements, "origin" + ipVersion, row, addressAndPort(virtual));
+            addInetElement(
+                    elements,
+                    "address" + ipVersion,
+                    row,
+                    NftTable.formatAddress(virtual.address()));
+            addInetElement(elements, "port" + ipVersion, row, "" + virtual.port());
         }
     }
 
-    private void addClientProbe(Set<Element> elements, Endpoint server, ClientProbeStep step) {
+    private void addClientProbeElements(
+            Set<Element> elements, Endpoint server, ClientProbeStep step) {
         if (service.virtual() instanceof ServiceAddress.Address(_, Endpoint virtual)) {
-            String mark = NftTable.hex(mark(server));
-            String row = NftTable.hex(mark(server) & ServerMarks.ROW_MASK);
+            String mark = NftTable.formatMark(serverMark(server));
+            String row = NftTable.formatMark(serverMark(server) & ServerMarks.ROW_MASK);
             if (step.first()) {
                 elements.add(new Element(family(), "shared", addressAndPort(server), mark));
             }
             if (step.next() != 0) {
-                elements.add(new Element(family(), "next", mark, NftTable.hex(step.next())));
+                elements.add(new Element(family(), "next", mark, NftTable.formatMark(step.next())));
             }
             String address = NftTable.formatAddress(virtual.address());
             elements.add(new Element(family(), "address", row, address));
@@ -173,7 +181,7 @@ record NftService(
 
     private void addFallbackElements(Set<Element> elements, String ipVersion, Fallback fallback) {
         Endpoint endpoint = fallback.endpoint();
-        if (!isGate(fallback)
+        if (!isGateFallback(fallback)
                 && service.servers().stream().noneMatch(s -> s.endpoint().equals(endpoint))) {
             addServerElements(elements, ipVersion, endpoint, false);
         }
@@ -181,22 +189,22 @@ record NftService(
 
     private void addGateElements(Set<Element> elements, String ipVersion) {
         LocalServers.gateServers(service)
-                .forEach(server -> addGateServer(elements, ipVersion, server));
-        String verdict = "goto " + name();
+                .forEach(server -> addGateServerElements(elements, ipVersion, server));
+        String verdict = "goto " + chainName();
         elements.add(
                 switch (service.virtual()) {
                     case ServiceAddress.Address a ->
-                            new Element(family(), "services", key(a), verdict);
+                            new Element(family(), "services", serviceMapKey(a), verdict);
                     case ServiceAddress.Mark m ->
                             new Element(family(), "marked", "" + m.number(), verdict);
                 });
     }
 
-    private void addGateServer(Set<Element> elements, String ipVersion, Endpoint server) {
-        String mark = NftTable.hex(mark(server));
+    private void addGateServerElements(Set<Element> elements, String ipVersion, Endpoint server) {
+        String mark = NftTable.formatMark(serverMark(server));
         if (local.contains(server)) {
             elements.add(new Element(family(), "local", mark, ""));
-            add(elements, "accepted", mark, "");
+            addInetElement(elements, "accepted", mark, "");
         } else {
             elements.add(
                     new Element(family(), "gates", mark, NftTable.formatAddress(server.address())));
@@ -205,7 +213,7 @@ record NftService(
         }
     }
 
-    private static String key(ServiceAddress.Address address) {
+    private static String serviceMapKey(ServiceAddress.Address address) {
         Endpoint endpoint = address.endpoint();
         return NftTable.formatAddress(endpoint.address())
                 + " . "

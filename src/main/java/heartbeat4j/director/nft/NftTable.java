@@ -58,7 +58,7 @@ public final class NftTable {
     /** Services that have no rules on this node; see {@link LocalServers#bypassed}. */
     private final Set<ServiceAddress> bypassed;
 
-    /** Counts the updates; see {@link NftScheduler#slots}. */
+    /** Counts the updates; see {@link NftScheduler#assignSlots}. */
     private int updateCount;
 
     /**
@@ -68,7 +68,7 @@ public final class NftTable {
      */
     NftTable(DirectorFile file, LocalServers local, boolean afterIpvs, ServerMarks former) {
         this.afterIpvs = afterIpvs;
-        marks = former.assign(file.services());
+        marks = former.withMarksFor(file.services());
         bypassed = local.bypassed();
         SharedServers shared = new SharedServers(file);
         for (VirtualService service : file.services()) {
@@ -86,7 +86,7 @@ public final class NftTable {
             Endpoint endpoint = server.endpoint();
             if (server.forward() == ForwardingMethod.MASQ && shared.contains(endpoint)) {
                 sharedEndpoints.add(endpoint);
-                shared.position(service.virtual(), endpoint)
+                shared.clientProbePosition(service.virtual(), endpoint)
                         .ifPresent(
                                 position ->
                                         clientProbes.put(
@@ -101,7 +101,7 @@ public final class NftTable {
                         .orElse(SLOTS.getLast());
         int count = Math.max(baseSlotCount, SLOTS_PER_SERVER_MIN * service.servers().size());
         return new NftService(
-                marks.number(service.virtual()),
+                marks.serviceNumber(service.virtual()),
                 service,
                 scheduler,
                 marks.marksOf(service.virtual()),
@@ -124,7 +124,7 @@ public final class NftTable {
         return marks;
     }
 
-    int mark(VirtualService service, Endpoint endpoint) {
+    int serverMark(VirtualService service, Endpoint endpoint) {
         return marks.marksOf(service.virtual()).get(endpoint);
     }
 
@@ -138,7 +138,7 @@ public final class NftTable {
                 .flatMap(
                         service ->
                                 service.servers().stream().map(s -> new ServiceServer(service, s)))
-                .filter(it -> mark(it.service(), it.server().endpoint()) == mark)
+                .filter(it -> serverMark(it.service(), it.server().endpoint()) == mark)
                 .findFirst();
     }
 
@@ -148,24 +148,25 @@ public final class NftTable {
      * Replaces all rules and static elements, whatever state the tables are in. The maps that
      * packets fill are kept, and with them the flows and persistent clients.
      */
-    String fullRules(List<TrafficDistribution> distributions) {
-        StringBuilder text = new StringBuilder(SharedChains.inetTable(afterIpvs));
-        Set<Family> families = families();
+    String fullRewriteCommands(List<TrafficDistribution> distributions) {
+        StringBuilder text = new StringBuilder(SharedChains.inetTableCommands(afterIpvs));
+        Set<Family> families = familiesNeedingOwnTable();
         for (Family family : List.of(Family.IP, Family.IP6)) {
             text.append(
                     families.contains(family)
-                            ? SharedChains.familyTable(family, afterIpvs)
+                            ? SharedChains.familyTableCommands(family, afterIpvs)
                             : removalCommands(family));
         }
         NftTransaction transaction = new NftTransaction(text.toString());
         for (TrafficDistribution distribution : withoutBypassed(distributions)) {
             NftService service = services.get(distribution.service().virtual());
-            service.elements().forEach(transaction::add);
-            rules(service).forEach(rules -> declareMaps(rules, Map.of(), transaction));
-            rules(service).forEach(rules -> rules.write(transaction, distribution, 0));
+            service.sharedMapElements().forEach(transaction::addElement);
+            serviceRulesOf(service).forEach(rules -> declareMaps(rules, Map.of(), transaction));
+            serviceRulesOf(service)
+                    .forEach(rules -> rules.writeChains(transaction, distribution, 0));
         }
         families.forEach(family -> transaction.replaceChain(family, TOO_BIG, pathMtuRules(family)));
-        return transaction.text();
+        return transaction.toCommands();
     }
 
     private List<TrafficDistribution> withoutBypassed(List<TrafficDistribution> distributions) {
@@ -216,7 +217,7 @@ public final class NftTable {
     }
 
     /** The address families that need a table of their own. */
-    private Set<Family> families() {
+    private Set<Family> familiesNeedingOwnTable() {
         Set<Family> families = new LinkedHashSet<>();
         services.values().stream()
                 .filter(NftService::needsFamilyTable)
@@ -224,9 +225,9 @@ public final class NftTable {
         return families;
     }
 
-    private static List<ServiceRules> rules(NftService service) {
+    private static List<ServiceRules> serviceRulesOf(NftService service) {
         ServiceRules first = new ServiceRules(service, false);
-        return service.hasGates()
+        return service.hasGateServers()
                 ? List.of(first, new ServiceRules(service, true))
                 : List.of(first);
     }
@@ -234,9 +235,10 @@ public final class NftTable {
     // --- changes -------------------------------------------------------------------------------
 
     /** Whether the former tables can be updated incrementally to these. */
-    boolean canUpdateFrom(NftTable former) {
+    boolean canUpdateIncrementallyFrom(NftTable former) {
         return this == former
-                || (afterIpvs == former.afterIpvs && families().equals(former.families()));
+                || (afterIpvs == former.afterIpvs
+                        && familiesNeedingOwnTable().equals(former.familiesNeedingOwnTable()));
     }
 
     /**
@@ -245,13 +247,13 @@ public final class NftTable {
      * @param former the tables in the kernel, generated for the distributions {@code before}
      * @return empty when nothing changes
      */
-    String updateCommands(
+    String incrementalUpdateCommands(
             NftTable former, List<TrafficDistribution> before, List<TrafficDistribution> after) {
         updateCount = former.updateCount + 1;
         NftTransaction transaction = new NftTransaction("");
         Map<ServiceAddress, TrafficDistribution> old = byService(before);
         if (former != this) {
-            for (Family family : families()) {
+            for (Family family : familiesNeedingOwnTable()) {
                 String rules = pathMtuRules(family);
                 if (!rules.equals(former.pathMtuRules(family))) {
                     transaction.replaceChain(family, TOO_BIG, rules);
@@ -259,7 +261,7 @@ public final class NftTable {
             }
             for (NftService gone : former.services.values()) {
                 if (!services.containsKey(gone.service().virtual())) {
-                    replace(gone, Optional.empty(), transaction);
+                    replaceOrRemoveService(gone, Optional.empty(), transaction);
                 }
             }
         }
@@ -268,22 +270,22 @@ public final class NftTable {
             NftService service = services.get(virtual);
             NftService earlier = former.services.get(virtual);
             if (earlier == null) {
-                service.elements().forEach(transaction::add);
-                rules(service).forEach(rules -> declareMaps(rules, Map.of(), transaction));
+                service.sharedMapElements().forEach(transaction::addElement);
+                serviceRulesOf(service).forEach(rules -> declareMaps(rules, Map.of(), transaction));
             } else if (former != this && !service.equals(earlier)) {
-                replace(earlier, Optional.of(service), transaction);
+                replaceOrRemoveService(earlier, Optional.of(service), transaction);
             } else if (distribution.equals(old.get(virtual))) {
                 continue;
             }
-            rules(service)
+            serviceRulesOf(service)
                     .forEach(
                             it ->
-                                    it.write(
+                                    it.writeChains(
                                             transaction,
                                             distribution,
                                             earlier == null ? 0 : updateCount));
         }
-        return transaction.text();
+        return transaction.toCommands();
     }
 
     private static Map<ServiceAddress, TrafficDistribution> byService(
@@ -294,22 +296,22 @@ public final class NftTable {
         return all;
     }
 
-    private void replace(
+    private void replaceOrRemoveService(
             NftService earlier, Optional<NftService> replacement, NftTransaction transaction) {
-        Set<Element> before = earlier.elements();
-        Set<Element> after = replacement.map(NftService::elements).orElse(Set.of());
-        before.stream().filter(Predicate.not(after::contains)).forEach(transaction::remove);
-        after.stream().filter(Predicate.not(before::contains)).forEach(transaction::add);
+        Set<Element> before = earlier.sharedMapElements();
+        Set<Element> after = replacement.map(NftService::sharedMapElements).orElse(Set.of());
+        before.stream().filter(Predicate.not(after::contains)).forEach(transaction::removeElement);
+        after.stream().filter(Predicate.not(before::contains)).forEach(transaction::addElement);
         Map<Family, Map<String, String>> obsoleteMaps = new HashMap<>();
-        for (ServiceRules old : rules(earlier)) {
+        for (ServiceRules old : serviceRulesOf(earlier)) {
             old.chainNames().forEach(name -> transaction.flushChain(old.family(), name));
-            obsoleteMaps.put(old.family(), old.maps());
+            obsoleteMaps.put(old.family(), old.dynamicMapDeclarations());
         }
-        for (ServiceRules newRules : replacement.map(NftTable::rules).orElse(List.of())) {
+        for (ServiceRules newRules : replacement.map(NftTable::serviceRulesOf).orElse(List.of())) {
             Map<String, String> existingMaps =
                     obsoleteMaps.getOrDefault(newRules.family(), new HashMap<>());
             declareMaps(newRules, existingMaps, transaction);
-            existingMaps.entrySet().removeAll(newRules.maps().entrySet());
+            existingMaps.entrySet().removeAll(newRules.dynamicMapDeclarations().entrySet());
         }
         obsoleteMaps.forEach(
                 (family, maps) -> maps.keySet().forEach(m -> transaction.dropMap(family, m)));
@@ -317,7 +319,7 @@ public final class NftTable {
 
     private static void declareMaps(
             ServiceRules rules, Map<String, String> existingMaps, NftTransaction transaction) {
-        rules.maps()
+        rules.dynamicMapDeclarations()
                 .forEach(
                         (name, declaration) -> {
                             if (!declaration.equals(existingMaps.get(name))) {
@@ -327,7 +329,7 @@ public final class NftTable {
     }
 
     /** Marks that must have no connections: servers that are out, and an unused UDP fallback. */
-    Set<Integer> deadMarks(List<TrafficDistribution> distributions) {
+    Set<Integer> marksOfDeadServers(List<TrafficDistribution> distributions) {
         Set<Integer> dead = new HashSet<>();
         for (TrafficDistribution distribution : distributions) {
             VirtualService service = distribution.service();
@@ -351,30 +353,31 @@ public final class NftTable {
      * the given time. No connection may begin while a virtual IP is moving: the server's reply
      * could go to the other load balancer, and the client's retry to another server.
      */
-    String ownershipCommands(Predicate<ServiceAddress> isLocal, String time) {
+    String vipOwnershipCommands(Predicate<ServiceAddress> isLocal, String time) {
         StringBuilder text = new StringBuilder();
         for (boolean v6 : List.of(false, true)) {
             String ipVersion = v6 ? "6" : "4";
-            Set<String> localAddresses = addresses(v6, isLocal);
-            Set<String> remoteAddresses = addresses(v6, isLocal.negate());
+            Set<String> localAddresses = virtualIpsMatching(v6, isLocal);
+            Set<String> remoteAddresses = virtualIpsMatching(v6, isLocal.negate());
             remoteAddresses.removeAll(localAddresses);
             text.append("flush set " + INET + " grace" + ipVersion + "\n");
             text.append("flush set " + INET + " away" + ipVersion + "\n");
-            add(text, INET + " grace" + ipVersion, localAddresses, " timeout " + time);
-            add(text, INET + " grace" + ipVersion, remoteAddresses, "");
-            add(text, INET + " away" + ipVersion, remoteAddresses, "");
+            appendAddElements(
+                    text, INET + " grace" + ipVersion, localAddresses, " timeout " + time);
+            appendAddElements(text, INET + " grace" + ipVersion, remoteAddresses, "");
+            appendAddElements(text, INET + " away" + ipVersion, remoteAddresses, "");
             text.append("flush set " + INET + " bypassed" + ipVersion + "\n");
-            add(text, INET + " bypassed" + ipVersion, bypassedTcp(v6), "");
+            appendAddElements(text, INET + " bypassed" + ipVersion, bypassedTcpEndpoints(v6), "");
             Family family = v6 ? Family.IP6 : Family.IP;
-            if (families().contains(family)) {
+            if (familiesNeedingOwnTable().contains(family)) {
                 text.append("flush set " + family.table + " owned\n");
-                add(text, family.table + " owned", localAddresses, "");
+                appendAddElements(text, family.table + " owned", localAddresses, "");
             }
         }
         return text.toString();
     }
 
-    private Set<String> bypassedTcp(boolean v6) {
+    private Set<String> bypassedTcpEndpoints(boolean v6) {
         Set<String> all = new TreeSet<>();
         for (ServiceAddress virtual : bypassed) {
             if (virtual instanceof ServiceAddress.Address a && a.v6() == v6 && !a.isUdp()) {
@@ -384,7 +387,7 @@ public final class NftTable {
         return all;
     }
 
-    private Set<String> addresses(boolean v6, Predicate<ServiceAddress> filter) {
+    private Set<String> virtualIpsMatching(boolean v6, Predicate<ServiceAddress> filter) {
         Set<String> addresses = new LinkedHashSet<>();
         for (ServiceAddress virtual : services.keySet()) {
             if (virtual instanceof ServiceAddress.Address a && a.v6() == v6 && filter.test(a)) {
@@ -394,7 +397,8 @@ public final class NftTable {
         return addresses;
     }
 
-    private static void add(StringBuilder text, String set, Set<String> addresses, String end) {
+    private static void appendAddElements(
+            StringBuilder text, String set, Set<String> addresses, String end) {
         if (!addresses.isEmpty()) {
             String all = String.join(end + ", ", addresses) + end;
             text.append("add element " + set + " { " + all + " }\n");
@@ -402,7 +406,7 @@ public final class NftTable {
     }
 
     /** The mark rows of the selected services; see {@link ServerMarks}. */
-    List<Integer> markRows(Predicate<ServiceAddress> filter) {
+    List<Integer> markRowsOfServices(Predicate<ServiceAddress> filter) {
         return Stream.concat(services.keySet().stream(), bypassed.stream())
                 .filter(filter)
                 .flatMap(service -> marks.marksOf(service).values().stream())
@@ -417,7 +421,7 @@ public final class NftTable {
         return address.getHostAddress();
     }
 
-    static String hex(int mark) {
+    static String formatMark(int mark) {
         return "0x" + HexFormat.of().toHexDigits(mark);
     }
 }

@@ -46,15 +46,15 @@ final class NftTransaction {
         this.preamble = preamble;
     }
 
-    void add(Element element) {
-        put(added, element, element.data().isEmpty() ? "" : " : " + element.data());
+    void addElement(Element element) {
+        appendElement(added, element, element.data().isEmpty() ? "" : " : " + element.data());
     }
 
-    void remove(Element element) {
-        put(removed, element, "");
+    void removeElement(Element element) {
+        appendElement(removed, element, "");
     }
 
-    private static void put(Map<String, StringJoiner> all, Element element, String data) {
+    private static void appendElement(Map<String, StringJoiner> all, Element element, String data) {
         all.computeIfAbsent(element.qualifiedMapName(), _ -> new StringJoiner(", "))
                 .add(element.key() + data);
     }
@@ -62,7 +62,7 @@ final class NftTransaction {
     /** Replaces the rules of a chain. */
     void replaceChain(Family family, String name, String rules) {
         flushChain(family, name);
-        table(family).append("chain " + name + " {\n").append(rules).append("}\n");
+        tableBody(family).append("chain " + name + " {\n").append(rules).append("}\n");
     }
 
     /** Flushes a chain. Older kernels cannot delete it together with its last reference. */
@@ -73,19 +73,19 @@ final class NftTransaction {
     }
 
     void declareMap(Family family, String name, String declaration) {
-        table(family).append("map " + name + " { " + declaration + " }\n");
+        tableBody(family).append("map " + name + " { " + declaration + " }\n");
     }
 
     void dropMap(Family family, String name) {
         droppedMaps.add(family.table + " " + name);
     }
 
-    private StringBuilder table(Family family) {
+    private StringBuilder tableBody(Family family) {
         return tables.computeIfAbsent(family, _ -> new StringBuilder());
     }
 
     /** Empty when nothing changes. */
-    String text() {
+    String toCommands() {
         StringBuilder text = new StringBuilder(preamble);
         removed.forEach(
                 (map, keys) -> text.append("delete element " + map + " { " + keys + " }\n"));

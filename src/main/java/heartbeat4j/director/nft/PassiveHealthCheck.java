@@ -51,7 +51,7 @@ public final class PassiveHealthCheck {
     }
 
     /** Handles a conntrack event. */
-    void onEvent(Moment now, int mark, int id, boolean answered, boolean destroyed) {
+    void onConntrackEvent(Moment now, int mark, int id, boolean answered, boolean destroyed) {
         Server server = servers.computeIfAbsent(mark, _ -> new Server());
         if (answered) {
             // Only the first reply counts: later events may be caused by the client.
@@ -68,13 +68,13 @@ public final class PassiveHealthCheck {
 
     /** Older connections count as answered too, in case their events were missed. */
     private static void recordReply(Server server, Moment since, Duration replyTime) {
-        server.timeout = nextTimeout(replyTime, server.timeout);
+        server.timeout = adaptedReplyTimeout(replyTime, server.timeout);
         server.waiting.values().removeIf(since::hasReached);
         server.refused = 0;
     }
 
     /** The timeout grows at once after a slow reply and shrinks gradually after fast ones. */
-    private static Duration nextTimeout(Duration replyTime, Duration before) {
+    private static Duration adaptedReplyTimeout(Duration replyTime, Duration before) {
         Duration wanted = Durations.multiply(replyTime, TIMEOUT_FACTOR);
         Duration decayed = Durations.divide(Durations.multiply(before, 7), 8);
         Duration next = wanted.compareTo(decayed) > 0 ? wanted : decayed;

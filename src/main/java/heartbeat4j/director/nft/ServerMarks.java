@@ -64,13 +64,13 @@ final class ServerMarks {
     }
 
     /** The assignments for these services; what is already assigned here stays. */
-    ServerMarks assign(List<VirtualService> wanted) {
+    ServerMarks withMarksFor(List<VirtualService> wanted) {
         BitSet numbers = new BitSet();
         BitSet rows = new BitSet(ROWS);
-        wanted.forEach(it -> find(it.virtual()).ifPresent(old -> numbers.set(old.number())));
+        wanted.forEach(it -> findService(it.virtual()).ifPresent(old -> numbers.set(old.number())));
         Map<String, Service> next = new LinkedHashMap<>();
         for (VirtualService service : wanted) {
-            Optional<Service> old = find(service.virtual());
+            Optional<Service> old = findService(service.virtual());
             int number = old.map(Service::number).orElseGet(() -> numbers.nextClearBit(1));
             numbers.set(number);
             Map<Endpoint, Integer> before = old.map(Service::marks).orElse(Map.of());
@@ -84,7 +84,7 @@ final class ServerMarks {
         return new ServerMarks(next);
     }
 
-    private Optional<Service> find(ServiceAddress virtual) {
+    private Optional<Service> findService(ServiceAddress virtual) {
         return Optional.ofNullable(services.get(virtual.toString()));
     }
 
@@ -135,13 +135,13 @@ final class ServerMarks {
         return FIRST + row * ROW;
     }
 
-    int number(ServiceAddress virtual) {
-        return find(virtual).orElseThrow().number();
+    int serviceNumber(ServiceAddress virtual) {
+        return findService(virtual).orElseThrow().number();
     }
 
     /** By server, in the order of the file. */
     Map<Endpoint, Integer> marksOf(ServiceAddress virtual) {
-        return Collections.unmodifiableMap(find(virtual).orElseThrow().marks());
+        return Collections.unmodifiableMap(findService(virtual).orElseThrow().marks());
     }
 
     /** The marks of UDP servers that are missing from the next assignments. */
@@ -194,14 +194,15 @@ final class ServerMarks {
                     int number = Integer.parseInt(fields[0]);
                     services.put(fields[1], new Service(number, line.endsWith(" udp"), marks));
                 } else {
-                    readServer(line, marks);
+                    parseServerLine(line, marks);
                 }
             }
         }
         return new ServerMarks(services);
     }
 
-    private static void readServer(String line, Map<Endpoint, Integer> marks) throws IOException {
+    private static void parseServerLine(String line, Map<Endpoint, Integer> marks)
+            throws IOException {
         if (line.matches("-> 1\\d{9} [\\p{XDigit}.:]+ \\d{1,5}")) {
             String[] fields = line.split(" ");
             int mark = Integer.parseInt(fields[1]);

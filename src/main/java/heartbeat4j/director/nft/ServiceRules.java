@@ -45,7 +45,7 @@ final class ServiceRules {
     ServiceRules(NftService service, boolean gate) {
         this.service = service;
         this.gate = gate;
-        this.name = service.name();
+        this.name = service.chainName();
     }
 
     Family family() {
@@ -60,19 +60,19 @@ final class ServiceRules {
      * The name includes the address family, because the map of a removed service may remain while
      * its number is reused by a service of the other family.
      */
-    private String clientsMap() {
+    private String persistenceMapName() {
         return name + (service.isIpv6() ? "_stay6" : "_stay");
     }
 
     /** The declarations of the maps that packets fill, by name. */
-    Map<String, String> maps() {
+    Map<String, String> dynamicMapDeclarations() {
         Map<String, String> maps = new LinkedHashMap<>();
         service.service()
                 .persistentSeconds()
                 .ifPresent(
                         seconds ->
                                 maps.put(
-                                        clientsMap(),
+                                        persistenceMapName(),
                                         ("type %s : mark; flags dynamic,timeout; timeout %ds;"
                                                         + " size %d;")
                                                 .formatted(
@@ -101,7 +101,7 @@ final class ServiceRules {
         }
         if (gate) {
             names.add(name + "_gate");
-        } else if (service.hasGates()) {
+        } else if (service.hasGateServers()) {
             names.add(name + LOCAL);
         }
         return names;
@@ -110,14 +110,14 @@ final class ServiceRules {
     /**
      * Writes the chains for a traffic distribution.
      *
-     * @param rotation see {@link NftScheduler#slots}
+     * @param rotation see {@link NftScheduler#assignSlots}
      */
-    void write(NftTransaction transaction, TrafficDistribution distribution, int rotation) {
+    void writeChains(NftTransaction transaction, TrafficDistribution distribution, int rotation) {
         List<Slots.Part> candidates = new ArrayList<>();
         Set<Integer> members = new LinkedHashSet<>();
         Set<Integer> ownMarks = new LinkedHashSet<>();
-        for (TrafficDistribution.Member member : destinations(distribution)) {
-            int mark = service.mark(member.endpoint());
+        for (TrafficDistribution.Member member : membersWithFallback(distribution)) {
+            int mark = service.serverMark(member.endpoint());
             members.add(mark);
             if ((member.forward() == ForwardingMethod.GATE) == gate) {
                 ownMarks.add(mark);
@@ -127,28 +127,29 @@ final class ServiceRules {
             }
         }
         if (gate) {
-            writeGate(transaction, candidates, members, ownMarks, rotation);
+            writeGateChains(transaction, candidates, members, ownMarks, rotation);
             return;
         }
-        if (service.hasGates()) {
-            writeLocal(transaction, candidates, rotation);
+        if (service.hasGateServers()) {
+            writeLocalClientChain(transaction, candidates, rotation);
         }
         candidates.removeIf(part -> !ownMarks.contains(part.mark()));
-        int[] slots = service.scheduler().slots(candidates, service.slotCount(), rotation);
+        int[] slots = service.scheduler().assignSlots(candidates, service.slotCount(), rotation);
         transaction.replaceChain(
                 family(),
                 name,
-                schedulingRules(transaction, "ct", slots, ownMarks, "goto server\n"));
+                buildSchedulingRules(transaction, "ct", slots, ownMarks, "goto server\n"));
     }
 
-    private static List<TrafficDistribution.Member> destinations(TrafficDistribution distribution) {
+    private static List<TrafficDistribution.Member> membersWithFallback(
+            TrafficDistribution distribution) {
         List<TrafficDistribution.Member> all = new ArrayList<>(distribution.members());
         distribution
                 .fallback()
                 .ifPresent(
                         it -> {
                             ForwardingMethod method =
-                                    NftService.isGate(it)
+                                    NftService.isGateFallback(it)
                                             ? ForwardingMethod.GATE
                                             : ForwardingMethod.MASQ;
                             all.add(new TrafficDistribution.Member(it.endpoint(), method, 1));
@@ -157,16 +158,20 @@ final class ServiceRules {
     }
 
     /** A server could not reply to this node's virtual IP, so local clients always get NAT. */
-    private void writeLocal(NftTransaction transaction, List<Slots.Part> candidates, int rotation) {
+    private void writeLocalClientChain(
+            NftTransaction transaction, List<Slots.Part> candidates, int rotation) {
         int[] slots =
                 isPersistent()
-                        ? Slots.rendezvous(candidates, 1)
-                        : service.scheduler().slots(candidates, service.slotCount(), rotation);
+                        ? Slots.assignByRendezvousHash(candidates, 1)
+                        : service.scheduler()
+                                .assignSlots(candidates, service.slotCount(), rotation);
         transaction.replaceChain(
-                family(), name + LOCAL, lookupRule("ct", slots, "goto server\n") + "goto refuse\n");
+                family(),
+                name + LOCAL,
+                serverSelectionRule("ct", slots, "goto server\n") + "goto refuse\n");
     }
 
-    private void writeGate(
+    private void writeGateChains(
             NftTransaction transaction,
             List<Slots.Part> candidates,
             Set<Integer> members,
@@ -194,11 +199,11 @@ final class ServiceRules {
             rules += NOT_SYN + returnRule();
         }
         rules += "delete " + element;
-        int[] slots = service.scheduler().slots(candidates, service.slotCount(), rotation);
+        int[] slots = service.scheduler().assignSlots(candidates, service.slotCount(), rotation);
         if (isPersistent()) {
             // Clients of NAT servers are remembered too, or they would be assigned again here.
             rules +=
-                    schedulingRules(
+                    buildSchedulingRules(
                             transaction,
                             "meta",
                             slots,
@@ -206,7 +211,7 @@ final class ServiceRules {
                             matchMarksRule("meta mark ", ownMarks, forward) + returnRule());
         } else {
             rules +=
-                    lookupRule(
+                    serverSelectionRule(
                             "meta",
                             IntStream.of(slots).map(it -> ownMarks.contains(it) ? it : 0).toArray(),
                             forward);
@@ -220,26 +225,28 @@ final class ServiceRules {
      * @param markKind "ct" or "meta": which mark is set
      * @param members servers that keep their persistent clients
      */
-    private String schedulingRules(
+    private String buildSchedulingRules(
             NftTransaction transaction,
             String markKind,
             int[] slots,
             Set<Integer> members,
             String next) {
         if (!isPersistent()) {
-            return lookupRule(markKind, slots, next);
+            return serverSelectionRule(markKind, slots, next);
         }
-        String element = "@%s { %s : %s mark }\n".formatted(clientsMap(), clientKey(), markKind);
+        String element =
+                "@%s { %s : %s mark }\n"
+                        .formatted(persistenceMapName(), persistenceKeyExpression(), markKind);
         transaction.replaceChain(family(), name + "_stays", "update " + element + next);
         String remember = "goto " + name + "_stays\n";
         String known =
                 "%1$s mark set %2$s map @%3$s %1$s mark "
-                        .formatted(markKind, clientKey(), clientsMap());
+                        .formatted(markKind, persistenceKeyExpression(), persistenceMapName());
         // An update renews the timeout of an element, but never changes its value.
         return matchMarksRule(known, members, remember)
                 + "delete "
                 + element
-                + lookupRule(markKind, slots, remember);
+                + serverSelectionRule(markKind, slots, remember);
     }
 
     /** A rule that matches these marks; none for no marks. */
@@ -247,11 +254,11 @@ final class ServiceRules {
         return marks.isEmpty()
                 ? ""
                 : marks.stream()
-                        .map(NftTable::hex)
+                        .map(NftTable::formatMark)
                         .collect(Collectors.joining(", ", start + "{ ", " } " + end));
     }
 
-    private String lookupRule(String markKind, int[] slots, String end) {
+    private String serverSelectionRule(String markKind, int[] slots, String end) {
         return IntStream.of(slots).allMatch(mark -> mark == 0)
                 ? ""
                 : markKind
@@ -268,7 +275,7 @@ final class ServiceRules {
                 : "return\n";
     }
 
-    private String clientKey() {
+    private String persistenceKeyExpression() {
         String address = service.isIpv6() ? "ip6 saddr" : "ip saddr";
         return service.service()
                 .netmask()

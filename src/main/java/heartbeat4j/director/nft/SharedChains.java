@@ -161,16 +161,16 @@ final class SharedChains {
                     .formatted(
                             STRAYS_MAX,
                             FLOW_HASH,
-                            NftTable.hex(ServerMarks.ROW_MASK),
-                            NftTable.hex(ServerMarks.MASK),
-                            NftTable.hex(ServerMarks.FIRST));
+                            NftTable.formatMark(ServerMarks.ROW_MASK),
+                            NftTable.formatMark(ServerMarks.MASK),
+                            NftTable.formatMark(ServerMarks.FIRST));
 
     /** Creates the inet table, or resets it to the shared rules. */
-    static String inetTable(boolean afterIpvs) {
+    static String inetTableCommands(boolean afterIpvs) {
         String sets = "set accepted { type mark; }\nmap here { type mark : inet_service; }\n";
-        return resetCommands(
+        return tableResetCommands(
                 Family.INET,
-                maps("4", "ipv4_addr") + maps("6", "ipv6_addr") + sets,
+                mapDeclarations("4", "ipv4_addr") + mapDeclarations("6", "ipv6_addr") + sets,
                 INET_CHAINS + forwardChain(afterIpvs, 0));
     }
 
@@ -187,7 +187,7 @@ final class SharedChains {
     }
 
     /** Empties all chains and the given sets; other sets keep their elements. */
-    private static String resetCommands(Family family, String sets, String chains) {
+    private static String tableResetCommands(Family family, String sets, String chains) {
         String begin = "table " + family.table + " {\n";
         StringBuilder text = new StringBuilder(begin + sets + "}\n");
         text.append("flush table " + family.table + "\n");
@@ -208,7 +208,7 @@ final class SharedChains {
     }
 
     /** The maps and sets that exist once per address family. */
-    private static String maps(String ipVersion, String address) {
+    private static String mapDeclarations(String ipVersion, String address) {
         return """
         map services%1$s { type %2$s . inet_proto . inet_service : verdict; }
         map known%1$s { type %2$s . inet_proto . inet_service : verdict; }
@@ -238,7 +238,7 @@ final class SharedChains {
      * of them. It resets the connections that it does not know, and those resets end here. Its
      * reply to the remaining copy identifies the service.
      */
-    static String familyTable(Family family, boolean afterIpvs) {
+    static String familyTableCommands(Family family, boolean afterIpvs) {
         boolean v6 = family == Family.IP6;
         String ip = v6 ? "ip6" : "ip";
         String sets =
@@ -292,7 +292,7 @@ final class SharedChains {
                         }
                         """
                         .formatted(ip));
-        return resetCommands(family, sets, text + forwardChain(afterIpvs, -10));
+        return tableResetCommands(family, sets, text + forwardChain(afterIpvs, -10));
     }
 
     private static String clientProbeChain(int position, String ip) {
@@ -308,7 +308,7 @@ final class SharedChains {
                 .formatted(
                         position,
                         ip,
-                        NftTable.hex(ServerMarks.ROW_MASK),
+                        NftTable.formatMark(ServerMarks.ROW_MASK),
                         position < SharedServers.SERVICES_MAX ? next : "");
     }
 

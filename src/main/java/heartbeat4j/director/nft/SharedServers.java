@@ -45,11 +45,11 @@ public final class SharedServers {
     }
 
     /** The servers whose connections do not survive a takeover. */
-    public List<Endpoint> unrecoverableServers() {
-        return services.keySet().stream().filter(server -> !isProbed(server)).toList();
+    public List<Endpoint> serversLosingConnectionsOnTakeover() {
+        return services.keySet().stream().filter(server -> !usesClientProbing(server)).toList();
     }
 
-    private boolean isProbed(Endpoint server) {
+    private boolean usesClientProbing(Endpoint server) {
         List<ServiceAddress> all = services.getOrDefault(server, List.of());
         return !all.isEmpty()
                 && all.size() <= SERVICES_MAX
@@ -65,8 +65,8 @@ public final class SharedServers {
     record ProbePosition(boolean first, Optional<ServiceAddress> next) {}
 
     /** Empty if the clients of this server are not probed. */
-    Optional<ProbePosition> position(ServiceAddress service, Endpoint server) {
-        if (!isProbed(server)) {
+    Optional<ProbePosition> clientProbePosition(ServiceAddress service, Endpoint server) {
+        if (!usesClientProbing(server)) {
             return Optional.empty();
         }
         List<ServiceAddress> all = services.get(server);

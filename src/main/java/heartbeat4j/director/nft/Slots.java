@@ -19,7 +19,7 @@ final class Slots {
     /**
      * A real server and its weight.
      *
-     * @param name the hash key for {@link #rendezvous}
+     * @param name the hash key for {@link #assignByRendezvousHash}
      * @param mark identifies the server in the kernel; never 0
      */
     record Part(String name, int mark, int weight) {
@@ -34,7 +34,7 @@ final class Slots {
      * @param slotsMax beyond this many slots the weights are approximated; each server gets at
      *     least one
      */
-    static int[] roundRobin(List<Part> parts, int slotsMax) {
+    static int[] assignRoundRobin(List<Part> parts, int slotsMax) {
         record Turn(int part, int number, double at) {
             Turn next(int weight) {
                 return new Turn(part, number + 1, (number + 1.5) / weight);
@@ -57,7 +57,7 @@ final class Slots {
     }
 
     /** One contiguous range per server, which is enough for random selection. */
-    static int[] blocks(List<Part> parts, int slotsMax) {
+    static int[] assignContiguousRanges(List<Part> parts, int slotsMax) {
         int[] weights = reduceWeights(parts, slotsMax);
         int[] slots = new int[IntStream.of(weights).sum()];
         int from = 0;
@@ -86,12 +86,12 @@ final class Slots {
      * Weighted rendezvous hashing: every load balancer computes the same slots, and removing a
      * server moves only that server's slots.
      */
-    static int[] rendezvous(List<Part> parts, int count) {
+    static int[] assignByRendezvousHash(List<Part> parts, int count) {
         int[] slots = new int[parts.isEmpty() ? 0 : count];
         for (int i = 0; i < slots.length; i++) {
             double bestScore = -1;
             for (Part part : parts) {
-                double score = -part.weight() / Math.log(unitHash(part.name(), i));
+                double score = -part.weight() / Math.log(hashToUnitInterval(part.name(), i));
                 if (score > bestScore) {
                     bestScore = score;
                     slots[i] = part.mark();
@@ -102,7 +102,7 @@ final class Slots {
     }
 
     /** A hash between 0 and 1, equal on every host. */
-    private static double unitHash(String name, int number) {
+    private static double hashToUnitInterval(String name, int number) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < name.length(); i++) {
             hash = (hash ^ name.charAt(i)) * 0x100000001b3L;
@@ -119,7 +119,7 @@ final class Slots {
      *
      * @param ranges merges adjacent equal slots, as in {@code 0-4 : 0x48400001}
      */
-    static List<String> elements(int[] slots, boolean ranges) {
+    static List<String> formatMapElements(int[] slots, boolean ranges) {
         List<String> elements = new ArrayList<>();
         for (int first = 0, last; first < slots.length; first = last + 1) {
             last = first;
@@ -128,7 +128,7 @@ final class Slots {
             }
             if (slots[first] != 0) {
                 String numbers = first == last ? "" + first : first + "-" + last;
-                elements.add(numbers + " : " + NftTable.hex(slots[first]));
+                elements.add(numbers + " : " + NftTable.formatMark(slots[first]));
             }
         }
         return elements;

@@ -52,22 +52,22 @@ final class CheckBudget implements AutoCloseable {
     private boolean closed;
 
     /** Waits for the slot, unless this check has it already. */
-    void reserve(Slot slot) throws InterruptedIOException {
+    void acquireSlot(Slot slot) throws InterruptedIOException {
         // To queue for a CPU that is free would cost a thread switch for each block.
-        reserve(slot, slot == Slot.CPU);
+        acquireSlot(slot, slot == Slot.CPU);
     }
 
     /** Lets the checks that wait for a CPU go first. An interrupt stays pending. */
     void yieldCpu() {
-        release(Slot.CPU);
+        releaseSlot(Slot.CPU);
         try {
-            reserve(Slot.CPU, false);
+            acquireSlot(Slot.CPU, false);
         } catch (InterruptedIOException _) {
             // The search ends at its next character.
         }
     }
 
-    private void reserve(Slot slot, boolean skipQueue) throws InterruptedIOException {
+    private void acquireSlot(Slot slot, boolean skipQueue) throws InterruptedIOException {
         synchronized (this) {
             if (held.contains(slot)) {
                 return;
@@ -92,13 +92,13 @@ final class CheckBudget implements AutoCloseable {
         }
     }
 
-    synchronized void release(Slot slot) {
+    synchronized void releaseSlot(Slot slot) {
         if (held.remove(slot)) {
             slot.free.release();
         }
     }
 
-    synchronized boolean isWaiting() {
+    synchronized boolean isWaitingForSlot() {
         return waiting;
     }
 
@@ -107,24 +107,24 @@ final class CheckBudget implements AutoCloseable {
     }
 
     /** Charges all that is read from the stream, until {@link #resetParsedBytes}. */
-    InputStream meter(InputStream stream) {
+    InputStream meteredStream(InputStream stream) {
         return new FilterInputStream(stream) {
             @Override
             public int read() throws IOException {
-                charge(1);
+                chargeParsedBytes(1);
                 return in.read();
             }
 
             @Override
             public int read(byte[] bytes, int offset, int length) throws IOException {
                 int count = in.read(bytes, offset, length);
-                charge(Math.max(0, count));
+                chargeParsedBytes(Math.max(0, count));
                 return count;
             }
         };
     }
 
-    private void charge(int bytes) throws IOException {
+    private void chargeParsedBytes(int bytes) throws IOException {
         int total;
         synchronized (this) {
             parsedBytes += bytes;
@@ -135,10 +135,10 @@ final class CheckBudget implements AutoCloseable {
                     "the response is longer than " + (PARSED_BYTES_MAX >> 20) + " MiB");
         }
         if (total > PARSED_BYTES_FREE) {
-            reserve(Slot.MEDIUM);
+            acquireSlot(Slot.MEDIUM);
         }
         if (total > PARSED_BYTES_MEDIUM) {
-            reserve(Slot.LARGE);
+            acquireSlot(Slot.LARGE);
         }
     }
 

@@ -55,15 +55,19 @@ final class CheckProcess {
         builder.environment().put("MALLOC_ARENA_MAX", "2");
         process = builder.start();
         requests = new DataOutputStream(process.getOutputStream());
-        errorReader = Thread.ofPlatform().daemon().name("check-errors").start(this::readErrors);
-        Thread.ofPlatform().daemon().name("check-answers").start(() -> read(listener));
+        errorReader =
+                Thread.ofPlatform().daemon().name("check-errors").start(this::readStandardError);
+        Thread.ofPlatform()
+                .daemon()
+                .name("check-answers")
+                .start(() -> readResultsUntilExit(listener));
     }
 
     /**
      * The daemon's own JVM and class path, with every kind of memory bounded. The kernel resets
      * realtime priority and memory locks in a child, but not the protection from the OOM killer.
      */
-    static List<String> command() {
+    static List<String> launchCommand() {
         return List.of(
                 "/bin/sh",
                 "-c",
@@ -92,12 +96,12 @@ final class CheckProcess {
                 "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-Dslf4j.internal.verbosity=ERROR",
                 "-cp",
-                classPath(System.getProperty("java.class.path")),
+                resolveClassPath(System.getProperty("java.class.path")),
                 "heartbeat4j.director.probe.HealthCheckMain");
     }
 
     /** If an upgrade has removed one of the daemon's jars, the jars now installed are used. */
-    static String classPath(String daemon) {
+    static String resolveClassPath(String daemon) {
         List<Path> entries = Stream.of(daemon.split(":")).map(Path::of).toList();
         if (entries.stream().allMatch(Files::exists)) {
             return daemon;
@@ -109,7 +113,7 @@ final class CheckProcess {
                 .collect(Collectors.joining(":"));
     }
 
-    void send(long id, ServerCheck check) {
+    void sendCheck(long id, ServerCheck check) {
         writer.execute(
                 () -> {
                     try {
@@ -128,7 +132,7 @@ final class CheckProcess {
     }
 
     /** Whether it has sent anything since the last call. */
-    boolean takeActivity() {
+    boolean getAndClearActivity() {
         boolean wasActive = active;
         active = false;
         return wasActive;
@@ -140,7 +144,7 @@ final class CheckProcess {
         process.toHandle().destroyForcibly();
     }
 
-    private void read(Listener listener) {
+    private void readResultsUntilExit(Listener listener) {
         try (DataInputStream in = new DataInputStream(process.getInputStream())) {
             if (in.readInt() != CheckProtocol.GREETING) {
                 throw new IOException("version mismatch with the daemon; run ha restart");
@@ -156,7 +160,7 @@ final class CheckProcess {
         } catch (EOFException _) {
             // It has exited.
         } catch (IOException e) {
-            kill(ProbeRunner.describe(e));
+            kill(ProbeRunner.describeFailure(e));
         }
         writer.shutDown(Duration.ZERO);
         try {
@@ -183,7 +187,7 @@ final class CheckProcess {
                 : "exit code " + code + (errors.isEmpty() ? "" : ": " + errors);
     }
 
-    private void readErrors() {
+    private void readStandardError() {
         try (InputStream in = process.getErrorStream()) {
             errors =
                     CheckResult.sanitize(new String(in.readNBytes(ERROR_BYTES_MAX), UTF_8).strip());

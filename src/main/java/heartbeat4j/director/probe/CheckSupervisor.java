@@ -69,7 +69,7 @@ public final class CheckSupervisor implements AutoCloseable {
     private boolean closed;
 
     public CheckSupervisor(DirectorLog log) {
-        this(CheckProcess::command, log, TICK);
+        this(CheckProcess::launchCommand, log, TICK);
     }
 
     CheckSupervisor(Supplier<List<String>> command, DirectorLog log, Duration tick) {
@@ -83,11 +83,12 @@ public final class CheckSupervisor implements AutoCloseable {
      *
      * @param callback receives one result, on another thread; none while no process can run
      */
-    public void run(ServerCheck check, Consumer<CheckResult> callback) {
+    public void submitCheck(ServerCheck check, Consumer<CheckResult> callback) {
         worker.execute(
                 () -> {
                     if (lastId == CheckProtocol.ALIVE) {
-                        worker.repeat(tick, () -> List.of(shared, isolated).forEach(Lane::tick));
+                        worker.scheduleRepeating(
+                                tick, () -> List.of(shared, isolated).forEach(Lane::tick));
                     }
                     enqueue(
                             new Job(
@@ -95,7 +96,7 @@ public final class CheckSupervisor implements AutoCloseable {
                                     check,
                                     callback,
                                     outOfMemoryChecks.contains(check) ? ALONE : 0));
-                    dispatch();
+                    dispatchWaitingChecks();
                 });
     }
 
@@ -103,13 +104,13 @@ public final class CheckSupervisor implements AutoCloseable {
         (job.failures() < ISOLATED ? shared : isolated).waiting.add(job);
     }
 
-    private void dispatch() {
-        shared.dispatch();
-        isolated.dispatch();
+    private void dispatchWaitingChecks() {
+        shared.dispatchWaitingChecks();
+        isolated.dispatchWaitingChecks();
     }
 
     /** Why no checks run; may be called on any thread. */
-    public Optional<String> problem() {
+    public Optional<String> processFailure() {
         return shared.problem;
     }
 
@@ -118,8 +119,8 @@ public final class CheckSupervisor implements AutoCloseable {
         worker.execute(
                 () -> {
                     closed = true;
-                    shared.stop();
-                    isolated.stop();
+                    shared.stopProcess();
+                    isolated.stopProcess();
                 });
         worker.shutDown(Duration.ofSeconds(1));
     }
@@ -147,12 +148,12 @@ public final class CheckSupervisor implements AutoCloseable {
             this.name = name;
         }
 
-        void dispatch() {
+        void dispatchWaitingChecks() {
             if (closed || stopping || delayTicks > 0 || waiting.isEmpty()) {
                 return;
             }
             if (process.isEmpty()) {
-                start();
+                startProcess();
             }
             if (running.isEmpty()) {
                 concurrencyMax = ProbeRunner.THREADS_MAX;
@@ -166,21 +167,21 @@ public final class CheckSupervisor implements AutoCloseable {
                 concurrencyMax = limit;
                 Job job = waiting.remove();
                 running.put(job.id(), job);
-                process.get().send(job.id(), job.check());
+                process.get().sendCheck(job.id(), job.check());
             }
         }
 
-        private void start() {
+        private void startProcess() {
             silentTicks = 0;
             ageTicks = 0;
             try {
                 process = Optional.of(new CheckProcess(command.get(), this));
             } catch (IOException e) {
-                recordFailure(ProbeRunner.describe(e));
+                recordProcessFailure(ProbeRunner.describeFailure(e));
             }
         }
 
-        void stop() {
+        void stopProcess() {
             stopping = process.isPresent();
             process.ifPresent(it -> it.kill("stopped"));
         }
@@ -188,17 +189,17 @@ public final class CheckSupervisor implements AutoCloseable {
         void tick() {
             delayTicks = Math.max(0, delayTicks - 1);
             process.ifPresent(this::monitorProcess);
-            dispatch();
+            dispatchWaitingChecks();
         }
 
         private void monitorProcess(CheckProcess child) {
-            silentTicks = child.takeActivity() ? 0 : silentTicks + 1;
+            silentTicks = child.getAndClearActivity() ? 0 : silentTicks + 1;
             int limit = child.isReady() ? SILENT_TICKS_MAX : START_TICKS_MAX;
             if (silentTicks >= limit) {
                 child.kill("no response for " + Durations.multiply(tick, limit).toSeconds() + " s");
             } else if (this == isolated && running.isEmpty() && waiting.isEmpty()) {
                 failures = 0;
-                stop();
+                stopProcess();
             } else if (++ageTicks == STABLE_TICKS) {
                 failures = 0;
             }
@@ -217,7 +218,7 @@ public final class CheckSupervisor implements AutoCloseable {
                             outOfMemoryChecks.remove(job.check());
                             job.callback().accept(result);
                         }
-                        dispatch();
+                        dispatchWaitingChecks();
                     });
         }
 
@@ -230,10 +231,10 @@ public final class CheckSupervisor implements AutoCloseable {
                         running.values().forEach(job -> retryOrFail(job, wasReady, outOfMemory));
                         running.clear();
                         if (!stopping) {
-                            recordFailure(reason);
+                            recordProcessFailure(reason);
                         }
                         stopping = false;
-                        CheckSupervisor.this.dispatch();
+                        CheckSupervisor.this.dispatchWaitingChecks();
                     });
         }
 
@@ -248,7 +249,7 @@ public final class CheckSupervisor implements AutoCloseable {
             }
         }
 
-        private void recordFailure(String reason) {
+        private void recordProcessFailure(String reason) {
             delayTicks = Math.min(DELAY_TICKS_MAX, (1 << Math.min(failures, 10)) / 2);
             failures++;
             String text =

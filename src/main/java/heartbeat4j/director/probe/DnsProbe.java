@@ -36,14 +36,16 @@ final class DnsProbe {
     static ProbeOutcome run(Exchange check) throws IOException {
         long deadlineNanos = System.nanoTime() + check.timeout().toNanos();
         List<String> seen = new ArrayList<>();
-        for (Record question : questions(check.request())) {
+        for (Record question : parseQuestions(check.request())) {
             Message answer = query(check, question, deadlineNanos);
             if (answer.getRcode() != Rcode.NOERROR) {
                 return ProbeOutcome.failure("answer " + Rcode.string(answer.getRcode()));
             }
             List<String> records =
-                    answer.getSection(Section.ANSWER).stream().map(DnsProbe::text).toList();
-            if (records.stream().anyMatch(text -> matchesReceive(check, text))) {
+                    answer.getSection(Section.ANSWER).stream()
+                            .map(DnsProbe::formatRecordData)
+                            .toList();
+            if (records.stream().anyMatch(text -> matchesReceivePattern(check, text))) {
                 return ProbeOutcome.success("answer " + String.join(", ", records));
             }
             seen.addAll(records);
@@ -55,12 +57,12 @@ final class DnsProbe {
                                 .formatted(String.join(", ", seen), check.receive().orElse("")));
     }
 
-    private static boolean matchesReceive(Exchange check, String text) {
-        return check.receive().map(r -> ReceivePattern.find(r, text)).orElse(true);
+    private static boolean matchesReceivePattern(Exchange check, String text) {
+        return check.receive().map(r -> ReceivePattern.containsMatch(r, text)).orElse(true);
     }
 
     /** Parses {@code NAME [TYPE]}. The default is A and AAAA for a name, PTR for an address. */
-    private static List<Record> questions(String request) throws IOException {
+    private static List<Record> parseQuestions(String request) throws IOException {
         String[] words = request.strip().split("\\s+");
         if (words[0].matches("[0-9.]+\\.[0-9]+|[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*")) {
             Name name = ReverseMap.fromAddress(InetAddress.ofLiteral(words[0]));
@@ -100,7 +102,7 @@ final class DnsProbe {
     }
 
     /** The record's data in its usual text form. */
-    private static String text(Record record) {
+    private static String formatRecordData(Record record) {
         return switch (record) {
             case ARecord a -> Endpoint.formatAddress(a.getAddress());
             case AAAARecord a -> Endpoint.formatAddress(a.getAddress()).replaceAll("[\\[\\]]", "");

@@ -40,7 +40,7 @@ final class FtpProbe {
                         check.request() + ": " + client.getReplyString().strip());
             }
             String wanted = check.receive().orElse("");
-            return ReceiveSearch.find(wanted, file, sockets)
+            return ReceiveSearch.containsMatch(wanted, file, sockets)
                     ? ProbeOutcome.success(
                             check.request() + " exists" + (wanted.isEmpty() ? "" : " and matches"))
                     : ProbeOutcome.failure(

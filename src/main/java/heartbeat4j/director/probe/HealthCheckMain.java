@@ -38,7 +38,7 @@ public final class HealthCheckMain {
             new DataOutputStream(
                     new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
 
-    private final List<Long> classPathAtStart = classPathTimes();
+    private final List<Long> classPathAtStart = classPathModifiedTimes();
 
     private final ProbeRunner probes =
             new ProbeRunner(
@@ -58,7 +58,7 @@ public final class HealthCheckMain {
         // Library output must not corrupt the protocol on standard output.
         System.setOut(System.err);
         try {
-            new HealthCheckMain().serve();
+            new HealthCheckMain().serveRequests();
         } catch (IOException _) {
             Runtime.getRuntime().halt(0);
         }
@@ -66,39 +66,39 @@ public final class HealthCheckMain {
 
     /** Exits if an upgrade has replaced libraries, so that no server is taken out because of it. */
     private void onLinkageError(LinkageError error) {
-        if (!classPathTimes().equals(classPathAtStart)) {
+        if (!classPathModifiedTimes().equals(classPathAtStart)) {
             System.err.println("after an upgrade, run ha restart: " + error);
             Runtime.getRuntime().halt(1);
         }
     }
 
     /** When each file was modified; 0 if it is missing. */
-    private static List<Long> classPathTimes() {
+    private static List<Long> classPathModifiedTimes() {
         return Stream.of(System.getProperty("java.class.path").split(":"))
                 .map(entry -> new File(entry).lastModified())
                 .toList();
     }
 
-    private void serve() throws IOException {
+    private void serveRequests() throws IOException {
         out.writeInt(CheckProtocol.GREETING);
         out.flush();
-        probes.repeat(TICK, this::tick);
+        probes.scheduleRepeating(TICK, this::tick);
         DataInputStream in = new DataInputStream(new BufferedInputStream(System.in));
         while (true) {
-            run(in.readLong(), CheckProtocol.readCheck(in));
+            runCheck(in.readLong(), CheckProtocol.readCheck(in));
         }
     }
 
     /** A failure during a stall of this process says nothing about the server: it is repeated. */
-    private void run(long id, ServerCheck check) {
+    private void runCheck(long id, ServerCheck check) {
         long before = updateStallCount();
         probes.run(
                 check,
                 result -> {
                     if (result.healthy() || updateStallCount() == before) {
-                        send(id, result);
+                        sendResult(id, result);
                     } else {
-                        probes.run(check, second -> send(id, second));
+                        probes.run(check, second -> sendResult(id, second));
                     }
                 });
     }
@@ -115,22 +115,22 @@ public final class HealthCheckMain {
     private void tick() {
         updateStallCount();
         if (++ticks % TICKS_PER_ALIVE == 0) {
-            send(() -> out.writeLong(CheckProtocol.ALIVE));
+            sendOrHalt(() -> out.writeLong(CheckProtocol.ALIVE));
         }
         if (ticks % TICKS_PER_SHRINK == 0 && Runtime.getRuntime().totalMemory() > HEAP_BYTES_IDLE) {
             System.gc();
         }
     }
 
-    private void send(long id, CheckResult result) {
-        send(
+    private void sendResult(long id, CheckResult result) {
+        sendOrHalt(
                 () -> {
                     out.writeLong(id);
                     CheckProtocol.write(out, result);
                 });
     }
 
-    private void send(Message message) {
+    private void sendOrHalt(Message message) {
         synchronized (out) {
             try {
                 message.write();

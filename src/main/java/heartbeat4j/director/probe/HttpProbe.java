@@ -66,7 +66,7 @@ final class HttpProbe {
         String scheme = httpCheck.scheme() == Scheme.HTTPS ? "https" : "http";
         String origin =
                 httpCheck.request().startsWith("/") ? scheme + "://" + httpCheck.server() : "";
-        this.initialUri = uri(origin + httpCheck.request());
+        this.initialUri = toEscapedUri(origin + httpCheck.request());
     }
 
     static ProbeOutcome run(Http httpCheck, ProbeSockets sockets)
@@ -83,7 +83,7 @@ final class HttpProbe {
         for (int i = 0; i <= REDIRECTS_MAX; i++) {
             // Close the socket, not the response, which would wait for the rest of the body.
             try (Socket socket = connect(uri)) {
-                ClassicHttpResponse response = execute(socket, uri);
+                ClassicHttpResponse response = sendRequest(socket, uri);
                 int code = response.getCode();
                 if (httpCheck.healthyCodes().contains(code)) {
                     return matchBody(code, response);
@@ -98,15 +98,15 @@ final class HttpProbe {
         return ProbeOutcome.failure("more than " + REDIRECTS_MAX + " redirects");
     }
 
-    private static URI uri(String url) {
+    private static URI toEscapedUri(String url) {
         Matcher parts = URL.matcher(url);
         check(parts.matches(), "%s is not a URL", url);
-        String path = escape(parts.group(2)).replace("[", "%5B").replace("]", "%5D");
-        return URI.create(parts.group(1) + path + escape(parts.group(3)));
+        String path = percentEncode(parts.group(2)).replace("[", "%5B").replace("]", "%5D");
+        return URI.create(parts.group(1) + path + percentEncode(parts.group(3)));
     }
 
     /** In the file and in a header, each character stands for one byte. */
-    private static String escape(String text) {
+    private static String percentEncode(String text) {
         HexFormat percent = HexFormat.of().withPrefix("%").withUpperCase();
         return ILLEGAL_IN_URI
                 .matcher(text)
@@ -135,13 +135,15 @@ final class HttpProbe {
         return (tls ? sockets.withTls(httpCheck.trust()) : sockets).open(endpoint);
     }
 
-    private ClassicHttpResponse execute(Socket socket, URI uri) throws IOException, HttpException {
+    private ClassicHttpResponse sendRequest(Socket socket, URI uri)
+            throws IOException, HttpException {
         DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(HTTP_CONFIG);
         connection.bind(socket);
         BasicClassicHttpRequest request = new BasicClassicHttpRequest(httpCheck.method(), uri);
         request.setAbsoluteRequestUri(usesProxy(uri));
         request.setHeader(
-                HttpHeaders.HOST, isServer(uri) ? httpCheck.host() : uri.getRawAuthority());
+                HttpHeaders.HOST,
+                targetsCheckedServer(uri) ? httpCheck.host() : uri.getRawAuthority());
         request.setHeader(HttpHeaders.CONNECTION, "close");
         request.setHeader(HttpHeaders.USER_AGENT, "heartbeat4j");
         if (uri.getUserInfo() != null) {
@@ -153,7 +155,7 @@ final class HttpProbe {
         return new HttpRequestExecutor().execute(request, connection, HttpCoreContext.create());
     }
 
-    private boolean isServer(URI uri) {
+    private boolean targetsCheckedServer(URI uri) {
         return httpCheck.scheme() != Scheme.PROXY && initialUri.getHost().equals(uri.getHost());
     }
 
@@ -163,15 +165,15 @@ final class HttpProbe {
         if (response.getCode() / 100 != 3 || location == null) {
             return Optional.empty();
         }
-        URI to = from.resolve(uri(location.getValue()));
+        URI to = from.resolve(toEscapedUri(location.getValue()));
         boolean sameVirtualHost =
                 httpCheck.host().replaceFirst(":\\d+$", "").equalsIgnoreCase(to.getHost())
-                        && isServer(from)
+                        && targetsCheckedServer(from)
                         && from.getScheme().equals(to.getScheme());
-        return Optional.of(sameVirtualHost ? from.resolve(path(to)) : to);
+        return Optional.of(sameVirtualHost ? from.resolve(pathAndQuery(to)) : to);
     }
 
-    private static String path(URI uri) {
+    private static String pathAndQuery(URI uri) {
         String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
         return uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery();
     }
@@ -181,7 +183,7 @@ final class HttpProbe {
             return ProbeOutcome.success("HTTP " + code);
         }
         String wanted = httpCheck.receive().get();
-        return ReceiveSearch.find(wanted, body(response), sockets)
+        return ReceiveSearch.containsMatch(wanted, body(response), sockets)
                 ? ProbeOutcome.success("HTTP " + code + ", the page matches")
                 : ProbeOutcome.failure(
                         "HTTP %d, but the page does not match \"%s\""

@@ -22,12 +22,12 @@ final class LdapProbe {
     private LdapProbe() {}
 
     static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws NamingException {
-        return ScopedValue.where(CurrentSockets.CURRENT, sockets).call(() -> run(check));
+        return ScopedValue.where(CurrentSockets.CURRENT, sockets).call(() -> searchEntry(check));
     }
 
     @SuppressWarnings("BanJNDI") // No attribute is asked for, so there is nothing to deserialize.
-    private static ProbeOutcome run(Exchange check) throws NamingException {
-        InitialDirContext context = new InitialDirContext(environment(check));
+    private static ProbeOutcome searchEntry(Exchange check) throws NamingException {
+        InitialDirContext context = new InitialDirContext(jndiEnvironment(check));
         try {
             SearchControls controls = new SearchControls();
             controls.setSearchScope(SearchControls.OBJECT_SCOPE);
@@ -39,7 +39,7 @@ final class LdapProbe {
             }
             String name = entries.next().getNameInNamespace();
             String wanted = check.receive().orElse("");
-            return ReceivePattern.find(wanted, name)
+            return ReceivePattern.containsMatch(wanted, name)
                     ? ProbeOutcome.success("entry \"" + name + '"')
                     : ProbeOutcome.failure(
                             "entry \"%s\" does not match \"%s\""
@@ -52,7 +52,7 @@ final class LdapProbe {
     }
 
     @SuppressWarnings("JdkObsolete") // JNDI requires a Hashtable.
-    private static Hashtable<String, String> environment(Exchange check) {
+    private static Hashtable<String, String> jndiEnvironment(Exchange check) {
         Credentials credentials = check.credentials();
         Hashtable<String, String> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.ldap.LdapCtxFactory");

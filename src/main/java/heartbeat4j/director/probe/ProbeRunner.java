@@ -110,7 +110,7 @@ public final class ProbeRunner implements AutoCloseable {
     private void run(ServerCheck check, Consumer<CheckResult> callback, Duration slotWaitMax) {
         try {
             Run run = new Run(check, callback, slotWaitMax);
-            if (!run.start()) {
+            if (!run.tryStart()) {
                 // All threads are busy, which is not this server's fault: retry later.
                 ScheduledFuture<?> _ =
                         timer.schedule(
@@ -124,7 +124,7 @@ public final class ProbeRunner implements AutoCloseable {
     }
 
     /** Repeats a short task on the thread that enforces the timeouts. */
-    void repeat(Duration interval, Runnable task) {
+    void scheduleRepeating(Duration interval, Runnable task) {
         long millis = interval.toMillis();
         ScheduledFuture<?> _ =
                 timer.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
@@ -161,16 +161,16 @@ public final class ProbeRunner implements AutoCloseable {
         }
 
         /** Returns false if no thread is free. */
-        boolean start() {
+        boolean tryStart() {
             try {
-                threads.execute(this::work);
+                threads.execute(this::runProbeAndComplete);
                 return true;
             } catch (RejectedExecutionException _) {
                 return false;
             }
         }
 
-        private void work() {
+        private void runProbeAndComplete() {
             try {
                 enforceDeadline();
                 task.run();
@@ -178,7 +178,7 @@ public final class ProbeRunner implements AutoCloseable {
                     complete(
                             task.state() == Future.State.SUCCESS
                                     ? task.resultNow()
-                                    : failure(task.exceptionNow()));
+                                    : handleProbeException(task.exceptionNow()));
                 }
             } catch (RejectedExecutionException _) {
                 // The runner has been closed.
@@ -194,7 +194,7 @@ public final class ProbeRunner implements AutoCloseable {
                 if (task.cancel(true)) {
                     complete(ProbeOutcome.failure(reason));
                 }
-            } else if (!waitLeft.isPositive() && sockets.budget().isWaiting()) {
+            } else if (!waitLeft.isPositive() && sockets.budget().isWaitingForSlot()) {
                 if (task.cancel(true)) {
                     sockets.close();
                     run(check, callback, Durations.multiply(slotWaitMax, 2));
@@ -221,13 +221,13 @@ public final class ProbeRunner implements AutoCloseable {
         }
     }
 
-    private ProbeOutcome failure(Throwable e) {
+    private ProbeOutcome handleProbeException(Throwable e) {
         if (e instanceof LinkageError error) {
             onLinkageError.accept(error);
             return ProbeOutcome.failure("a class cannot be loaded: " + e);
         }
         return ProbeOutcome.failure(
-                e instanceof InterruptedException ? "no answer" : describe(ioCause(e)));
+                e instanceof InterruptedException ? "no answer" : describeFailure(ioCause(e)));
     }
 
     /** Masks credentials: some servers echo a rejected request, including its password. */
@@ -247,7 +247,7 @@ public final class ProbeRunner implements AutoCloseable {
     }
 
     /** Describes an exception for operators. */
-    public static String describe(Throwable e) {
+    public static String describeFailure(Throwable e) {
         String message = Optional.ofNullable(e.getMessage()).orElse(e.getClass().getSimpleName());
         return switch (e) {
             case NoRouteToHostException _ -> "no route to the server";
@@ -284,7 +284,7 @@ public final class ProbeRunner implements AutoCloseable {
                     sockets -> {
                         try (Socket socket = sockets.open(agent.server())) {
                             return ProbeOutcome.success(
-                                    ProtocolProbe.readLine(ProtocolProbe.reader(socket)));
+                                    ProtocolProbe.readLine(ProtocolProbe.utf8Reader(socket)));
                         }
                     };
             case Alternating a -> taskFor(a.negotiateCheck());

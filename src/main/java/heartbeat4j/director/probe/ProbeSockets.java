@@ -72,7 +72,7 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
         return new ProbeSockets(root, tlsTrust);
     }
 
-    <T extends Closeable> T register(T socket) throws IOException {
+    <T extends Closeable> T registerForClose(T socket) throws IOException {
         synchronized (root) {
             if (root.closed) {
                 socket.close();
@@ -92,11 +92,11 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
         TlsTrust tlsTrust = trust.orElseThrow();
         SSLSocket socket =
                 (SSLSocket)
-                        tlsTrust.context()
+                        tlsTrust.newSslContext()
                                 .getSocketFactory()
                                 .createSocket(
                                         plain, server.getHostString(), server.getPort(), true);
-        socket.setSSLParameters(tlsTrust.parameters());
+        socket.setSSLParameters(tlsTrust.sslParameters());
         return socket;
     }
 
@@ -113,7 +113,7 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
     private final class Metered extends Socket {
         @Override
         public InputStream getInputStream() throws IOException {
-            return budget.meter(super.getInputStream());
+            return budget.meteredStream(super.getInputStream());
         }
     }
 
@@ -153,7 +153,7 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
                         : new DefaultSocketFactory() {
                             @Override
                             public Socket createSocket() throws IOException {
-                                return register(new Connected(open(server)));
+                                return registerForClose(new Connected(open(server)));
                             }
                         });
         client.connect(server.address(), server.port());
@@ -166,13 +166,13 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
         if (trust.isPresent()) {
             throw new SocketException("unconnected TLS sockets are not supported");
         }
-        return register(new Metered());
+        return registerForClose(new Metered());
     }
 
     /** Leaves the TLS handshake to the caller, which may set parameters first. */
     @Override
     public Socket createSocket(InetAddress host, int port) throws IOException {
-        Socket socket = register(new Metered());
+        Socket socket = registerForClose(new Metered());
         InetSocketAddress address = new InetSocketAddress(host, port);
         socket.connect(address);
         return trust.isEmpty() ? socket : wrapInTls(socket, address);

@@ -55,12 +55,12 @@ final class ProtocolProbe {
     private static ProbeOutcome checkGreeting(
             Exchange check, ProbeSockets sockets, String expectedPrefix) throws IOException {
         try (Socket socket = sockets.open(check.server())) {
-            String line = readLine(reader(socket));
+            String line = readLine(utf8Reader(socket));
             return new ProbeOutcome(line.startsWith(expectedPrefix), "greeting \"" + line + "\"");
         }
     }
 
-    static Reader reader(Socket socket) throws IOException {
+    static Reader utf8Reader(Socket socket) throws IOException {
         return new BufferedReader(
                 new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
     }

@@ -38,7 +38,7 @@ final class RadiusProbe {
                         .address(
                                 new InetSocketAddress(
                                         check.server().address(), check.server().port()))
-                        .secret(bytes(credentials.secret()))
+                        .secret(utf8Bytes(credentials.secret()))
                         .retransmissionStrategy(
                                 new IntervalRetransmissionStrategy(
                                         TRIES, Durations.divide(check.timeout(), TRIES)))
@@ -50,7 +50,8 @@ final class RadiusProbe {
                                             new MessageAuthenticator(),
                                             new UserName(new TextData(credentials.login())),
                                             new UserPassword(
-                                                    new StringData(bytes(credentials.password()))),
+                                                    new StringData(
+                                                            utf8Bytes(credentials.password()))),
                                             new NasIdentifier(new TextData("heartbeat4j")))));
             return switch (answer) {
                 case AccessAccept _ ->
@@ -62,7 +63,7 @@ final class RadiusProbe {
         }
     }
 
-    private static byte[] bytes(String text) {
+    private static byte[] utf8Bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -48,31 +48,34 @@ final class ReceiveSearch {
         this.sockets = sockets;
     }
 
-    static boolean find(String receive, InputStream in, ProbeSockets sockets) throws IOException {
-        return new ReceiveSearch(ReceivePattern.cached(receive), in, sockets).search();
+    static boolean containsMatch(String receive, InputStream in, ProbeSockets sockets)
+            throws IOException {
+        return new ReceiveSearch(ReceivePattern.compileCached(receive), in, sockets).searchStream();
     }
 
     /** For a response that is in memory already. */
-    static boolean find(String receive, byte[] response, ProbeSockets sockets) throws IOException {
-        return matches(ReceivePattern.cached(receive), response, 0, response.length, sockets);
+    static boolean containsMatch(String receive, byte[] response, ProbeSockets sockets)
+            throws IOException {
+        return bufferContainsMatch(
+                ReceivePattern.compileCached(receive), response, 0, response.length, sockets);
     }
 
-    private boolean search() throws IOException {
-        while (fill()) {
+    private boolean searchStream() throws IOException {
+        while (fillWindow()) {
             switch (window.length == WINDOW_BYTES ? searchBlock() : Start.UNDECIDED) {
                 case YES -> {
-                    drain();
+                    drainResponse();
                     return true;
                 }
                 case NO -> dropBlock();
-                case UNDECIDED -> grow();
+                case UNDECIDED -> growWindow();
             }
         }
-        return matches(pattern, window, from, length, sockets);
+        return bufferContainsMatch(pattern, window, from, length, sockets);
     }
 
     /** Returns whether the window is full and the response may go on. */
-    private boolean fill() throws IOException {
+    private boolean fillWindow() throws IOException {
         while (length < window.length && total < RESPONSE_BYTES_MAX) {
             int count = in.read(window, length, Math.min(window.length - length, WINDOW_BYTES));
             if (count < 0) {
@@ -90,18 +93,18 @@ final class ReceiveSearch {
         if (plain != Start.UNDECIDED) {
             return plain;
         }
-        sockets.budget().reserve(Slot.CPU);
+        sockets.budget().acquireSlot(Slot.CPU);
         try {
             return pattern.findInBlock(window, from, length, sockets.budget()::yieldCpu);
         } finally {
-            sockets.budget().release(Slot.CPU);
+            sockets.budget().releaseSlot(Slot.CPU);
         }
     }
 
-    private void drain() throws IOException {
+    private void drainResponse() throws IOException {
         do {
             length = 0;
-        } while (total < COMPLETE_BYTES && fill());
+        } while (total < COMPLETE_BYTES && fillWindow());
     }
 
     private void dropBlock() {
@@ -111,23 +114,23 @@ final class ReceiveSearch {
         from = CONTEXT_BYTES;
     }
 
-    private void grow() throws IOException {
+    private void growWindow() throws IOException {
         int size = Math.max(WINDOW_BYTES, 2 * window.length);
         if (size > WINDOW_BYTES) {
-            sockets.budget().reserve(size > MEDIUM_BYTES ? Slot.LARGE : Slot.MEDIUM);
+            sockets.budget().acquireSlot(size > MEDIUM_BYTES ? Slot.LARGE : Slot.MEDIUM);
         }
         window = Arrays.copyOf(window, size);
     }
 
-    private static boolean matches(
+    private static boolean bufferContainsMatch(
             ReceivePattern pattern, byte[] bytes, int from, int length, ProbeSockets sockets)
             throws IOException {
         String before = sockets.setTimeoutReason("no match for receive within the timeout");
         try {
-            return pattern.find(bytes, from, length);
+            return pattern.containsMatch(bytes, from, length);
         } catch (StackOverflowError _) {
             return matchOnDeepStack(
-                    new FutureTask<>(() -> pattern.find(bytes, from, length)), sockets);
+                    new FutureTask<>(() -> pattern.containsMatch(bytes, from, length)), sockets);
         } finally {
             sockets.setTimeoutReason(before);
         }
@@ -135,7 +138,7 @@ final class ReceiveSearch {
 
     private static boolean matchOnDeepStack(FutureTask<Boolean> match, ProbeSockets sockets)
             throws IOException {
-        sockets.budget().reserve(Slot.STACK);
+        sockets.budget().acquireSlot(Slot.STACK);
         try {
             Thread.ofPlatform().daemon().name("deep-match").stackSize(STACK_BYTES).start(match);
             return match.get();
@@ -149,7 +152,7 @@ final class ReceiveSearch {
                             + " write (?s).* to match across lines",
                     e);
         } finally {
-            sockets.budget().release(Slot.STACK);
+            sockets.budget().releaseSlot(Slot.STACK);
         }
     }
 }

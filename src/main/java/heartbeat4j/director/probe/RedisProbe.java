@@ -31,14 +31,15 @@ final class RedisProbe {
         if (!credentials.database().isEmpty()) {
             config.database(Integer.parseInt(credentials.database()));
         }
-        try (Connection connection = new Connection(() -> socket(check, sockets), config.build())) {
+        try (Connection connection =
+                new Connection(() -> openSocket(check, sockets), config.build())) {
             String[] words = (check.request().isEmpty() ? "PING" : check.request()).split("\\s+");
             String[] rest = Arrays.copyOfRange(words, 1, words.length);
             connection.sendCommand(() -> SafeEncoder.encode(words[0]), rest);
-            String answer = text(connection.getOne());
+            String answer = formatReply(connection.getOne());
             String wanted = check.receive().orElse("");
             String command = String.join(" ", words);
-            return ReceiveSearch.find(wanted, SafeEncoder.encode(answer), sockets)
+            return ReceiveSearch.containsMatch(wanted, SafeEncoder.encode(answer), sockets)
                     ? ProbeOutcome.success(
                             command
                                     + " succeeded"
@@ -49,7 +50,7 @@ final class RedisProbe {
         }
     }
 
-    private static java.net.Socket socket(Exchange check, ProbeSockets sockets) {
+    private static java.net.Socket openSocket(Exchange check, ProbeSockets sockets) {
         try {
             return sockets.open(check.server());
         } catch (IOException e) {
@@ -57,12 +58,12 @@ final class RedisProbe {
         }
     }
 
-    private static String text(Object answer) {
+    private static String formatReply(Object answer) {
         return switch (answer) {
             case null -> "";
             case byte[] bytes -> SafeEncoder.encode(bytes);
             case List<?> parts ->
-                    parts.stream().map(RedisProbe::text).collect(Collectors.joining("\n"));
+                    parts.stream().map(RedisProbe::formatReply).collect(Collectors.joining("\n"));
             default -> answer.toString();
         };
     }

@@ -51,11 +51,11 @@ final class SimpleTcpProbe {
     }
 
     /** ldirectord drops a leading slash. */
-    private String request() {
+    private String requestWithoutLeadingSlash() {
         return check.request().replaceFirst("^/", "");
     }
 
-    private static byte[] bytes(String request) {
+    private static byte[] encodeRequest(String request) {
         return request.replace("\\n", "\n").replace("\\r", "\r").getBytes(ISO_8859_1);
     }
 
@@ -64,19 +64,21 @@ final class SimpleTcpProbe {
      * output, or need the leading slash; they get a second request.
      */
     private ProbeOutcome checkTcp() throws IOException {
-        Optional<ProbeOutcome> match = exchange(request(), true);
-        if (match.isEmpty() && (mismatch.isEmpty() || !request().equals(check.request()))) {
-            match = exchange(check.request(), false);
+        Optional<ProbeOutcome> match = sendAndMatchOverTcp(requestWithoutLeadingSlash(), true);
+        if (match.isEmpty()
+                && (mismatch.isEmpty() || !requestWithoutLeadingSlash().equals(check.request()))) {
+            match = sendAndMatchOverTcp(check.request(), false);
         }
         return match.or(() -> mismatch)
                 .orElse(ProbeOutcome.failure("connection closed without an answer"));
     }
 
-    private Optional<ProbeOutcome> exchange(String request, boolean halfClose) throws IOException {
+    private Optional<ProbeOutcome> sendAndMatchOverTcp(String request, boolean halfClose)
+            throws IOException {
         try (Socket socket = sockets.open(check.server())) {
             InputStream in = new BufferedInputStream(socket.getInputStream());
             try {
-                socket.getOutputStream().write(bytes(request));
+                socket.getOutputStream().write(encodeRequest(request));
                 if (halfClose) {
                     socket.shutdownOutput();
                 }
@@ -93,14 +95,14 @@ final class SimpleTcpProbe {
 
     /** A UDP service may report its health on a TCP port, which is tried unless UDP matches. */
     private ProbeOutcome checkUdp() throws IOException, InterruptedException, ExecutionException {
-        try (DatagramSocket socket = sockets.register(new DatagramSocket())) {
+        try (DatagramSocket socket = sockets.registerForClose(new DatagramSocket())) {
             Optional<ProbeOutcome> match = Optional.empty();
             try {
                 socket.connect(
                         new InetSocketAddress(check.server().address(), check.server().port()));
                 socket.setSoTimeout(
                         Math.clamp(check.timeout().toMillis() / 2, 1, UDP_ALONE_MILLIS));
-                send(socket);
+                sendUdpRequest(socket);
                 match = receiveAndMatch(socket);
             } catch (SocketException _) {
                 return checkTcp();
@@ -126,7 +128,7 @@ final class SimpleTcpProbe {
         Thread.ofPlatform().daemon().name("simpletcp").start(tcp);
         try {
             socket.setSoTimeout(0);
-            send(socket);
+            sendUdpRequest(socket);
             Optional<ProbeOutcome> match = Optional.empty();
             while (match.isEmpty()) {
                 match = receiveAndMatch(socket);
@@ -139,8 +141,8 @@ final class SimpleTcpProbe {
         }
     }
 
-    private void send(DatagramSocket socket) throws IOException {
-        byte[] request = bytes(request());
+    private void sendUdpRequest(DatagramSocket socket) throws IOException {
+        byte[] request = encodeRequest(requestWithoutLeadingSlash());
         socket.send(new DatagramPacket(request, request.length));
     }
 
@@ -162,8 +164,8 @@ final class SimpleTcpProbe {
             total += line.length;
             String text = CheckResult.invisiblesToSpaces(new String(line, UTF_8).strip());
             String wanted = check.receive().orElse("");
-            if (ReceiveSearch.find(wanted, line, sockets)
-                    || ReceiveSearch.find(wanted, text.getBytes(UTF_8), sockets)) {
+            if (ReceiveSearch.containsMatch(wanted, line, sockets)
+                    || ReceiveSearch.containsMatch(wanted, text.getBytes(UTF_8), sockets)) {
                 return Optional.of(ProbeOutcome.success("answer \"" + text + '"'));
             }
             if (mismatch.isEmpty()) {

@@ -29,10 +29,11 @@ final class SipProbe {
     }
 
     private static ProbeOutcome checkUdp(Exchange check, ProbeSockets sockets) throws IOException {
-        try (DatagramSocket socket = sockets.register(new DatagramSocket())) {
+        try (DatagramSocket socket = sockets.registerForClose(new DatagramSocket())) {
             socket.connect(new InetSocketAddress(check.server().address(), check.server().port()));
             Endpoint localEndpoint = new Endpoint(socket.getLocalAddress(), socket.getLocalPort());
-            byte[] request = request(check, localEndpoint).getBytes(StandardCharsets.UTF_8);
+            byte[] request =
+                    buildOptionsRequest(check, localEndpoint).getBytes(StandardCharsets.UTF_8);
             byte[] answer = new byte[PACKET_MAX];
             int retryMillis = RETRY_MILLIS_MIN;
             while (true) {
@@ -46,7 +47,7 @@ final class SipProbe {
                         String text =
                                 new String(answer, 0, packet.getLength(), StandardCharsets.UTF_8);
                         String line = text.lines().findFirst().orElse("");
-                        if (!isProvisional(line)) {
+                        if (!isProvisionalResponse(line)) {
                             return toOutcome(line);
                         }
                     }
@@ -61,17 +62,19 @@ final class SipProbe {
         try (Socket socket = sockets.open(check.server())) {
             Endpoint localEndpoint = new Endpoint(socket.getLocalAddress(), socket.getLocalPort());
             socket.getOutputStream()
-                    .write(request(check, localEndpoint).getBytes(StandardCharsets.UTF_8));
-            Reader in = ProtocolProbe.reader(socket);
+                    .write(
+                            buildOptionsRequest(check, localEndpoint)
+                                    .getBytes(StandardCharsets.UTF_8));
+            Reader in = ProtocolProbe.utf8Reader(socket);
             String line = ProtocolProbe.readLine(in);
-            while (isProvisional(line) || !line.startsWith("SIP/")) {
+            while (isProvisionalResponse(line) || !line.startsWith("SIP/")) {
                 line = ProtocolProbe.readLine(in);
             }
             return toOutcome(line);
         }
     }
 
-    private static boolean isProvisional(String line) {
+    private static boolean isProvisionalResponse(String line) {
         return line.startsWith("SIP/2.0 1");
     }
 
@@ -79,7 +82,7 @@ final class SipProbe {
         return new ProbeOutcome(line.startsWith("SIP/2.0 200"), "answer \"" + line.strip() + '"');
     }
 
-    private static String request(Exchange check, Endpoint localEndpoint) {
+    private static String buildOptionsRequest(Exchange check, Endpoint localEndpoint) {
         String sipUri = "sip:" + check.credentials().login().replaceFirst("^sip:", "");
         String id = UUID.randomUUID().toString().replace("-", "");
         return """

@@ -29,10 +29,10 @@ final class SqlProbe {
     private SqlProbe() {}
 
     static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws Exception {
-        return ScopedValue.where(CurrentSockets.CURRENT, sockets).call(() -> run(check));
+        return ScopedValue.where(CurrentSockets.CURRENT, sockets).call(() -> runQuery(check));
     }
 
-    private static ProbeOutcome run(Exchange check) throws Exception {
+    private static ProbeOutcome runQuery(Exchange check) throws Exception {
         SqlDriver driver = SqlDriver.of(check.kind()).orElseThrow();
         String query = check.request().isEmpty() ? driver.defaultQuery() : check.request();
         Credentials credentials = check.credentials();
@@ -48,7 +48,7 @@ final class SqlProbe {
         properties.put("oracle.net.CONNECT_TIMEOUT", limit);
         properties.put("oracle.jdbc.ReadTimeout", limit);
         String url = driver.url().formatted(check.server(), credentials.database());
-        try (Connection connection = load(check.kind(), driver).connect(url, properties);
+        try (Connection connection = loadDriver(check.kind(), driver).connect(url, properties);
                 Statement statement = connection.createStatement()) {
             statement.setMaxRows(1);
             try (ResultSet rows = statement.executeQuery(query)) {
@@ -62,7 +62,8 @@ final class SqlProbe {
         }
     }
 
-    private static synchronized Driver load(ServiceKind kind, SqlDriver driver) throws Exception {
+    private static synchronized Driver loadDriver(ServiceKind kind, SqlDriver driver)
+            throws Exception {
         Driver known = DRIVERS.get(kind);
         if (known == null) {
             URL[] jar = {Path.of(driver.file()).toUri().toURL()};

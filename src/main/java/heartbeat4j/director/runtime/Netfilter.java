@@ -24,10 +24,11 @@ public interface Netfilter {
      * @param onTick is called on that thread many times a second
      * @return stops the reports; absent when they are not available
      */
-    Optional<Runnable> listen(int mark, int mask, Listener listener, Runnable onTick);
+    Optional<Runnable> listenForConntrackEvents(
+            int mark, int mask, Listener listener, Runnable onTick);
 
     /** Starts to count nftables transactions, and those that change tables of this name. */
-    Monitor monitor(String table) throws IOException;
+    Monitor openTransactionMonitor(String table) throws IOException;
 
     /** Receives conntrack events. */
     @FunctionalInterface

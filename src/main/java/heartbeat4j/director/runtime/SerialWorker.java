@@ -34,7 +34,7 @@ public final class SerialWorker {
     }
 
     /** Queues a task at a fixed interval until shutdown, unless it is still queued. */
-    public void repeat(Duration interval, Runnable task) {
+    public void scheduleRepeating(Duration interval, Runnable task) {
         AtomicBoolean queued = new AtomicBoolean();
         Runnable once =
                 () -> {

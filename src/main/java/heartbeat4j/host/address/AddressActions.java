@@ -127,45 +127,49 @@ public final class AddressActions {
     }
 
     private Answer execute(Task task) {
-        List<InterfaceAddress> entries = addresses.occurrences(task.address());
+        List<InterfaceAddress> entries = addresses.findAssignedEntries(task.address());
         boolean hasUnusableEntry = entries.stream().anyMatch(entry -> !entry.isUsable());
         return switch (task.verb()) {
             case STATUS ->
-                    hasUnusableEntry ? forScript() : done(entries.isEmpty() ? STOPPED : RUNNING);
-            case STOP -> stop(entries);
-            case START -> hasUnusableEntry ? forScript() : ensureStarted(task, entries);
+                    hasUnusableEntry
+                            ? scriptFallbackAnswer()
+                            : doneAnswer(entries.isEmpty() ? STOPPED : RUNNING);
+            case STOP -> deleteEntries(entries);
+            case START -> hasUnusableEntry ? scriptFallbackAnswer() : ensureStarted(task, entries);
         };
     }
 
-    private static Answer done(ScriptResult result) {
+    private static Answer doneAnswer(ScriptResult result) {
         return new Answer.Done(result);
     }
 
-    private static Answer forScript() {
+    private static Answer scriptFallbackAnswer() {
         return new Answer.ForScript("");
     }
 
     // --- start --------------------------------------------------------------------------------
 
     private Answer ensureStarted(Task task, List<InterfaceAddress> entries) {
-        List<InterfaceAddress> onPorts = entries.stream().filter(this::isOnPort).toList();
-        if (stop(onPorts) instanceof Answer.ForScript refused) {
+        List<InterfaceAddress> onPorts =
+                entries.stream().filter(this::isOnBridgeOrBondPort).toList();
+        if (deleteEntries(onPorts) instanceof Answer.ForScript refused) {
             return refused;
         }
-        return onPorts.size() == entries.size() ? start(task) : done(DONE);
+        return onPorts.size() == entries.size() ? selectInterfaceAndAdd(task) : doneAnswer(DONE);
     }
 
-    private boolean isOnPort(InterfaceAddress entry) {
-        return interfaces.stream().anyMatch(it -> it.index() == entry.index() && it.isPort());
+    private boolean isOnBridgeOrBondPort(InterfaceAddress entry) {
+        return interfaces.stream()
+                .anyMatch(it -> it.index() == entry.index() && it.isBridgeOrBondPort());
     }
 
-    private Answer start(Task task) {
+    private Answer selectInterfaceAndAdd(Task task) {
         AddressResource address = task.address();
         Optional<AddressArgument> argument = AddressArgument.of(address.resource());
         if (argument.isEmpty()
                 || !(address.selectInterface(interfaces, routes)
                         instanceof InterfaceSelector.Found(int index, int prefix))) {
-            return forScript();
+            return scriptFallbackAnswer();
         }
         InterfaceState iface =
                 interfaces.stream().filter(i -> i.index() == index).findFirst().orElseThrow();
@@ -175,7 +179,8 @@ public final class AddressActions {
                 isIpv4(address)
                         ? withIpv4Options(bare, argument.get(), iface)
                         : Optional.of(withIpv6Options(bare));
-        return wanted.map(it -> add(task, it, iface)).orElseGet(AddressActions::forScript);
+        return wanted.map(it -> addWithLease(task, it, iface))
+                .orElseGet(AddressActions::scriptFallbackAnswer);
     }
 
     /** Applies label and broadcast address; empty for syntax that only the script may accept. */
@@ -234,7 +239,7 @@ public final class AddressActions {
         return bare.withoutDuplicateDetection().withLifetime(Lifetime.FOREVER).asDeprecated();
     }
 
-    private Answer add(Task task, InterfaceAddress wanted, InterfaceState iface) {
+    private Answer addWithLease(Task task, InterfaceAddress wanted, InterfaceState iface) {
         Optional<Lease> lease = task.lease().get();
         Moment before = BootClock.now();
         Optional<Lifetime> lifetime =
@@ -245,30 +250,31 @@ public final class AddressActions {
             return leaseExpiredResult(wanted);
         }
         InterfaceAddress next =
-                lease.filter(it -> !wanted.isIpv4() && hasLastingSubnetRoute(wanted, it))
+                lease.filter(it -> !wanted.isIpv4() && hasSubnetRouteOutlivingLease(wanted, it))
                                 .isPresent()
-                        ? wanted.withoutNetworkRoute()
+                        ? wanted.withoutPrefixRoute()
                         : wanted;
         InterfaceAddress leased =
                 wanted.isIpv4()
                         ? next.withLifetime(lifetime.get())
                         : next.withLifetime(lifetime.get()).asDeprecated();
-        AddressChange change = netlink.add(leased);
+        AddressChange change = netlink.addAddress(leased);
         if (!(change instanceof AddressChange.Made)) {
             return fallBackToScript(change);
         }
         if (lease.isPresent() && BootClock.now().hasReached(before.plus(STALL_THRESHOLD))) {
             // The address would outlive its lease, and another node may have taken it over.
-            netlink.delete(leased);
+            netlink.deleteAddress(leased);
             return leaseExpiredResult(wanted);
         }
         addresses.add(leased);
         // An address on an interface that is down is unreachable.
         if (!iface.up()
-                && netlink.bringUp(iface.index()) instanceof Outcome.Failed(String reason)) {
+                && netlink.bringInterfaceUp(iface.index())
+                        instanceof Outcome.Failed(String reason)) {
             return new Answer.Done(new ScriptResult(0, false, "", reason));
         }
-        return done(DONE);
+        return doneAnswer(DONE);
     }
 
     /** Falls back to the script; another process may have added the address since the snapshot. */
@@ -284,7 +290,7 @@ public final class AddressActions {
     }
 
     /** Returns whether the subnet has a route that does not expire with a lease. */
-    private boolean hasLastingSubnetRoute(InterfaceAddress wanted, Lease lease) {
+    private boolean hasSubnetRouteOutlivingLease(InterfaceAddress wanted, Lease lease) {
         Predicate<Route> same =
                 route ->
                         route.index() == wanted.index()
@@ -301,19 +307,19 @@ public final class AddressActions {
 
     // --- stop ---------------------------------------------------------------------------------
 
-    private Answer stop(List<InterfaceAddress> entries) {
+    private Answer deleteEntries(List<InterfaceAddress> entries) {
         for (InterfaceAddress entry : entries) {
             // Without promote_secondaries the kernel also removes the subnet's secondary addresses.
             if (entry.isIpv4()
-                    && netlink.promoteSecondaries(entry.index())
+                    && netlink.enablePromoteSecondaries(entry.index())
                             instanceof Outcome.Failed(String reason)) {
                 return new Answer.ForScript(reason);
             }
-            if (netlink.delete(entry) instanceof AddressChange.Refused(String reason)) {
+            if (netlink.deleteAddress(entry) instanceof AddressChange.Refused(String reason)) {
                 return new Answer.ForScript(reason);
             }
             addresses.remove(entry);
         }
-        return done(DONE);
+        return doneAnswer(DONE);
     }
 }

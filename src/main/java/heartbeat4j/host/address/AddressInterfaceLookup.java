@@ -23,9 +23,9 @@ public final class AddressInterfaceLookup {
             throws IOException {
         Map<AddressResource, Integer> interfaceIndexes = new LinkedHashMap<>();
         try (Netlink netlink = Netlink.open()) {
-            List<InterfaceState> interfaces = netlink.interfaces().orThrow();
+            List<InterfaceState> interfaces = netlink.listInterfaces().orThrow();
             List<Route> routes =
-                    netlink.routes(resources.stream().map(AddressResource::address).toList())
+                    netlink.listRoutesTo(resources.stream().map(AddressResource::address).toList())
                             .orThrow();
             for (AddressResource resource : resources) {
                 if (resource.selectInterface(interfaces, routes)

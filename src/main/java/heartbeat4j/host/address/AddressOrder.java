@@ -46,16 +46,16 @@ public final class AddressOrder {
      * @param network a current snapshot
      * @return the result; empty if the order was correct
      */
-    public static Optional<AddressChange> reorder(
+    public static Optional<AddressChange> moveBehindHostAddresses(
             Netlink netlink,
             NetworkSnapshot network,
             AddressResource address,
             Predicate<InetAddress> isVirtual) {
-        return network.occurrences(address).stream()
-                .filter(entry -> isAhead(entry, network.addresses(), isVirtual))
+        return network.findAssignedEntries(address).stream()
+                .filter(entry -> precedesHostAddress(entry, network.addresses(), isVirtual))
                 .map(
                         entry ->
-                                netlink.putLast(
+                                netlink.moveAddressToEnd(
                                         entry.withLifetime(remainingLifetime(entry.lifetime()))))
                 .reduce((one, other) -> one instanceof AddressChange.Refused ? one : other);
     }
@@ -74,7 +74,7 @@ public final class AddressOrder {
      * @param all the addresses in the kernel's order
      * @param isVirtual identifies virtual IPs
      */
-    public static boolean isAhead(
+    public static boolean precedesHostAddress(
             InterfaceAddress entry, List<InterfaceAddress> all, Predicate<InetAddress> isVirtual) {
         List<InterfaceAddress> onSameInterface =
                 all.stream().filter(a -> a.isIpv4() && a.index() == entry.index()).toList();
@@ -85,7 +85,7 @@ public final class AddressOrder {
         List<InterfaceAddress> ownBefore = hostAddresses(onSameInterface.subList(0, at), isVirtual);
         List<InterfaceAddress> ownAfter =
                 hostAddresses(onSameInterface.subList(at + 1, onSameInterface.size()), isVirtual);
-        return ownAfter.stream().anyMatch(entry::sharesNetwork)
+        return ownAfter.stream().anyMatch(entry::sharesSubnetWith)
                 || (!entry.isSecondary()
                         && ownBefore.isEmpty()
                         && ownAfter.stream().anyMatch(a -> !a.isSecondary()));

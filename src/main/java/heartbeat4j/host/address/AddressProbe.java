@@ -99,7 +99,7 @@ public final class AddressProbe {
             Set<MacAddress> own,
             Duration wait) {
         check(wait.isPositive(), "a wait of %s", wait);
-        Optional<String> unusableReason = unusableReason(iface);
+        Optional<String> unusableReason = interfaceUnusableReason(iface);
         if (addresses.isEmpty() || unusableReason.isPresent()) {
             return sameAnswerForAll(addresses, new Answer.Failed(unusableReason.orElse("")));
         }
@@ -108,11 +108,12 @@ public final class AddressProbe {
         try (FrameSocket socket = FrameSocket.open(iface, protocol)) {
             if (!v4) {
                 // Otherwise, with multicast snooping, two hosts miss each other's probes.
-                addresses.forEach(a -> socket.join(NeighbourPacket.probe(a).destination()));
+                addresses.forEach(
+                        a -> socket.joinMulticastGroup(NeighbourPacket.probe(a).destination()));
             }
             Map<InetAddress, Answer> answers = new LinkedHashMap<>();
             for (int i = 0; i < PROBES && answers.size() < addresses.size(); i++) {
-                sendRound(socket, iface.mac().orElseThrow(), from, addresses, own, answers);
+                sendProbeRound(socket, iface.mac().orElseThrow(), from, addresses, own, answers);
                 collectReplies(socket, addresses, own, wait, answers);
             }
             addresses.forEach(address -> answers.putIfAbsent(address, new Answer.Free()));
@@ -122,7 +123,7 @@ public final class AddressProbe {
         }
     }
 
-    private static Optional<String> unusableReason(InterfaceState iface) {
+    private static Optional<String> interfaceUnusableReason(InterfaceState iface) {
         if (iface.mac().isEmpty() || iface.loopback()) {
             return Optional.of(iface + " has no MAC address and cannot send probes");
         }
@@ -141,7 +142,7 @@ public final class AddressProbe {
     /**
      * Sends one round and reads replies meanwhile: the kernel queues only a few hundred packets.
      */
-    private static void sendRound(
+    private static void sendProbeRound(
             FrameSocket socket,
             MacAddress own,
             Optional<InetAddress> from,
@@ -152,7 +153,7 @@ public final class AddressProbe {
         int sent = 0;
         for (InetAddress address : addresses) {
             if (!answers.containsKey(address)) {
-                send(socket, own, from, address);
+                sendProbe(socket, own, from, address);
                 sent++;
                 if (sent % BURST == 0) {
                     collectReplies(socket, addresses, localMacs, Duration.ofMillis(1), answers);
@@ -161,7 +162,7 @@ public final class AddressProbe {
         }
     }
 
-    private static void send(
+    private static void sendProbe(
             FrameSocket socket, MacAddress own, Optional<InetAddress> from, InetAddress address)
             throws IOException {
         if (address instanceof Inet4Address) {
@@ -189,12 +190,12 @@ public final class AddressProbe {
                 left = end - System.nanoTime()) {
             socket.receive(Duration.ofNanos(left))
                     .filter(frame -> !own.contains(frame.from()))
-                    .flatMap(frame -> classifier(frame, own, isIpv4(addresses)))
-                    .ifPresent(classify -> classify(classify, addresses, answers));
+                    .flatMap(frame -> replyClassifier(frame, own, isIpv4(addresses)))
+                    .ifPresent(classify -> classifyReply(classify, addresses, answers));
         }
     }
 
-    private static void classify(
+    private static void classifyReply(
             Function<InetAddress, Optional<Answer>> classify,
             List<InetAddress> addresses,
             Map<InetAddress, Answer> answers) {
@@ -210,18 +211,18 @@ public final class AddressProbe {
     /**
      * Returns a function that evaluates the packet for an address; empty if it is not ARP or NDP.
      */
-    private static Optional<Function<InetAddress, Optional<Answer>>> classifier(
+    private static Optional<Function<InetAddress, Optional<Answer>>> replyClassifier(
             FrameSocket.Frame frame, Set<MacAddress> own, boolean v4) {
         return v4
                 ? ArpPacket.decode(frame.packet())
                         .filter(arp -> !own.contains(arp.senderMac()))
-                        .map(arp -> address -> classify(arp, address))
+                        .map(arp -> address -> classifyReply(arp, address))
                 : NeighbourPacket.decode(frame.packet())
-                        .map(message -> address -> classify(message, frame.from(), address));
+                        .map(message -> address -> classifyReply(message, frame.from(), address));
     }
 
     /** The sender of a request or a reply uses its sender address. */
-    static Optional<Answer> classify(ArpPacket arp, InetAddress address) {
+    static Optional<Answer> classifyReply(ArpPacket arp, InetAddress address) {
         if (arp.senderAddress().equals(address)) {
             return Optional.of(new Answer.Taken(arp.senderMac()));
         }
@@ -230,7 +231,7 @@ public final class AddressProbe {
                 : Optional.empty();
     }
 
-    static Optional<Answer> classify(
+    static Optional<Answer> classifyReply(
             NeighbourPacket message, MacAddress from, InetAddress address) {
         if (message.isAdvertisementFor(address) || message.source().equals(address)) {
             return Optional.of(new Answer.Taken(message.mac().orElse(from)));

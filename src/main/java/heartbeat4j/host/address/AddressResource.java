@@ -54,13 +54,13 @@ public record AddressResource(
      * Returns whether the script supports the {@link #VARIABLE_PREFIX}, as the bundled scripts and
      * modified copies of them do. Another script of the same name may not.
      */
-    public static boolean supportsVariables(Path script) {
+    public static boolean scriptSupportsAddressVariables(Path script) {
         return ScriptFingerprint.of(script).supportsVariables();
     }
 
     /** Returns the virtual IP only if its script supports the variables; reads the script. */
     public static Optional<AddressResource> of(Resource resource, Path script) {
-        return of(resource).filter(_ -> supportsVariables(script));
+        return of(resource).filter(_ -> scriptSupportsAddressVariables(script));
     }
 
     private static Optional<AddressResource> parse(Resource resource, AddressArgument argument) {
@@ -125,11 +125,11 @@ public record AddressResource(
     }
 
     /** Finds the address on this host as the scripts' status does; usually at most one entry. */
-    public List<InterfaceAddress> occurrences(
+    public List<InterfaceAddress> findAssignedEntries(
             List<InterfaceState> interfaces, List<InterfaceAddress> addresses) {
         List<Integer> indexes =
                 interfaces.stream()
-                        .filter(candidateInterfaces(interfaces))
+                        .filter(candidateInterfaceFilter(interfaces))
                         .map(i -> i.index())
                         .toList();
         return addresses.stream()
@@ -145,11 +145,11 @@ public record AddressResource(
      * missing. Loopback matches only by name: clients cannot reach an address there, and a load
      * balancer's real server keeps the virtual IP on it permanently.
      */
-    private Predicate<InterfaceState> candidateInterfaces(List<InterfaceState> interfaces) {
+    private Predicate<InterfaceState> candidateInterfaceFilter(List<InterfaceState> interfaces) {
         return interfaceName
                 .flatMap(name -> InterfaceState.findByName(name, interfaces))
                 .<Predicate<InterfaceState>>map(
-                        candidate -> candidate.withMasters(interfaces)::contains)
+                        candidate -> candidate.selfAndMasters(interfaces)::contains)
                 .orElse(i -> !i.loopback());
     }
 
@@ -158,7 +158,7 @@ public record AddressResource(
         Optional<InterfaceState> iface =
                 interfaceName
                         .flatMap(name -> InterfaceState.findByName(name, interfaces))
-                        .map(named -> named.ipInterface(interfaces));
+                        .map(named -> named.topmostMasterOrSelf(interfaces));
         if (interfaceName.isPresent() && iface.isEmpty()) {
             return new InterfaceSelector.Unknown();
         }
@@ -173,7 +173,8 @@ public record AddressResource(
         // A new port keeps its routes until its addresses are removed.
         for (InterfaceState port : interfaces) {
             if (routed instanceof InterfaceSelector.Found(int at, int bits) && at == port.index()) {
-                return new InterfaceSelector.Found(port.ipInterface(interfaces).index(), bits);
+                return new InterfaceSelector.Found(
+                        port.topmostMasterOrSelf(interfaces).index(), bits);
             }
         }
         return routed;

@@ -75,7 +75,7 @@ public record AddressScripts(Optional<Path> bundled) {
     }
 
     /** Returns the script to run in place of the one that was found. */
-    public Path substitute(Path found) {
+    public Path bundledIfSuperseded(Path found) {
         Set<String> former = SUPERSEDED.getOrDefault(found.getFileName().toString(), Set.of());
         return bundled.filter(_ -> !former.isEmpty())
                 .map(directory -> directory.resolve(found.getFileName()))
@@ -112,25 +112,25 @@ public record AddressScripts(Optional<Path> bundled) {
         if (ScriptFingerprint.of(script).fingerprint().equals(SELF_CONTAINED.get(name))) {
             return true;
         }
-        return matches(script, name)
+        return matchesBundledFingerprint(script, name)
                 && (name.equals("IPaddr")
-                        || functionsOf(script)
-                                .filter(AddressScripts::areBundledFunctions)
+                        || sourcedFunctionsFile(script)
+                                .filter(AddressScripts::isUnmodifiedFunctionsFile)
                                 .isPresent());
     }
 
-    private static boolean areBundledFunctions(Path file) {
-        return matches(file, FUNCTIONS)
+    private static boolean isUnmodifiedFunctionsFile(Path file) {
+        return matchesBundledFingerprint(file, FUNCTIONS)
                 || ScriptFingerprint.of(file).fingerprint().equals(FORMER_FUNCTIONS);
     }
 
-    private static boolean matches(Path file, String name) {
+    private static boolean matchesBundledFingerprint(Path file, String name) {
         String shipped = SHIPPED.getOrDefault(name, "");
         return !shipped.isEmpty() && shipped.equals(ScriptFingerprint.of(file).fingerprint());
     }
 
     /** Finds the file that a bundled script sources, in the same order as the script does. */
-    private Optional<Path> functionsOf(Path script) {
+    private Optional<Path> sourcedFunctionsFile(Path script) {
         try {
             return Optional.of(script.toRealPath().resolveSibling(FUNCTIONS))
                     .filter(Files::exists)

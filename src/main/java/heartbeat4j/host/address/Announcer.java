@@ -45,7 +45,7 @@ public final class Announcer implements AutoCloseable {
         boolean v4 = address instanceof Inet4Address;
         int protocol = v4 ? ArpPacket.PROTOCOL : NeighbourPacket.PROTOCOL;
         try {
-            FrameSocket socket = socket(iface, protocol);
+            FrameSocket socket = getOrOpenSocket(iface, protocol);
             if (v4) {
                 byte[] request = ArpPacket.announcement(ownMac, address).encode();
                 socket.send(MacAddress.BROADCAST, request);
@@ -53,7 +53,7 @@ public final class Announcer implements AutoCloseable {
                 socket.send(MacAddress.BROADCAST, reply);
             } else {
                 NeighbourPacket advertisement =
-                        NeighbourPacket.announcement(ownMac, address, isRouter(iface));
+                        NeighbourPacket.announcement(ownMac, address, hasIpv6Forwarding(iface));
                 socket.send(advertisement.destinationMac(), advertisement.encode());
             }
             return new Outcome.Done();
@@ -63,7 +63,7 @@ public final class Announcer implements AutoCloseable {
         }
     }
 
-    private FrameSocket socket(InterfaceState iface, int protocol) throws IOException {
+    private FrameSocket getOrOpenSocket(InterfaceState iface, int protocol) throws IOException {
         Socket key = new Socket(iface.index(), protocol);
         FrameSocket open = sockets.get(key);
         if (open == null) {
@@ -74,7 +74,7 @@ public final class Announcer implements AutoCloseable {
     }
 
     /** Without the router flag, neighbours would stop using a forwarding host as their router. */
-    private static boolean isRouter(InterfaceState iface) {
+    private static boolean hasIpv6Forwarding(InterfaceState iface) {
         try {
             Path file = Path.of("/proc/sys/net/ipv6/conf", iface.name(), "forwarding");
             return Files.readString(file).strip().equals("1");

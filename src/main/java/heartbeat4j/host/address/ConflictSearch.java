@@ -87,7 +87,7 @@ public final class ConflictSearch {
         }
     }
 
-    private static Finding withoutInterface(AddressResource resource) {
+    private static Finding noInterfaceFinding(AddressResource resource) {
         return new Finding(
                 new AddressProbe.Answer.Failed(resource.noInterfaceReason()),
                 "",
@@ -109,11 +109,11 @@ public final class ConflictSearch {
     }
 
     /** Probes whether another host also uses an address that this host holds. */
-    public static AddressProbe.Answer probeHeld(
+    public static AddressProbe.Answer probeHeldAddress(
             NetworkSnapshot network, InterfaceState iface, InetAddress address, Duration time) {
         Finding finding =
                 new ConflictSearch(network, time, List.of())
-                        .probe(iface, List.of(address))
+                        .probeWithProxyDetection(iface, List.of(address))
                         .get(address);
         return finding.origin() == Origin.PROXY ? new AddressProbe.Answer.Free() : finding.answer();
     }
@@ -128,7 +128,7 @@ public final class ConflictSearch {
             probeGroupOf(resource)
                     .ifPresentOrElse(
                             w -> groups.computeIfAbsent(w, _ -> new ArrayList<>()).add(resource),
-                            () -> findings.put(resource, withoutInterface(resource)));
+                            () -> findings.put(resource, noInterfaceFinding(resource)));
         }
         if (groups.size() == 1) {
             groups.forEach((group, members) -> findings.putAll(probeGroup(group, members)));
@@ -172,7 +172,7 @@ public final class ConflictSearch {
         List<InetAddress> addresses =
                 resources.stream().map(AddressResource::address).distinct().toList();
         Map<InetAddress, Finding> probed =
-                time.isZero() ? Map.of() : probe(group.iface(), addresses);
+                time.isZero() ? Map.of() : probeWithProxyDetection(group.iface(), addresses);
         Finding notProbed =
                 new Finding(
                         new AddressProbe.Answer.Free(),
@@ -185,7 +185,8 @@ public final class ConflictSearch {
         return findings;
     }
 
-    private Map<InetAddress, Finding> probe(InterfaceState iface, List<InetAddress> addresses) {
+    private Map<InetAddress, Finding> probeWithProxyDetection(
+            InterfaceState iface, List<InetAddress> addresses) {
         Duration wait = AddressProbe.waitPerProbe(time);
         Set<MacAddress> ignored = new HashSet<>(localMacs(network.interfaces()));
         Map<InetAddress, AddressProbe.Answer> answers =
@@ -194,10 +195,11 @@ public final class ConflictSearch {
         Set<InetAddress> proxied = new HashSet<>(detection.findProxied(answers));
         if (!proxied.isEmpty()) {
             // The proxy may only have been faster than an owner.
-            proxied.forEach(it -> mac(answers.get(it)).ifPresent(ignored::add));
+            proxied.forEach(it -> replyingMac(answers.get(it)).ifPresent(ignored::add));
             Map<InetAddress, AddressProbe.Answer> others =
                     AddressProbe.probe(iface, List.copyOf(proxied), ignored, wait);
-            others.values().removeIf(it -> mac(it).filter(by -> !ignored.contains(by)).isEmpty());
+            others.values()
+                    .removeIf(it -> replyingMac(it).filter(by -> !ignored.contains(by)).isEmpty());
             others.keySet().removeAll(detection.findProxied(others));
             answers.putAll(others);
             proxied.removeAll(others.keySet());
@@ -210,18 +212,18 @@ public final class ConflictSearch {
             Origin proxy = live.contains(address) ? Origin.PROXY_FOR_LIVE_HOST : Origin.PROXY;
             Origin origin = proxied.contains(address) ? proxy : Origin.HOST;
             Optional<InetAddress> host =
-                    mac(answer)
+                    replyingMac(answer)
                             .filter(_ -> origin == Origin.HOST)
                             .flatMap(
                                     mac ->
                                             hostsByMac.computeIfAbsent(
-                                                    mac, m -> hostWithMac(m, iface)));
+                                                    mac, m -> probeForHostWithMac(m, iface)));
             findings.put(address, new Finding(answer, iface.name(), host, true, origin));
         }
         return findings;
     }
 
-    private static Optional<MacAddress> mac(AddressProbe.Answer answer) {
+    private static Optional<MacAddress> replyingMac(AddressProbe.Answer answer) {
         return switch (answer) {
             case AddressProbe.Answer.Taken(var mac) -> Optional.of(mac);
             case AddressProbe.Answer.Contested(var mac) -> Optional.of(mac);
@@ -230,7 +232,7 @@ public final class ConflictSearch {
     }
 
     /** Finds the candidate host whose permanent address resolves to this MAC address. */
-    private Optional<InetAddress> hostWithMac(MacAddress mac, InterfaceState iface) {
+    private Optional<InetAddress> probeForHostWithMac(MacAddress mac, InterfaceState iface) {
         Optional<InetAddress> from =
                 network.addresses().stream()
                         .filter(local -> local.index() == iface.index() && local.isIpv4())
@@ -241,7 +243,7 @@ public final class ConflictSearch {
         return hosts.stream()
                 .filter(
                         h ->
-                                mac(AddressProbe.probe(iface, from, h, own, wait))
+                                replyingMac(AddressProbe.probe(iface, from, h, own, wait))
                                         .equals(Optional.of(mac)))
                 .findFirst();
     }
@@ -254,12 +256,12 @@ public final class ConflictSearch {
      * Returns the MAC addresses of the interfaces for these virtual IPs. Peers use them to
      * recognise this host in an address conflict.
      */
-    public static Set<String> macs(List<AddressResource> resources) {
+    public static Set<String> readInterfaceMacs(List<AddressResource> resources) {
         Set<String> macs = new TreeSet<>();
         try (Netlink netlink = Netlink.open()) {
-            List<InterfaceState> interfaces = netlink.interfaces().orThrow();
+            List<InterfaceState> interfaces = netlink.listInterfaces().orThrow();
             List<InetAddress> addresses = resources.stream().map(r -> r.address()).toList();
-            List<Route> routes = netlink.routes(addresses).orThrow();
+            List<Route> routes = netlink.listRoutesTo(addresses).orThrow();
             for (AddressResource resource : resources) {
                 if (resource.selectInterface(interfaces, routes)
                         instanceof InterfaceSelector.Found found) {

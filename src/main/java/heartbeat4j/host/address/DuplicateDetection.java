@@ -32,7 +32,8 @@ public final class DuplicateDetection {
     }
 
     /** Blocks a platform thread until detection finishes or times out. */
-    public static Verdict await(AddressResource address) throws IOException, InterruptedException {
+    public static Verdict awaitVerdict(AddressResource address)
+            throws IOException, InterruptedException {
         try (Netlink netlink = Netlink.open()) {
             Verdict verdict = readState(netlink, address);
             long end = System.nanoTime() + TIMEOUT.toNanos();
@@ -47,7 +48,9 @@ public final class DuplicateDetection {
     private static Verdict readState(Netlink netlink, AddressResource address) throws IOException {
         NetworkSnapshot network = NetworkSnapshot.read(netlink);
         List<InterfaceAddress> unusable =
-                network.occurrences(address).stream().filter(entry -> !entry.isUsable()).toList();
+                network.findAssignedEntries(address).stream()
+                        .filter(entry -> !entry.isUsable())
+                        .toList();
         if (unusable.isEmpty()) {
             return new Verdict.Used();
         }
@@ -63,8 +66,8 @@ public final class DuplicateDetection {
     public static Optional<String> readdWithoutDetection(InterfaceAddress entry)
             throws IOException {
         try (Netlink netlink = Netlink.open()) {
-            netlink.delete(entry);
-            return netlink.add(entry.withoutDuplicateDetection())
+            netlink.deleteAddress(entry);
+            return netlink.addAddress(entry.withoutDuplicateDetection())
                             instanceof AddressChange.Refused(String reason)
                     ? Optional.of(reason)
                     : Optional.empty();

@@ -28,9 +28,9 @@ public final class HostAddresses {
     }
 
     /** Returns the entries for a resource's address. */
-    public List<InterfaceAddress> occurrences(AddressResource resource) {
+    public List<InterfaceAddress> findAssignedEntries(AddressResource resource) {
         List<InterfaceAddress> entries =
                 entriesByAddress.getOrDefault(resource.address(), List.of());
-        return entries.isEmpty() ? entries : resource.occurrences(interfaces, entries);
+        return entries.isEmpty() ? entries : resource.findAssignedEntries(interfaces, entries);
     }
 }

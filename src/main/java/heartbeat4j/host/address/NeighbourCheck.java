@@ -134,7 +134,7 @@ public final class NeighbourCheck {
         private EchoRequest last;
 
         Pinger(InterfaceState iface, InetAddress from, InetAddress to) throws IOException {
-            this.socket = IcmpSocket.openAt(from, iface.index());
+            this.socket = IcmpSocket.openBoundTo(from, iface.index());
             this.to = to;
             this.last = EchoRequest.of(isIpv6(), nonce, 0);
         }
@@ -184,7 +184,7 @@ public final class NeighbourCheck {
                 socket.send(MacAddress.BROADCAST, request.encode());
             } else {
                 NeighbourPacket request =
-                        NeighbourPacket.request(iface.mac().get(), from, neighbour);
+                        NeighbourPacket.solicitation(iface.mac().get(), from, neighbour);
                 socket.send(request.destinationMac(), request.encode());
             }
             return awaitReply(socket, neighbour, wait)

@@ -22,18 +22,19 @@ public record NetworkSnapshot(
     /** Reads interfaces and addresses. Routes are omitted, because a full table is slow to read. */
     public static NetworkSnapshot read(Netlink netlink) throws IOException {
         return new NetworkSnapshot(
-                netlink.interfaces().orThrow(), netlink.addresses().orThrow(), List.of());
+                netlink.listInterfaces().orThrow(), netlink.listAddresses().orThrow(), List.of());
     }
 
     /** Adds the routes to these addresses, and one route for each gateway. */
     public NetworkSnapshot withRoutes(Netlink netlink, Collection<InetAddress> destinations)
             throws IOException {
-        return new NetworkSnapshot(interfaces, addresses, netlink.routes(destinations).orThrow());
+        return new NetworkSnapshot(
+                interfaces, addresses, netlink.listRoutesTo(destinations).orThrow());
     }
 
     /** Returns the entries for a resource's address. */
-    public List<InterfaceAddress> occurrences(AddressResource resource) {
-        return resource.occurrences(interfaces, addresses);
+    public List<InterfaceAddress> findAssignedEntries(AddressResource resource) {
+        return resource.findAssignedEntries(interfaces, addresses);
     }
 
     public Optional<InterfaceState> interfaceOf(InterfaceAddress entry) {
@@ -54,7 +55,8 @@ public record NetworkSnapshot(
      * Returns the neighbours whose caches can be verified on the address's interface: the gateways,
      * and those of the known hosts that are on-link.
      */
-    public List<InetAddress> neighbours(InterfaceAddress entry, Collection<InetAddress> known) {
+    public List<InetAddress> onLinkNeighbours(
+            InterfaceAddress entry, Collection<InetAddress> known) {
         Set<InetAddress> all = new LinkedHashSet<>();
         routes.stream()
                 .filter(route -> route.index() == entry.index())
@@ -77,10 +79,11 @@ public record NetworkSnapshot(
     }
 
     private boolean isOnLink(InterfaceAddress entry, InetAddress neighbour) {
-        return addresses.stream().anyMatch(a -> a.index() == entry.index() && covers(a, neighbour));
+        return addresses.stream()
+                .anyMatch(a -> a.index() == entry.index() && subnetContains(a, neighbour));
     }
 
-    private static boolean covers(InterfaceAddress own, InetAddress neighbour) {
+    private static boolean subnetContains(InterfaceAddress own, InetAddress neighbour) {
         return new Route(own.address(), own.prefix(), own.index()).covers(neighbour);
     }
 
@@ -88,7 +91,7 @@ public record NetworkSnapshot(
     public Optional<InetAddress> otherSourceAddress(InterfaceAddress entry, InetAddress neighbour) {
         return addresses.stream()
                 .filter(a -> a.index() == entry.index() && a.isUsable())
-                .filter(a -> !a.address().equals(entry.address()) && covers(a, neighbour))
+                .filter(a -> !a.address().equals(entry.address()) && subnetContains(a, neighbour))
                 .map(InterfaceAddress::address)
                 .findFirst();
     }

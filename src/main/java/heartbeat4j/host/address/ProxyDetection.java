@@ -83,16 +83,17 @@ final class ProxyDetection {
             Set<InetAddress> proxied = new LinkedHashSet<>(replies.keySet());
             for (int i = 0; i < UNICAST_PROBES && !proxied.isEmpty(); i++) {
                 for (InetAddress address : proxied) {
-                    send(socket, replies.get(address), address);
+                    sendProbe(socket, replies.get(address), address);
                 }
-                proxied.removeAll(receive(socket, proxied, proxied.size(), _ -> true));
+                proxied.removeAll(
+                        collectAnsweredAddresses(socket, proxied, proxied.size(), _ -> true));
             }
             Map<MacAddress, Boolean> indiscriminate = new LinkedHashMap<>();
             replies.keySet().removeAll(proxied);
             for (Map.Entry<InetAddress, MacAddress> reply : replies.entrySet()) {
                 MacAddress mac = reply.getValue();
                 if (!indiscriminate.containsKey(mac)) {
-                    indiscriminate.put(mac, answersDecoys(socket, mac, reply.getKey()));
+                    indiscriminate.put(mac, answersDecoyProbes(socket, mac, reply.getKey()));
                 }
                 if (indiscriminate.get(mac)) {
                     proxied.add(reply.getKey());
@@ -105,17 +106,17 @@ final class ProxyDetection {
         }
     }
 
-    private boolean answersDecoys(FrameSocket socket, MacAddress mac, InetAddress address)
+    private boolean answersDecoyProbes(FrameSocket socket, MacAddress mac, InetAddress address)
             throws IOException {
         Optional<InetAddress> unused = unusedAddressNear(address);
         Set<InetAddress> decoys = new HashSet<>(Set.of(address));
         unused.ifPresent(decoys::add);
         for (int i = 0; i < DECOY_PROBES; i++) {
-            send(socket, UNUSED_MAC, address);
+            sendProbe(socket, UNUSED_MAC, address);
             if (unused.isPresent()) {
-                send(socket, mac, unused.get());
+                sendProbe(socket, mac, unused.get());
             }
-            if (receive(socket, decoys, 1, mac::equals).isEmpty()) {
+            if (collectAnsweredAddresses(socket, decoys, 1, mac::equals).isEmpty()) {
                 return false;
             }
         }
@@ -149,7 +150,8 @@ final class ProxyDetection {
         return Optional.of(AddressMessage.toInetAddress(bytes)).filter(it -> !it.equals(address));
     }
 
-    private void send(FrameSocket socket, MacAddress to, InetAddress address) throws IOException {
+    private void sendProbe(FrameSocket socket, MacAddress to, InetAddress address)
+            throws IOException {
         socket.send(
                 to,
                 address instanceof Inet4Address
@@ -158,7 +160,7 @@ final class ProxyDetection {
     }
 
     /** Returns the addresses that get a reply, as soon as there are enough. */
-    private Set<InetAddress> receive(
+    private Set<InetAddress> collectAnsweredAddresses(
             FrameSocket socket, Set<InetAddress> addresses, int enough, Predicate<MacAddress> from)
             throws IOException {
         Set<InetAddress> answered = new HashSet<>();
@@ -202,7 +204,8 @@ final class ProxyDetection {
             for (InetAddress address : remote) {
                 threads.execute(
                         () -> {
-                            if (IntStream.range(0, PING_ATTEMPTS).anyMatch(_ -> ping(address))) {
+                            if (IntStream.range(0, PING_ATTEMPTS)
+                                    .anyMatch(_ -> answersPing(address))) {
                                 reached.add(address);
                             }
                         });
@@ -211,7 +214,7 @@ final class ProxyDetection {
         return reached;
     }
 
-    private boolean ping(InetAddress address) {
+    private boolean answersPing(InetAddress address) {
         try {
             return address.isReachable((int) wait.toMillis());
         } catch (IOException _) {

@@ -78,10 +78,10 @@ record ScriptFingerprint(String fingerprint, boolean supportsVariables) {
                         .map(line -> SPACE.matcher(line).replaceAll(" "))
                         .collect(Collectors.joining("\n", "", "\n"));
         return new ScriptFingerprint(
-                fingerprint(code), text.contains(AddressResource.VARIABLE_PREFIX));
+                sha256Hex(code), text.contains(AddressResource.VARIABLE_PREFIX));
     }
 
-    private static String fingerprint(String code) {
+    private static String sha256Hex(String code) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             return HexFormat.of()

@@ -39,7 +39,7 @@ public final class ScriptLocator {
         return candidates.stream()
                 .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
                 .findFirst()
-                .map(addressScripts::substitute)
+                .map(addressScripts::bundledIfSuperseded)
                 .<Located>map(Located.Found::new)
                 .orElseGet(() -> new Located.Missing(describeMissing(name, candidates)));
     }
@@ -47,7 +47,7 @@ public final class ScriptLocator {
     private static String describeMissing(String name, List<Path> candidates) {
         String tried =
                 candidates.stream()
-                        .map(file -> file + " " + describeFile(file))
+                        .map(file -> file + " " + describeUnusableFile(file))
                         .collect(Collectors.joining(", "));
         String fix =
                 candidates.stream()
@@ -58,7 +58,7 @@ public final class ScriptLocator {
         return "Cannot locate resource script " + name + ": " + tried + "; " + fix;
     }
 
-    private static String describeFile(Path file) {
+    private static String describeUnusableFile(Path file) {
         if (Files.isRegularFile(file)) {
             return "is not executable";
         }

@@ -33,17 +33,17 @@ public final class AddressMessage {
     private AddressMessage() {}
 
     /** Requests the addresses of both families (family 0). */
-    static NetlinkMessage list() {
+    static NetlinkMessage dumpRequest() {
         return new NetlinkMessage.Body()
                 .bytes(0, 0, 0, 0)
                 .int32(0)
-                .message(GET, NetlinkMessage.DUMP);
+                .toMessage(GET, NetlinkMessage.DUMP);
     }
 
     /** Requests adding an address; the kernel rejects a duplicate. */
-    static NetlinkMessage add(InterfaceAddress address) {
+    static NetlinkMessage addRequest(InterfaceAddress address) {
         return bodyWithAttributes(address, address.flags())
-                .message(NEW, NetlinkMessage.CREATE | NetlinkMessage.EXCLUSIVE);
+                .toMessage(NEW, NetlinkMessage.CREATE | NetlinkMessage.EXCLUSIVE);
     }
 
     /**
@@ -54,13 +54,13 @@ public final class AddressMessage {
      * IFA_F_MCAUTOJOIN prevents that: the kernel evaluates the flag only when it adds an address,
      * and then fails because this is not a multicast address.
      */
-    static NetlinkMessage refresh(InterfaceAddress address) {
+    static NetlinkMessage refreshLifetimeRequest(InterfaceAddress address) {
         return bodyWithAttributes(address, address.flags() | InterfaceAddress.AUTO_JOIN)
-                .message(NEW, NetlinkMessage.REPLACE);
+                .toMessage(NEW, NetlinkMessage.REPLACE);
     }
 
-    static NetlinkMessage delete(InterfaceAddress address) {
-        return baseBody(address, 0).message(DELETE, 0);
+    static NetlinkMessage deleteRequest(InterfaceAddress address) {
+        return baseBody(address, 0).toMessage(DELETE, 0);
     }
 
     private static NetlinkMessage.Body bodyWithAttributes(InterfaceAddress address, int flags) {
@@ -89,7 +89,7 @@ public final class AddressMessage {
 
     /** Returns empty unless the message describes an IP address. */
     static Optional<InterfaceAddress> decode(NetlinkMessage message) {
-        ByteBuffer fixed = message.fixedPart(FIXED_BYTES);
+        ByteBuffer fixed = message.fixedHeader(FIXED_BYTES);
         int family = Byte.toUnsignedInt(fixed.get());
         int prefix = Byte.toUnsignedInt(fixed.get());
         int flags = Byte.toUnsignedInt(fixed.get());
@@ -108,19 +108,19 @@ public final class AddressMessage {
                         prefix,
                         Optional.ofNullable(attributes.get(BROADCAST))
                                 .map(AddressMessage::toInetAddress),
-                        NetlinkMessage.text(attributes.getOrDefault(LABEL, new byte[0])),
+                        NetlinkMessage.decodeCString(attributes.getOrDefault(LABEL, new byte[0])),
                         scope,
                         attributes.containsKey(FLAGS)
-                                ? (int) NetlinkMessage.unsigned(attributes.get(FLAGS))
+                                ? (int) NetlinkMessage.decodeUnsignedInt(attributes.get(FLAGS))
                                 : flags,
-                        lifetime(attributes.get(LIFETIME))));
+                        decodeLifetime(attributes.get(LIFETIME))));
     }
 
-    private static Lifetime lifetime(byte[] value) {
+    private static Lifetime decodeLifetime(byte[] value) {
         if (value == null || value.length < 2 * Integer.BYTES) {
             return Lifetime.FOREVER;
         }
-        ByteBuffer seconds = NetlinkMessage.wrap(value);
+        ByteBuffer seconds = NetlinkMessage.wrapInNativeOrder(value);
         long preferred = Integer.toUnsignedLong(seconds.getInt());
         long valid = Integer.toUnsignedLong(seconds.getInt());
         // Near expiry the kernel may sample the two values at different times.

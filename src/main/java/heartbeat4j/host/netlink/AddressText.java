@@ -30,8 +30,8 @@ public final class AddressText {
         }
         // RFC 5952: a single zero group is not compressed.
         return length < 2
-                ? text(parts, 0, PARTS)
-                : text(parts, 0, from) + "::" + text(parts, from + length, PARTS);
+                ? joinHexGroups(parts, 0, PARTS)
+                : joinHexGroups(parts, 0, from) + "::" + joinHexGroups(parts, from + length, PARTS);
     }
 
     private static int countZeroGroups(int[] parts, int from) {
@@ -42,7 +42,7 @@ public final class AddressText {
         return end - from;
     }
 
-    private static String text(int[] parts, int from, int to) {
+    private static String joinHexGroups(int[] parts, int from, int to) {
         StringBuilder text = new StringBuilder();
         for (int i = from; i < to; i++) {
             text.append(i == from ? "" : ":").append(Integer.toHexString(parts[i]));

@@ -12,7 +12,7 @@ public final class Bridge {
     private Bridge() {}
 
     /** Returns whether the interface is a bridge without ports, which also has no carrier. */
-    public static boolean isEmpty(String name) {
+    public static boolean isBridgeWithoutPorts(String name) {
         try (DirectoryStream<Path> ports =
                 Files.newDirectoryStream(INTERFACES.resolve(name).resolve("brif"))) {
             return !ports.iterator().hasNext();

@@ -77,7 +77,7 @@ public final class ConnectionMonitor implements AutoCloseable {
         try (socket) {
             while (!closed) {
                 try {
-                    socket.receive().forEach(this::handle);
+                    socket.receive().forEach(this::dispatchConntrackEvent);
                 } catch (NativeCallException _) {
                     // Lost events are acceptable: later connections show the same result.
                     Thread.sleep(RETRY);
@@ -89,23 +89,23 @@ public final class ConnectionMonitor implements AutoCloseable {
         }
     }
 
-    private void handle(NetlinkMessage message) {
+    private void dispatchConntrackEvent(NetlinkMessage message) {
         if (message.type() != CHANGED && message.type() != DESTROYED) {
             return;
         }
         Map<Integer, byte[]> attributes = message.attributes(FIXED_BYTES);
-        int connectionMark = number(attributes, MARK);
+        int connectionMark = intAttribute(attributes, MARK);
         boolean isNew = (message.flags() & NetlinkMessage.CREATE) != 0;
         if ((connectionMark & mask) == mark && (!isNew || attributes.containsKey(PROTOCOL))) {
             listener.onEvent(
                     connectionMark,
-                    number(attributes, ID),
-                    (number(attributes, STATUS) & ANSWERED) != 0,
+                    intAttribute(attributes, ID),
+                    (intAttribute(attributes, STATUS) & ANSWERED) != 0,
                     message.type() == DESTROYED);
         }
     }
 
-    private static int number(Map<Integer, byte[]> attributes, int type) {
+    private static int intAttribute(Map<Integer, byte[]> attributes, int type) {
         byte[] value = attributes.get(type);
         return value == null || value.length != Integer.BYTES ? 0 : ByteBuffer.wrap(value).getInt();
     }

@@ -85,7 +85,7 @@ public record InterfaceAddress(
     }
 
     /** IPv6: the kernel does not manage a prefix route for it ({@code noprefixroute}). */
-    public InterfaceAddress withoutNetworkRoute() {
+    public InterfaceAddress withoutPrefixRoute() {
         return withFlag(NO_NETWORK_ROUTE);
     }
 
@@ -104,7 +104,7 @@ public record InterfaceAddress(
      * Returns the same address with another prefix length. The kernel treats it as a separate
      * entry, so it can keep the address reachable while the original is removed.
      */
-    InterfaceAddress placeholder() {
+    InterfaceAddress placeholderWithOtherPrefix() {
         int bits = address.getAddress().length * Byte.SIZE;
         return new InterfaceAddress(
                 index,
@@ -144,7 +144,7 @@ public record InterfaceAddress(
     }
 
     /** IPv6: the address has a prefix route, which it shares with others in its subnet. */
-    boolean hasNetworkRoute() {
+    boolean hasPrefixRoute() {
         return !isIpv4() && (flags & NO_NETWORK_ROUTE) == 0;
     }
 
@@ -164,7 +164,7 @@ public record InterfaceAddress(
     }
 
     /** Returns whether the other is a different address on the same interface and subnet. */
-    public boolean sharesNetwork(InterfaceAddress other) {
+    public boolean sharesSubnetWith(InterfaceAddress other) {
         return index == other.index
                 && prefix == other.prefix
                 && !address.equals(other.address)

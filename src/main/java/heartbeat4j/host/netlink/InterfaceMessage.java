@@ -38,23 +38,23 @@ final class InterfaceMessage {
 
     private InterfaceMessage() {}
 
-    static NetlinkMessage list() {
-        return baseBody(0, 0, 0).message(GET, NetlinkMessage.DUMP);
+    static NetlinkMessage dumpRequest() {
+        return baseBody(0, 0, 0).toMessage(GET, NetlinkMessage.DUMP);
     }
 
-    static NetlinkMessage bringUp(int index) {
-        return baseBody(index, UP, UP).message(NEW, 0);
+    static NetlinkMessage bringUpRequest(int index) {
+        return baseBody(index, UP, UP).toMessage(NEW, 0);
     }
 
     /**
      * Sets promote_secondaries. Without it, removing a primary IPv4 address also removes the
      * secondary addresses of its subnet.
      */
-    static NetlinkMessage promoteSecondaries(int index) {
+    static NetlinkMessage promoteSecondariesRequest(int index) {
         NetlinkMessage.Body setting = new NetlinkMessage.Body().attribute(PROMOTE_SECONDARIES, 1);
-        NetlinkMessage.Body ipv4 = new NetlinkMessage.Body().nested(SETTINGS, setting);
-        NetlinkMessage.Body families = new NetlinkMessage.Body().nested(AF_INET, ipv4);
-        return baseBody(index, 0, 0).nested(PER_FAMILY, families).message(SET, 0);
+        NetlinkMessage.Body ipv4 = new NetlinkMessage.Body().nestedAttribute(SETTINGS, setting);
+        NetlinkMessage.Body families = new NetlinkMessage.Body().nestedAttribute(AF_INET, ipv4);
+        return baseBody(index, 0, 0).nestedAttribute(PER_FAMILY, families).toMessage(SET, 0);
     }
 
     private static NetlinkMessage.Body baseBody(int index, int flags, int changeMask) {
@@ -67,7 +67,7 @@ final class InterfaceMessage {
 
     /** Returns empty for bridge port notifications, which have the same message type. */
     static Optional<InterfaceState> decode(NetlinkMessage message) {
-        ByteBuffer fixed = message.fixedPart(FIXED_BYTES);
+        ByteBuffer fixed = message.fixedHeader(FIXED_BYTES);
         int family = Byte.toUnsignedInt(fixed.get());
         int index = fixed.getInt(4);
         int flags = fixed.getInt(8);
@@ -80,36 +80,36 @@ final class InterfaceMessage {
         return Optional.of(
                 new InterfaceState(
                         index,
-                        NetlinkMessage.text(name),
-                        otherNames(attributes),
+                        NetlinkMessage.decodeCString(name),
+                        decodeAltNames(attributes),
                         Optional.ofNullable(attributes.get(MAC))
                                 .filter(m -> m.length == MacAddress.BYTES)
                                 .map(MacAddress::of),
                         up,
                         up && (flags & LOWER_UP) != 0,
                         (flags & LOOPBACK) != 0,
-                        linkInfo(attributes, KIND),
-                        master(attributes)));
+                        linkInfoAttribute(attributes, KIND),
+                        decodeMasterIndex(attributes)));
     }
 
-    private static List<String> otherNames(Map<Integer, byte[]> attributes) {
+    private static List<String> decodeAltNames(Map<Integer, byte[]> attributes) {
         byte[] properties = attributes.getOrDefault(PROPERTIES, new byte[0]);
         return NetlinkMessage.attributesOfType(OTHER_NAME, properties).stream()
-                .map(NetlinkMessage::text)
+                .map(NetlinkMessage::decodeCString)
                 .toList();
     }
 
-    private static int master(Map<Integer, byte[]> attributes) {
+    private static int decodeMasterIndex(Map<Integer, byte[]> attributes) {
         byte[] index = attributes.getOrDefault(MASTER, new byte[0]);
         return index.length == Integer.BYTES
-                        && PORT_MASTERS.contains(linkInfo(attributes, MASTER_KIND))
+                        && PORT_MASTERS.contains(linkInfoAttribute(attributes, MASTER_KIND))
                 ? ByteBuffer.wrap(index).order(ByteOrder.nativeOrder()).getInt()
                 : 0;
     }
 
-    private static String linkInfo(Map<Integer, byte[]> attributes, int type) {
+    private static String linkInfoAttribute(Map<Integer, byte[]> attributes, int type) {
         byte[] info = attributes.getOrDefault(LINK_INFO, new byte[0]);
         byte[] kind = NetlinkMessage.attributes(info, 0).getOrDefault(type, new byte[0]);
-        return NetlinkMessage.text(kind);
+        return NetlinkMessage.decodeCString(kind);
     }
 }

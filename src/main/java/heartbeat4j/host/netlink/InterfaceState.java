@@ -52,7 +52,7 @@ public record InterfaceState(
     }
 
     /** Returns this interface and its masters in ascending order, such as eth0, bond0, br0. */
-    public List<InterfaceState> withMasters(Collection<InterfaceState> all) {
+    public List<InterfaceState> selfAndMasters(Collection<InterfaceState> all) {
         List<InterfaceState> chain = new ArrayList<>();
         Optional<InterfaceState> next = Optional.of(this);
         while (next.isPresent() && !chain.contains(next.get())) {
@@ -67,11 +67,11 @@ public record InterfaceState(
      * Returns the interface on which this one's IP traffic arrives. A port receives none, so a
      * route through it makes the host unreachable.
      */
-    public InterfaceState ipInterface(Collection<InterfaceState> all) {
-        return withMasters(all).getLast();
+    public InterfaceState topmostMasterOrSelf(Collection<InterfaceState> all) {
+        return selfAndMasters(all).getLast();
     }
 
-    public boolean isPort() {
+    public boolean isBridgeOrBondPort() {
         return master != 0;
     }
 

@@ -64,7 +64,7 @@ public record Lifetime(long validSeconds, long preferredSeconds) {
     /** Returns when the address counts as expired, from the heartbeat before its last refresh. */
     public Duration expiredAfter() {
         check(!isForever(), "a permanent address does not expire");
-        return AddressLease.expiredAfter(validSeconds);
+        return AddressLease.worstCaseExpiryDelay(validSeconds);
     }
 
     @Override

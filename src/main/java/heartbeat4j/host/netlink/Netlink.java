@@ -37,7 +37,10 @@ public final class Netlink implements AutoCloseable {
     private static final int WAITS_MAX = 10;
     private static final int BUFFER_BYTES = 1 << 18;
 
-    /** Keeps refreshes and deletions from seeing the intermediate states of {@link #putLast}. */
+    /**
+     * Keeps refreshes and deletions from seeing the intermediate states of {@link
+     * #moveAddressToEnd}.
+     */
     private static final Object ADDRESS_LOCK = new Object();
 
     private static final int ERROR_FIXED_BYTES = 4 + NetlinkMessage.HEADER_BYTES;
@@ -55,36 +58,37 @@ public final class Netlink implements AutoCloseable {
         return new Netlink(NetlinkSocket.open(NetlinkSocket.NO_GROUPS, BUFFER_BYTES, WAIT));
     }
 
-    public NetlinkAnswer<List<InterfaceAddress>> addresses() {
-        return list(AddressMessage.list(), () -> AddressMessage::decode);
+    public NetlinkAnswer<List<InterfaceAddress>> listAddresses() {
+        return requestDump(AddressMessage.dumpRequest(), () -> AddressMessage::decode);
     }
 
-    public NetlinkAnswer<List<InterfaceState>> interfaces() {
-        return list(InterfaceMessage.list(), () -> InterfaceMessage::decode);
+    public NetlinkAnswer<List<InterfaceState>> listInterfaces() {
+        return requestDump(InterfaceMessage.dumpRequest(), () -> InterfaceMessage::decode);
     }
 
     /**
      * Returns the main table's routes to these addresses and one route for each gateway, however
      * large the table is.
      */
-    public NetlinkAnswer<List<Route>> routes(Collection<InetAddress> destinations) {
-        return list(RouteMessage.list(), () -> new RouteFilter(destinations)::decodeIfRelevant);
+    public NetlinkAnswer<List<Route>> listRoutesTo(Collection<InetAddress> destinations) {
+        return requestDump(
+                RouteMessage.dumpRequest(), () -> new RouteFilter(destinations)::decodeIfRelevant);
     }
 
-    NetlinkAnswer<List<StaticRoute>> staticRoutes() {
-        return list(RouteMessage.list(), () -> StaticRoute::decode);
+    NetlinkAnswer<List<StaticRoute>> listStaticRoutes() {
+        return requestDump(RouteMessage.dumpRequest(), () -> StaticRoute::decode);
     }
 
     /** Adds an address; an existing one keeps its lifetime. */
-    public AddressChange add(InterfaceAddress address) {
-        return switch (change(AddressMessage.add(address))) {
+    public AddressChange addAddress(InterfaceAddress address) {
+        return switch (sendChangeRequest(AddressMessage.addRequest(address))) {
             case NetlinkAnswer.Success<?> _ -> new AddressChange.Made();
             case NetlinkAnswer.Refused<?>(int errno, String reason) ->
                     errno == EEXIST
                             ? new AddressChange.AlreadyThere()
                             : new AddressChange.Refused(
                                     "cannot add %s: %s%s"
-                                            .formatted(address, reason, remedy(errno)));
+                                            .formatted(address, reason, remedyForErrno(errno)));
         };
     }
 
@@ -94,17 +98,17 @@ public final class Netlink implements AutoCloseable {
      *
      * <p>The prefix length must match that of the existing address.
      */
-    public AddressChange refresh(InterfaceAddress address) {
+    public AddressChange refreshAddressLifetime(InterfaceAddress address) {
         synchronized (ADDRESS_LOCK) {
-            return switch (change(AddressMessage.refresh(address))) {
+            return switch (sendChangeRequest(AddressMessage.refreshLifetimeRequest(address))) {
                 case NetlinkAnswer.Success<?> _ -> new AddressChange.Made();
                 // The errno for a missing address varies.
                 case NetlinkAnswer.Refused<?>(int errno, String reason) ->
-                        isAbsent(address)
+                        isAddressAbsent(address)
                                 ? new AddressChange.NotThere()
                                 : new AddressChange.Refused(
                                         "cannot refresh %s: %s%s"
-                                                .formatted(address, reason, remedy(errno)));
+                                                .formatted(address, reason, remedyForErrno(errno)));
             };
         }
     }
@@ -117,36 +121,38 @@ public final class Netlink implements AutoCloseable {
      * @return the address to use for subsequent refreshes
      */
     public InterfaceAddress detachPrefixRoute(InterfaceAddress address) {
-        if (!address.isPermanent() || !address.hasNetworkRoute()) {
+        if (!address.isPermanent() || !address.hasPrefixRoute()) {
             return address;
         }
         boolean routeShared =
-                addresses() instanceof NetlinkAnswer.Success<List<InterfaceAddress>>(var all)
-                        && all.stream().anyMatch(address::sharesNetwork);
-        InterfaceAddress detached = address.withoutNetworkRoute().withLifetime(Lifetime.FOREVER);
+                listAddresses() instanceof NetlinkAnswer.Success<List<InterfaceAddress>>(var all)
+                        && all.stream().anyMatch(address::sharesSubnetWith);
+        InterfaceAddress detached = address.withoutPrefixRoute().withLifetime(Lifetime.FOREVER);
         // If no other address needs the route, the kernel removes it now, and the next refresh
         // creates one that expires with this address.
-        return refresh(detached) instanceof AddressChange.Made && routeShared ? detached : address;
+        return refreshAddressLifetime(detached) instanceof AddressChange.Made && routeShared
+                ? detached
+                : address;
     }
 
-    private boolean isAbsent(InterfaceAddress address) {
-        return switch (addresses()) {
+    private boolean isAddressAbsent(InterfaceAddress address) {
+        return switch (listAddresses()) {
             case NetlinkAnswer.Success<List<InterfaceAddress>>(List<InterfaceAddress> existing) ->
                     existing.stream().noneMatch(address::isSameEntry);
             case NetlinkAnswer.Refused<List<InterfaceAddress>> _ -> false;
         };
     }
 
-    public AddressChange delete(InterfaceAddress address) {
+    public AddressChange deleteAddress(InterfaceAddress address) {
         synchronized (ADDRESS_LOCK) {
-            return switch (change(AddressMessage.delete(address))) {
+            return switch (sendChangeRequest(AddressMessage.deleteRequest(address))) {
                 case NetlinkAnswer.Success<?> _ -> new AddressChange.Made();
                 case NetlinkAnswer.Refused<?>(int errno, String reason) ->
                         errno == EADDRNOTAVAIL || errno == ENODEV
                                 ? new AddressChange.NotThere()
                                 : new AddressChange.Refused(
                                         "cannot remove %s: %s%s"
-                                                .formatted(address, reason, remedy(errno)));
+                                                .formatted(address, reason, remedyForErrno(errno)));
             };
         }
     }
@@ -155,21 +161,23 @@ public final class Netlink implements AutoCloseable {
      * Moves an IPv4 address to the end of its interface's list. A placeholder keeps it reachable
      * while it is removed and added again. An address that has already expired is not restored.
      */
-    public AddressChange putLast(InterfaceAddress address) {
+    public AddressChange moveAddressToEnd(InterfaceAddress address) {
         synchronized (ADDRESS_LOCK) {
-            if (promoteSecondaries(address.index()) instanceof Outcome.Failed(String reason)) {
+            if (enablePromoteSecondaries(address.index())
+                    instanceof Outcome.Failed(String reason)) {
                 return new AddressChange.Refused(reason);
             }
-            AddressChange placeholderAdded = add(address.placeholder());
+            AddressChange placeholderAdded = addAddress(address.placeholderWithOtherPrefix());
             AddressChange removed =
                     placeholderAdded instanceof AddressChange.Made
-                            ? delete(address)
+                            ? deleteAddress(address)
                             : placeholderAdded;
-            AddressChange added = removed instanceof AddressChange.Made ? add(address) : removed;
+            AddressChange added =
+                    removed instanceof AddressChange.Made ? addAddress(address) : removed;
             if (placeholderAdded instanceof AddressChange.Made
                     && !(removed instanceof AddressChange.Made
                             && added instanceof AddressChange.Refused)) {
-                delete(address.placeholder());
+                deleteAddress(address.placeholderWithOtherPrefix());
             }
             return added;
         }
@@ -179,26 +187,29 @@ public final class Netlink implements AutoCloseable {
      * Sets promote_secondaries, so that the removal or expiry of a primary address does not remove
      * the secondary addresses of its subnet.
      */
-    public Outcome promoteSecondaries(int index) {
-        return outcome(
-                "set promote_secondaries", change(InterfaceMessage.promoteSecondaries(index)));
+    public Outcome enablePromoteSecondaries(int index) {
+        return toOutcome(
+                "set promote_secondaries",
+                sendChangeRequest(InterfaceMessage.promoteSecondariesRequest(index)));
     }
 
     /** Sets an interface up; while it is down, its IPv4 addresses exist but are unreachable. */
-    public Outcome bringUp(int index) {
-        return outcome("bring the interface up", change(InterfaceMessage.bringUp(index)));
+    public Outcome bringInterfaceUp(int index) {
+        return toOutcome(
+                "bring the interface up",
+                sendChangeRequest(InterfaceMessage.bringUpRequest(index)));
     }
 
-    private static Outcome outcome(String operation, NetlinkAnswer<?> answer) {
+    private static Outcome toOutcome(String operation, NetlinkAnswer<?> answer) {
         return switch (answer) {
             case NetlinkAnswer.Success<?> _ -> new Outcome.Done();
             case NetlinkAnswer.Refused<?>(int errno, String reason) ->
                     new Outcome.Failed(
-                            "cannot %s: %s%s".formatted(operation, reason, remedy(errno)));
+                            "cannot %s: %s%s".formatted(operation, reason, remedyForErrno(errno)));
         };
     }
 
-    private static String remedy(int errno) {
+    private static String remedyForErrno(int errno) {
         return switch (errno) {
             case EPERM -> "; start heartbeat as root, or with the capability CAP_NET_ADMIN";
             case ENODEV -> "; the interface no longer exists, see \"ip link\"";
@@ -208,8 +219,8 @@ public final class Netlink implements AutoCloseable {
 
     // --- requests and replies -------------------------------------------------------------------
 
-    NetlinkAnswer<?> change(NetlinkMessage request) {
-        return exchange(
+    NetlinkAnswer<?> sendChangeRequest(NetlinkMessage request) {
+        return sendAndReadReplies(
                         request.withFlagsAndSequence(NetlinkMessage.ACKNOWLEDGE, 0),
                         _ -> Optional.empty())
                 .answer();
@@ -220,10 +231,10 @@ public final class Netlink implements AutoCloseable {
      *
      * @param decoder supplies a new decoder for each attempt
      */
-    private <T> NetlinkAnswer<List<T>> list(
+    private <T> NetlinkAnswer<List<T>> requestDump(
             NetlinkMessage request, Supplier<Function<NetlinkMessage, Optional<T>>> decoder) {
         for (int i = 0; i < READS_MAX; i++) {
-            Read<T> read = exchange(request, decoder.get());
+            Read<T> read = sendAndReadReplies(request, decoder.get());
             if (!read.interrupted()) {
                 return read.answer();
             }
@@ -242,7 +253,7 @@ public final class Netlink implements AutoCloseable {
         }
     }
 
-    private <T> Read<T> exchange(
+    private <T> Read<T> sendAndReadReplies(
             NetlinkMessage request, Function<NetlinkMessage, Optional<T>> decoder) {
         sequence++;
         List<T> entries = new ArrayList<>();
@@ -276,11 +287,11 @@ public final class Netlink implements AutoCloseable {
 
     /** Both NLMSG_DONE and an acknowledgement begin with a negated errno. */
     private static <T> NetlinkAnswer<List<T>> toAnswer(NetlinkMessage last, List<T> entries) {
-        int errno = -last.fixedPart(Integer.BYTES).getInt();
+        int errno = -last.fixedHeader(Integer.BYTES).getInt();
         if (errno == 0) {
             return new NetlinkAnswer.Success<>(List.copyOf(entries));
         }
-        String extendedAck = last.type() == NetlinkMessage.ERROR ? extendedAck(last) : "";
+        String extendedAck = last.type() == NetlinkMessage.ERROR ? extendedAckText(last) : "";
         String text =
                 NativeCalls.errorText(errno)
                         + (extendedAck.isEmpty() ? "" : " (" + extendedAck + ")");
@@ -288,16 +299,16 @@ public final class Netlink implements AutoCloseable {
     }
 
     /** Returns the extended ACK text of newer kernels, which follows the request or its header. */
-    static String extendedAck(NetlinkMessage error) {
+    static String extendedAckText(NetlinkMessage error) {
         if ((error.flags() & NetlinkMessage.HAS_TEXTS) == 0) {
             return "";
         }
         boolean capped = (error.flags() & NetlinkMessage.CAPPED) != 0;
-        int request = error.fixedPart(ERROR_FIXED_BYTES).getInt(Integer.BYTES);
+        int request = error.fixedHeader(ERROR_FIXED_BYTES).getInt(Integer.BYTES);
         int from =
                 capped ? ERROR_FIXED_BYTES : Integer.BYTES + NetlinkMessage.alignedLength(request);
         byte[] text = error.attributes(from).getOrDefault(ERROR_TEXT, new byte[0]);
-        return NetlinkMessage.text(text);
+        return NetlinkMessage.decodeCString(text);
     }
 
     @Override

@@ -41,9 +41,9 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
     private static final int ATTRIBUTE_TYPE = 0x3fff;
 
     /** Splits a datagram into messages, ignoring an incomplete remainder. */
-    static List<NetlinkMessage> split(byte[] datagram) {
+    static List<NetlinkMessage> splitDatagram(byte[] datagram) {
         List<NetlinkMessage> messages = new ArrayList<>();
-        ByteBuffer rest = wrap(datagram);
+        ByteBuffer rest = wrapInNativeOrder(datagram);
         while (rest.remaining() >= HEADER_BYTES) {
             int start = rest.position();
             int length = rest.getInt();
@@ -64,7 +64,7 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
     /** Encodes the message; the kernel fills in the sender's port ID. */
     byte[] encode() {
         byte[] bytes = new byte[HEADER_BYTES + body.length];
-        ByteBuffer buffer = wrap(bytes);
+        ByteBuffer buffer = wrapInNativeOrder(bytes);
         buffer.putInt(bytes.length).putShort((short) type).putShort((short) flags);
         buffer.putInt(sequence).putInt(0).put(body);
         return bytes;
@@ -75,10 +75,10 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
     }
 
     /** Returns the fixed structure before the attributes, zero-padded if the kernel sent less. */
-    ByteBuffer fixedPart(int bytes) {
+    ByteBuffer fixedHeader(int bytes) {
         byte[] part = new byte[bytes];
         System.arraycopy(body, 0, part, 0, Math.min(bytes, body.length));
-        return wrap(part);
+        return wrapInNativeOrder(part);
     }
 
     Map<Integer, byte[]> attributes(int fixedBytes) {
@@ -88,14 +88,14 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
     /** Returns the attributes by type; the last of a repeated type wins. */
     static Map<Integer, byte[]> attributes(byte[] bytes, int from) {
         Map<Integer, byte[]> found = new TreeMap<>();
-        read(bytes, from, found::put);
+        forEachAttribute(bytes, from, found::put);
         return found;
     }
 
     /** The values of all attributes of one type, in their order. */
     static List<byte[]> attributesOfType(int type, byte[] bytes) {
         List<byte[]> found = new ArrayList<>();
-        read(
+        forEachAttribute(
                 bytes,
                 0,
                 (attributeType, value) -> {
@@ -106,8 +106,9 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
         return found;
     }
 
-    private static void read(byte[] bytes, int from, BiConsumer<Integer, byte[]> consumer) {
-        ByteBuffer rest = wrap(bytes);
+    private static void forEachAttribute(
+            byte[] bytes, int from, BiConsumer<Integer, byte[]> consumer) {
+        ByteBuffer rest = wrapInNativeOrder(bytes);
         int at = from;
         while (at + ATTRIBUTE_HEADER_BYTES <= bytes.length) {
             int length = Short.toUnsignedInt(rest.getShort(at));
@@ -126,17 +127,17 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
         return (length + 3) & ~3;
     }
 
-    static ByteBuffer wrap(byte[] bytes) {
+    static ByteBuffer wrapInNativeOrder(byte[] bytes) {
         return ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
     }
 
-    static long unsigned(byte[] value) {
+    static long decodeUnsignedInt(byte[] value) {
         check(value.length == Integer.BYTES, "an attribute of %d bytes, not 4", value.length);
-        return Integer.toUnsignedLong(wrap(value).getInt());
+        return Integer.toUnsignedLong(wrapInNativeOrder(value).getInt());
     }
 
     /** Decodes a NUL-terminated string. */
-    static String text(byte[] value) {
+    static String decodeCString(byte[] value) {
         int end = 0;
         while (end < value.length && value[end] != 0) {
             end++;
@@ -149,7 +150,7 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
         /** Far more than any request needs. */
         private static final int BYTES_MAX = 512;
 
-        private final ByteBuffer buffer = wrap(new byte[BYTES_MAX]);
+        private final ByteBuffer buffer = wrapInNativeOrder(new byte[BYTES_MAX]);
 
         Body bytes(int... values) {
             for (int value : values) {
@@ -171,7 +172,7 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
 
         Body attribute(int type, int... words) {
             byte[] value = new byte[words.length * Integer.BYTES];
-            wrap(value).asIntBuffer().put(words);
+            wrapInNativeOrder(value).asIntBuffer().put(words);
             return attribute(type, value);
         }
 
@@ -179,11 +180,11 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
             return attribute(type, (text + "\0").getBytes(StandardCharsets.UTF_8));
         }
 
-        Body nested(int type, Body inner) {
-            return nested(type, inner.toBytes());
+        Body nestedAttribute(int type, Body inner) {
+            return nestedAttribute(type, inner.toBytes());
         }
 
-        Body nested(int type, byte[] attributes) {
+        Body nestedAttribute(int type, byte[] attributes) {
             return attribute(type | NESTED, attributes);
         }
 
@@ -198,7 +199,7 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
             return bytes;
         }
 
-        NetlinkMessage message(int type, int flags) {
+        NetlinkMessage toMessage(int type, int flags) {
             return new NetlinkMessage(type, flags, 0, toBytes());
         }
     }

@@ -71,7 +71,7 @@ public final class NetlinkMonitor implements AutoCloseable {
         Optional<String> resyncReason = Optional.of("network monitoring started");
         try (netlink) {
             while (!closed) {
-                resyncReason = readEvents(resyncReason);
+                resyncReason = resyncAndReadEvents(resyncReason);
             }
         } finally {
             socket.close();
@@ -85,13 +85,13 @@ public final class NetlinkMonitor implements AutoCloseable {
      * @param resyncReason the reason to read the full state first, if there is one
      * @return that reason for the next call
      */
-    private Optional<String> readEvents(Optional<String> resyncReason) {
+    private Optional<String> resyncAndReadEvents(Optional<String> resyncReason) {
         try {
             resyncReason.ifPresent(this::resync);
             readEvents();
             return Optional.empty();
         } catch (RuntimeException e) {
-            pause();
+            sleepBeforeRetry();
             return Optional.of("cannot handle a network event: " + e);
         }
     }
@@ -99,44 +99,44 @@ public final class NetlinkMonitor implements AutoCloseable {
     private void readEvents() {
         try {
             for (NetlinkMessage message : socket.receive()) {
-                tracker.update(message).forEach(consumer);
+                tracker.applyAndDeriveEvents(message).forEach(consumer);
             }
         } catch (NativeCallException e) {
             String reason =
                     e.errno() == ENOBUFS
                             ? "network events were lost: the netlink buffer overflowed"
                             : "cannot read network events: " + e.getMessage();
-            reopen();
+            reopenSocket();
             resync(reason);
         }
     }
 
     /** Discards queued events, which may be older than the snapshot that follows. */
-    private void reopen() {
+    private void reopenSocket() {
         try {
             NetlinkSocket fresh = NetlinkSocket.open(GROUPS, bufferBytes, WAIT);
             socket.close();
             socket = fresh;
         } catch (NativeCallException _) {
             // The old socket stays in use; the snapshot covers the events lost before it.
-            pause();
+            sleepBeforeRetry();
         }
     }
 
     private void resync(String reason) {
         while (!closed) {
-            if (netlink.interfaces() instanceof Success<List<InterfaceState>>(var interfaces)
-                    && netlink.addresses()
+            if (netlink.listInterfaces() instanceof Success<List<InterfaceState>>(var interfaces)
+                    && netlink.listAddresses()
                             instanceof Success<List<InterfaceAddress>>(var addresses)) {
                 tracker = new NetworkStateTracker(interfaces, addresses);
                 consumer.accept(new NetworkEvent.Resync(reason, interfaces, addresses));
                 return;
             }
-            pause();
+            sleepBeforeRetry();
         }
     }
 
-    private static void pause() {
+    private static void sleepBeforeRetry() {
         try {
             Thread.sleep(RETRY);
         } catch (InterruptedException _) {

@@ -71,8 +71,8 @@ final class NetlinkSocket implements AutoCloseable {
         NativeSocket socket = NativeSocket.open(AF_NETLINK, NativeSocket.RAW, protocol);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment enabled = arena.allocateFrom(JAVA_INT, 1);
-            trySet(socket, SHORT_ERRORS, enabled);
-            trySet(socket, ERROR_TEXTS, enabled);
+            trySetOption(socket, SHORT_ERRORS, enabled);
+            trySetOption(socket, ERROR_TEXTS, enabled);
             setBufferSize(socket, arena.allocateFrom(JAVA_INT, bufferBytes));
             socket.setReceiveTimeout(timeout);
             MemorySegment address = arena.allocate(ADDRESS_BYTES, Long.BYTES);
@@ -91,7 +91,7 @@ final class NetlinkSocket implements AutoCloseable {
      *
      * @return false if the kernel does not support the option
      */
-    static boolean trySet(NativeSocket socket, int option, MemorySegment enabled) {
+    static boolean trySetOption(NativeSocket socket, int option, MemorySegment enabled) {
         try {
             socket.setOption(SOL_NETLINK, option, enabled);
             return true;
@@ -129,7 +129,8 @@ final class NetlinkSocket implements AutoCloseable {
         if (length.isEmpty() || sender.get(JAVA_INT, SENDER_AT) != 0) {
             return List.of();
         }
-        return NetlinkMessage.split(buffer.asSlice(0, length.getAsInt()).toArray(JAVA_BYTE));
+        return NetlinkMessage.splitDatagram(
+                buffer.asSlice(0, length.getAsInt()).toArray(JAVA_BYTE));
     }
 
     @Override

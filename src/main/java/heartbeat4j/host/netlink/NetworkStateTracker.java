@@ -27,7 +27,7 @@ final class NetworkStateTracker {
         addresses.forEach(a -> this.addresses.put(AddressEntryKey.of(a), a));
     }
 
-    List<NetworkEvent> update(NetlinkMessage message) {
+    List<NetworkEvent> applyAndDeriveEvents(NetlinkMessage message) {
         return switch (message.type()) {
             case AddressMessage.NEW ->
                     AddressMessage.decode(message).map(this::recordPresent).orElse(List.of());

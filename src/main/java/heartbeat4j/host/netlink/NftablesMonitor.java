@@ -54,16 +54,16 @@ public final class NftablesMonitor implements AutoCloseable {
     /** Monitors the tables of this name in all families. */
     public NftablesMonitor(String table) throws IOException {
         this.table = table;
-        this.generation = currentGeneration();
-        this.socket = open(GROUP_NFTABLES);
+        this.generation = queryRulesetGeneration();
+        this.socket = openSocket(GROUP_NFTABLES);
     }
 
     /** Does not wait. A transaction is included as soon as its commit has returned. */
-    public Transactions poll() throws IOException {
+    public Transactions pollTransactions() throws IOException {
         boolean overflow = false;
         while (socket.isReadable()) {
             try {
-                socket.receive().forEach(this::read);
+                socket.receive().forEach(this::handleNotification);
             } catch (NativeCallException e) {
                 if (e.errno() != NativeCallException.ENOBUFS) {
                     throw e;
@@ -73,7 +73,7 @@ public final class NftablesMonitor implements AutoCloseable {
         }
         if (overflow) {
             changed = true;
-            advance(currentGeneration());
+            advanceToGeneration(queryRulesetGeneration());
         }
         Transactions seen = new Transactions(all, ofTable, process);
         all = 0;
@@ -82,21 +82,21 @@ public final class NftablesMonitor implements AutoCloseable {
         return seen;
     }
 
-    private void read(NetlinkMessage message) {
+    private void handleNotification(NetlinkMessage message) {
         Map<Integer, byte[]> attributes = message.attributes(FIXED_BYTES);
         if (message.type() != NEW_GENERATION) {
-            changed |= table.equals(text(attributes, TABLE_NAME));
+            changed |= table.equals(stringAttribute(attributes, TABLE_NAME));
             return;
         }
         if (changed && attributes.containsKey(PROCESS_ID)) {
-            String name = ControlCharacters.toSpaces(text(attributes, PROCESS_NAME));
-            process = Optional.of(name + " (pid " + number(attributes, PROCESS_ID) + ")");
+            String name = ControlCharacters.toSpaces(stringAttribute(attributes, PROCESS_NAME));
+            process = Optional.of(name + " (pid " + intAttribute(attributes, PROCESS_ID) + ")");
         }
-        advance(number(attributes, GENERATION_ID));
+        advanceToGeneration(intAttribute(attributes, GENERATION_ID));
     }
 
     /** Transactions whose notifications were lost count as changes of the table. */
-    private void advance(int next) {
+    private void advanceToGeneration(int next) {
         int count = next - generation;
         if (count > 0) {
             all += count;
@@ -106,29 +106,29 @@ public final class NftablesMonitor implements AutoCloseable {
         changed = false;
     }
 
-    private static int currentGeneration() throws IOException {
-        try (NetlinkSocket query = open(NetlinkSocket.NO_GROUPS)) {
+    private static int queryRulesetGeneration() throws IOException {
+        try (NetlinkSocket query = openSocket(NetlinkSocket.NO_GROUPS)) {
             query.send(
                     new NetlinkMessage.Body()
                             .bytes(0, 0, 0, 0)
-                            .message(GET_GENERATION, NetlinkMessage.REQUEST));
+                            .toMessage(GET_GENERATION, NetlinkMessage.REQUEST));
             List<NetlinkMessage> answer = query.receive();
             if (answer.isEmpty() || answer.getFirst().type() != NEW_GENERATION) {
                 throw new IOException("the kernel does not report the nftables generation");
             }
-            return number(answer.getFirst().attributes(FIXED_BYTES), GENERATION_ID);
+            return intAttribute(answer.getFirst().attributes(FIXED_BYTES), GENERATION_ID);
         }
     }
 
-    private static NetlinkSocket open(int groups) throws IOException {
+    private static NetlinkSocket openSocket(int groups) throws IOException {
         return NetlinkSocket.open(NetlinkSocket.NETLINK_NETFILTER, groups, BUFFER_BYTES, TIMEOUT);
     }
 
-    private static String text(Map<Integer, byte[]> attributes, int type) {
-        return NetlinkMessage.text(attributes.getOrDefault(type, new byte[0]));
+    private static String stringAttribute(Map<Integer, byte[]> attributes, int type) {
+        return NetlinkMessage.decodeCString(attributes.getOrDefault(type, new byte[0]));
     }
 
-    private static int number(Map<Integer, byte[]> attributes, int type) {
+    private static int intAttribute(Map<Integer, byte[]> attributes, int type) {
         return ByteBuffer.wrap(attributes.getOrDefault(type, new byte[Integer.BYTES])).getInt();
     }
 

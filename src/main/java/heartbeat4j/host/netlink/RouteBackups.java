@@ -68,11 +68,11 @@ public final class RouteBackups implements AutoCloseable {
         int groups = GROUP_IPV4_ROUTES | NetlinkSocket.GROUP_IPV4_ADDRESSES;
         try (NetlinkSocket events = NetlinkSocket.open(groups, BUFFER_BYTES, WAIT);
                 Netlink netlink = Netlink.open()) {
-            inferOriginals(netlink);
+            inferOriginalRoutes(netlink);
             boolean due = true;
             while (!closed) {
-                boolean failed = due && !reconcile(netlink);
-                due = awaitChange(events) || failed;
+                boolean failed = due && !reconcileAllRoutes(netlink);
+                due = awaitRelevantChange(events) || failed;
             }
         } catch (IOException e) {
             log.accept(
@@ -82,13 +82,17 @@ public final class RouteBackups implements AutoCloseable {
     }
 
     /** Heartbeat or an earlier release may have changed routes before this daemon saw them. */
-    private void inferOriginals(Netlink netlink) {
-        if (netlink.staticRoutes() instanceof Success<List<StaticRoute>>(var routes)
-                && netlink.addresses() instanceof Success<List<InterfaceAddress>>(var addresses)) {
+    private void inferOriginalRoutes(Netlink netlink) {
+        if (netlink.listStaticRoutes() instanceof Success<List<StaticRoute>>(var routes)
+                && netlink.listAddresses()
+                        instanceof Success<List<InterfaceAddress>>(var addresses)) {
             for (StaticRoute route : routes) {
-                if (virtualSource(route).isPresent()) {
+                if (virtualIpSourceOf(route).isPresent()) {
                     addresses.stream()
-                            .filter(own -> !isVirtualIp.test(own.address()) && route.serves(own))
+                            .filter(
+                                    own ->
+                                            !isVirtualIp.test(own.address())
+                                                    && route.isSubnetOrDefaultRouteOf(own))
                             .findFirst()
                             .ifPresent(
                                     own ->
@@ -100,7 +104,7 @@ public final class RouteBackups implements AutoCloseable {
     }
 
     /** Returns whether the routing tables have to be read. */
-    private boolean awaitChange(NetlinkSocket events) throws NativeCallException {
+    private boolean awaitRelevantChange(NetlinkSocket events) throws NativeCallException {
         try {
             boolean due = false;
             for (NetlinkMessage event : events.receive()) {
@@ -138,7 +142,7 @@ public final class RouteBackups implements AutoCloseable {
 
     private boolean onRouteChanged(StaticRoute route, boolean added) {
         StaticRoute.Key key = route.key();
-        if (virtualSource(route).isPresent()) {
+        if (virtualIpSourceOf(route).isPresent()) {
             return added && originals.containsKey(key);
         }
         if (added) {
@@ -151,13 +155,13 @@ public final class RouteBackups implements AutoCloseable {
     }
 
     /** An address that a reload has dropped counts as virtual until it is removed. */
-    private Optional<InetAddress> virtualSource(StaticRoute route) {
-        return route.source().filter(isVirtualIp.or(sources::containsValue));
+    private Optional<InetAddress> virtualIpSourceOf(StaticRoute route) {
+        return route.preferredSource().filter(isVirtualIp.or(sources::containsValue));
     }
 
     /** Returns false if the routing tables could not be read. */
-    private boolean reconcile(Netlink netlink) {
-        if (!(netlink.staticRoutes() instanceof Success<List<StaticRoute>>(var routes))) {
+    private boolean reconcileAllRoutes(Netlink netlink) {
+        if (!(netlink.listStaticRoutes() instanceof Success<List<StaticRoute>>(var routes))) {
             return false;
         }
         Map<StaticRoute.Key, StaticRoute> main = new LinkedHashMap<>();
@@ -169,22 +173,25 @@ public final class RouteBackups implements AutoCloseable {
         for (StaticRoute backup : backups.values()) {
             // Even if the route was listed: the kernel announces the removal of an address before
             // it deletes the routes, and only a change request waits for that.
-            if (!sources.containsKey(backup.key()) && restore(netlink, backup)) {
+            if (!sources.containsKey(backup.key()) && restoreToMainTable(netlink, backup)) {
                 main.remove(backup.key());
             }
         }
         main.values()
-                .forEach(it -> reconcile(netlink, it, Optional.ofNullable(backups.get(it.key()))));
+                .forEach(
+                        it ->
+                                reconcileRoute(
+                                        netlink, it, Optional.ofNullable(backups.get(it.key()))));
         return true;
     }
 
-    private void reconcile(Netlink netlink, StaticRoute route, Optional<StaticRoute> backup) {
+    private void reconcileRoute(Netlink netlink, StaticRoute route, Optional<StaticRoute> backup) {
         StaticRoute.Key key = route.key();
-        Optional<InetAddress> source = virtualSource(route);
+        Optional<InetAddress> source = virtualIpSourceOf(route);
         if (source.isEmpty()) {
             originals.put(key, route);
             sources.remove(key);
-            backup.ifPresent(it -> netlink.change(it.deleteBackup()));
+            backup.ifPresent(it -> netlink.sendChangeRequest(it.deleteBackupRequest()));
         } else if (backup.isPresent()
                 || (originals.containsKey(key) && backUp(netlink, originals.remove(key)))) {
             sources.put(key, source.get());
@@ -192,7 +199,8 @@ public final class RouteBackups implements AutoCloseable {
     }
 
     private boolean backUp(Netlink netlink, StaticRoute original) {
-        if (netlink.change(original.addBackup()) instanceof Refused<?>(int _, String reason)) {
+        if (netlink.sendChangeRequest(original.addBackupRequest())
+                instanceof Refused<?>(int _, String reason)) {
             log.accept(
                     Level.WARN,
                     "Route %s depends on a virtual IP and cannot be backed up: %s"
@@ -206,8 +214,9 @@ public final class RouteBackups implements AutoCloseable {
         return true;
     }
 
-    private boolean restore(Netlink netlink, StaticRoute backup) {
-        if (netlink.change(backup.addToMain()) instanceof Refused<?>(int errno, String reason)) {
+    private boolean restoreToMainTable(Netlink netlink, StaticRoute backup) {
+        if (netlink.sendChangeRequest(backup.addToMainTableRequest())
+                instanceof Refused<?>(int errno, String reason)) {
             if (errno != NativeCallException.EEXIST) {
                 log.accept(
                         Level.ERROR,
@@ -216,7 +225,7 @@ public final class RouteBackups implements AutoCloseable {
             }
             return false;
         }
-        netlink.change(backup.deleteBackup());
+        netlink.sendChangeRequest(backup.deleteBackupRequest());
         log.accept(
                 Level.WARN,
                 "Restored route %s, which was deleted with its source address".formatted(backup));

@@ -26,10 +26,10 @@ final class RouteFilter {
     }
 
     Optional<Route> decodeIfRelevant(NetlinkMessage message) {
-        if (!RouteMessage.isMain(message)) {
+        if (!RouteMessage.isMainTableUnicast(message)) {
             return Optional.empty();
         }
-        RouteMessage.Summary summary = RouteMessage.summary(message);
+        RouteMessage.Summary summary = RouteMessage.decodeSummary(message);
         return coversAnyDestination(summary) || addGatewayIfNew(summary)
                 ? RouteMessage.decode(message)
                 : Optional.empty();

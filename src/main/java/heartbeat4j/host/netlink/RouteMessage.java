@@ -31,21 +31,21 @@ final class RouteMessage {
 
     private RouteMessage() {}
 
-    static NetlinkMessage list() {
+    static NetlinkMessage dumpRequest() {
         return new NetlinkMessage.Body()
                 .bytes(0, 0, 0, 0, 0, 0, 0, 0)
                 .int32(0)
-                .message(GET, NetlinkMessage.DUMP);
+                .toMessage(GET, NetlinkMessage.DUMP);
     }
 
     /** Returns whether the message is a unicast route in the main table. */
-    static boolean isMain(NetlinkMessage message) {
+    static boolean isMainTableUnicast(NetlinkMessage message) {
         byte[] body = message.body();
         return body.length >= FIXED_BYTES
                 && (body[0] == AF_INET || body[0] == AF_INET6)
                 && Byte.toUnsignedInt(body[4]) == MAIN_TABLE
                 && body[7] == UNICAST
-                && (NetlinkMessage.wrap(body).getInt(8) & CLONED) == 0;
+                && (NetlinkMessage.wrapInNativeOrder(body).getInt(8) & CLONED) == 0;
     }
 
     /**
@@ -57,8 +57,8 @@ final class RouteMessage {
     record Summary(
             int addressBytes, int prefix, int index, ByteBuffer destination, ByteBuffer gateway) {}
 
-    static Summary summary(NetlinkMessage message) {
-        ByteBuffer body = NetlinkMessage.wrap(message.body());
+    static Summary decodeSummary(NetlinkMessage message) {
+        ByteBuffer body = NetlinkMessage.wrapInNativeOrder(message.body());
         int index = 0;
         ByteBuffer destination = NOTHING;
         ByteBuffer gateway = NOTHING;
@@ -81,16 +81,16 @@ final class RouteMessage {
     }
 
     /**
-     * Returns empty for a route without an interface or outside {@linkplain #isMain the main
-     * table}.
+     * Returns empty for a route without an interface or outside {@linkplain #isMainTableUnicast the
+     * main table}.
      */
     static Optional<Route> decode(NetlinkMessage message) {
         Map<Integer, byte[]> attributes = message.attributes(FIXED_BYTES);
-        int index = index(attributes);
-        if (!isMain(message) || index == 0) {
+        int index = outputInterfaceIndex(attributes);
+        if (!isMainTableUnicast(message) || index == 0) {
             return Optional.empty();
         }
-        ByteBuffer fixed = message.fixedPart(FIXED_BYTES);
+        ByteBuffer fixed = message.fixedHeader(FIXED_BYTES);
         int family = Byte.toUnsignedInt(fixed.get());
         int prefix = Byte.toUnsignedInt(fixed.get());
         int scope = Byte.toUnsignedInt(fixed.get(6));
@@ -110,27 +110,27 @@ final class RouteMessage {
                         index,
                         gateway,
                         direct,
-                        secondsLeft(attributes.getOrDefault(TIMES, new byte[0]))));
+                        secondsUntilExpiry(attributes.getOrDefault(TIMES, new byte[0]))));
     }
 
-    private static OptionalInt secondsLeft(byte[] times) {
+    private static OptionalInt secondsUntilExpiry(byte[] times) {
         int ticks =
                 times.length < EXPIRES_AT + Integer.BYTES
                         ? 0
-                        : NetlinkMessage.wrap(times).getInt(EXPIRES_AT);
+                        : NetlinkMessage.wrapInNativeOrder(times).getInt(EXPIRES_AT);
         return ticks == 0 ? OptionalInt.empty() : OptionalInt.of(ticks / TICKS_PER_SECOND);
     }
 
     /** Returns the interface index, for a multipath route that of the first hop; 0 for none. */
-    private static int index(Map<Integer, byte[]> attributes) {
+    private static int outputInterfaceIndex(Map<Integer, byte[]> attributes) {
         byte[] outputInterface = attributes.get(INTERFACE);
         if (outputInterface != null) {
-            return (int) NetlinkMessage.unsigned(outputInterface);
+            return (int) NetlinkMessage.decodeUnsignedInt(outputInterface);
         }
         byte[] nextHops = attributes.getOrDefault(MULTIPATH, new byte[0]);
         // In struct rtnexthop, length and flags precede the interface index.
         return nextHops.length < 2 * Integer.BYTES
                 ? 0
-                : NetlinkMessage.wrap(nextHops).getInt(Integer.BYTES);
+                : NetlinkMessage.wrapInNativeOrder(nextHops).getInt(Integer.BYTES);
     }
 }

@@ -61,21 +61,21 @@ final class StaticRoute {
             return Optional.empty();
         }
         return Optional.of(new StaticRoute(message))
-                .filter(it -> it.number(RTA_OIF) != 0 && (it.flags() & CLONED) == 0)
+                .filter(it -> it.intAttribute(RTA_OIF) != 0 && (it.flags() & CLONED) == 0)
                 .filter(it -> it.metric() >= 0 && it.metric() < METRIC_LIMIT);
     }
 
     Key key() {
         InetAddress destination =
                 AddressMessage.toInetAddress(attributes.getOrDefault(RTA_DST, new byte[4]));
-        return new Key(destination, message.body()[1], number(RTA_OIF), metric());
+        return new Key(destination, message.body()[1], intAttribute(RTA_OIF), metric());
     }
 
     boolean isBackup() {
         return message.body()[4] == (byte) BACKUP_TABLE;
     }
 
-    Optional<InetAddress> source() {
+    Optional<InetAddress> preferredSource() {
         return Optional.ofNullable(attributes.get(RTA_PREFSRC)).map(AddressMessage::toInetAddress);
     }
 
@@ -86,7 +86,7 @@ final class StaticRoute {
     /**
      * Returns whether this is the address's subnet route, or a default route through that subnet.
      */
-    boolean serves(InterfaceAddress address) {
+    boolean isSubnetOrDefaultRouteOf(InterfaceAddress address) {
         Key key = key();
         Route subnet = new Route(address.address(), address.prefix(), address.index());
         return key.index() == address.index()
@@ -100,20 +100,21 @@ final class StaticRoute {
         return copy;
     }
 
-    NetlinkMessage addToMain() {
-        return body(MAIN_TABLE, metric())
-                .message(NEW, NetlinkMessage.CREATE | NetlinkMessage.EXCLUSIVE);
+    NetlinkMessage addToMainTableRequest() {
+        return requestBody(MAIN_TABLE, metric())
+                .toMessage(NEW, NetlinkMessage.CREATE | NetlinkMessage.EXCLUSIVE);
     }
 
-    NetlinkMessage addBackup() {
-        return body(BACKUP_TABLE, BACKUP_METRIC + metric()).message(NEW, NetlinkMessage.CREATE);
+    NetlinkMessage addBackupRequest() {
+        return requestBody(BACKUP_TABLE, BACKUP_METRIC + metric())
+                .toMessage(NEW, NetlinkMessage.CREATE);
     }
 
-    NetlinkMessage deleteBackup() {
-        return body(BACKUP_TABLE, BACKUP_METRIC + metric()).message(DELETE, 0);
+    NetlinkMessage deleteBackupRequest() {
+        return requestBody(BACKUP_TABLE, BACKUP_METRIC + metric()).toMessage(DELETE, 0);
     }
 
-    private NetlinkMessage.Body body(int table, int metric) {
+    private NetlinkMessage.Body requestBody(int table, int metric) {
         byte[] header = message.body();
         NetlinkMessage.Body body =
                 new NetlinkMessage.Body()
@@ -130,16 +131,16 @@ final class StaticRoute {
     }
 
     private int flags() {
-        return NetlinkMessage.wrap(message.body()).getInt(8);
+        return NetlinkMessage.wrapInNativeOrder(message.body()).getInt(8);
     }
 
     private int metric() {
-        return number(RTA_PRIORITY) - (isBackup() ? BACKUP_METRIC : 0);
+        return intAttribute(RTA_PRIORITY) - (isBackup() ? BACKUP_METRIC : 0);
     }
 
-    private int number(int type) {
+    private int intAttribute(int type) {
         return attributes.containsKey(type)
-                ? (int) NetlinkMessage.unsigned(attributes.get(type))
+                ? (int) NetlinkMessage.decodeUnsignedInt(attributes.get(type))
                 : 0;
     }
 

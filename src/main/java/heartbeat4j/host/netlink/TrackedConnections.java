@@ -43,15 +43,15 @@ public final class TrackedConnections {
      * Deletes all entries with this mark. The next packet of such a connection starts a new one or
      * is rejected, so the client notices at once that its server is gone.
      */
-    public static Outcome delete(int mark) {
-        return delete(mark, -1);
+    public static Outcome deleteByMark(int mark) {
+        return deleteByMark(mark, -1);
     }
 
-    /** Like {@link #delete(int)}, for all marks that match in the bits of the mask. */
-    public static Outcome delete(int mark, int mask) {
-        try (NetlinkSocket socket = open()) {
+    /** Like {@link #deleteByMark(int)}, for all marks that match in the bits of the mask. */
+    public static Outcome deleteByMark(int mark, int mask) {
+        try (NetlinkSocket socket = openSocket()) {
             socket.send(
-                    request(DELETE, mark & mask, mask)
+                    markFilterRequest(DELETE, mark & mask, mask)
                             .withFlagsAndSequence(
                                     NetlinkMessage.REQUEST | NetlinkMessage.ACKNOWLEDGE, 1));
             List<NetlinkMessage> answer = socket.receive();
@@ -59,7 +59,7 @@ public final class TrackedConnections {
                 return new Outcome.Failed(
                         "netlink request timed out after " + WAIT.toSeconds() + " s");
             }
-            int errno = -answer.getFirst().fixedPart(Integer.BYTES).getInt();
+            int errno = -answer.getFirst().fixedHeader(Integer.BYTES).getInt();
             return errno == 0
                     ? new Outcome.Done()
                     : new Outcome.Failed(
@@ -74,10 +74,10 @@ public final class TrackedConnections {
      *
      * @param mark selects the connections whose mark matches in the bits of the mask
      */
-    public static Map<Integer, Integer> count(int mark, int mask) throws IOException {
+    public static Map<Integer, Integer> countOpenByMark(int mark, int mask) throws IOException {
         Map<Integer, Integer> open = new HashMap<>();
-        dump(
-                request(GET, mark & mask, mask),
+        forEachEntry(
+                markFilterRequest(GET, mark & mask, mask),
                 entry -> {
                     Map<Integer, byte[]> attributes = entry.attributes(FIXED_BYTES);
                     byte[] entryMark = attributes.get(MARK);
@@ -89,24 +89,25 @@ public final class TrackedConnections {
     }
 
     /** Deletes the UDP flows that match by their original destination and their mark. */
-    public static void deleteUdp(BiPredicate<InetSocketAddress, Integer> matches)
+    public static void deleteUdpFlows(BiPredicate<InetSocketAddress, Integer> matches)
             throws IOException {
-        try (NetlinkSocket socket = open()) {
-            dump(
-                    request(GET, 0, 0),
+        try (NetlinkSocket socket = openSocket()) {
+            forEachEntry(
+                    markFilterRequest(GET, 0, 0),
                     entry -> {
                         Map<Integer, byte[]> attributes = entry.attributes(FIXED_BYTES);
                         byte[] tuple = attributes.getOrDefault(ORIGINAL, new byte[0]);
                         int mark =
-                                ByteBuffer.wrap(attributes.getOrDefault(MARK, bytes(0))).getInt();
+                                ByteBuffer.wrap(attributes.getOrDefault(MARK, bigEndianBytes(0)))
+                                        .getInt();
                         if (udpDestination(tuple)
                                 .filter(it -> matches.test(it, mark))
                                 .isPresent()) {
                             socket.send(
                                     new NetlinkMessage.Body()
                                             .bytes(entry.body()[0], 0, 0, 0)
-                                            .nested(ORIGINAL, tuple)
-                                            .message(
+                                            .nestedAttribute(ORIGINAL, tuple)
+                                            .toMessage(
                                                     DELETE,
                                                     NetlinkMessage.REQUEST
                                                             | NetlinkMessage.ACKNOWLEDGE));
@@ -139,8 +140,9 @@ public final class TrackedConnections {
         void accept(NetlinkMessage entry) throws IOException;
     }
 
-    private static void dump(NetlinkMessage request, EntryConsumer consumer) throws IOException {
-        try (NetlinkSocket socket = open()) {
+    private static void forEachEntry(NetlinkMessage request, EntryConsumer consumer)
+            throws IOException {
+        try (NetlinkSocket socket = openSocket()) {
             socket.send(
                     request.withFlagsAndSequence(NetlinkMessage.REQUEST | NetlinkMessage.DUMP, 1));
             while (true) {
@@ -151,7 +153,7 @@ public final class TrackedConnections {
                 }
                 for (NetlinkMessage message : messages) {
                     if (message.type() == NetlinkMessage.ERROR) {
-                        int errno = -message.fixedPart(Integer.BYTES).getInt();
+                        int errno = -message.fixedHeader(Integer.BYTES).getInt();
                         throw new IOException(NativeCalls.errorText(errno));
                     }
                     if (message.type() == NetlinkMessage.DONE) {
@@ -171,21 +173,21 @@ public final class TrackedConnections {
         return state.length == 1 && state[0] > ESTABLISHED;
     }
 
-    private static NetlinkSocket open() throws IOException {
+    private static NetlinkSocket openSocket() throws IOException {
         return NetlinkSocket.open(
                 NetlinkSocket.NETLINK_NETFILTER, NetlinkSocket.NO_GROUPS, BUFFER_BYTES, WAIT);
     }
 
     /** Builds a request for both address families; conntrack uses network byte order. */
-    static NetlinkMessage request(int type, int mark, int mask) {
+    static NetlinkMessage markFilterRequest(int type, int mark, int mask) {
         return new NetlinkMessage.Body()
                 .bytes(0, 0, 0, 0)
-                .attribute(MARK, bytes(mark))
-                .attribute(MARK_MASK, bytes(mask))
-                .message(type, 0);
+                .attribute(MARK, bigEndianBytes(mark))
+                .attribute(MARK_MASK, bigEndianBytes(mask))
+                .toMessage(type, 0);
     }
 
-    private static byte[] bytes(int value) {
+    private static byte[] bigEndianBytes(int value) {
         return ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
     }
 }

@@ -27,7 +27,7 @@ public final class EchoClient {
                         left = next + INTERVAL.toNanos() - System.nanoTime()) {
                     socket.receive(Duration.ofNanos(left))
                             .filter(reply -> request.isAnsweredBy(reply.message()))
-                            .ifPresent(EchoClient::print);
+                            .ifPresent(EchoClient::printReply);
                 }
             }
         }
@@ -41,7 +41,7 @@ public final class EchoClient {
         }
     }
 
-    private static void print(IcmpSocket.Received reply) {
+    private static void printReply(IcmpSocket.Received reply) {
         long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
         System.out.println(micros + " " + reply.timeToLive());
     }

@@ -152,11 +152,11 @@ public final class FrameSocket implements AutoCloseable {
             PacketFilter.attach(socket, NEIGHBOUR_MESSAGES);
         }
         try (Arena local = Arena.ofConfined()) {
-            socket.bind(address(local, new MacAddress(0)));
+            socket.bind(linkLayerSockaddr(local, new MacAddress(0)));
         }
     }
 
-    private MemorySegment address(Arena local, MacAddress mac) {
+    private MemorySegment linkLayerSockaddr(Arena local, MacAddress mac) {
         MemorySegment address = local.allocate(ADDRESS_BYTES, Integer.BYTES);
         address.set(JAVA_SHORT, 0, (short) AF_PACKET);
         address.set(NETWORK_SHORT, PROTOCOL_AT, (short) protocol);
@@ -170,7 +170,7 @@ public final class FrameSocket implements AutoCloseable {
      * Joins an IPv6 multicast group, so that switches with MLD snooping forward its traffic. A
      * packet socket alone sends no membership reports.
      */
-    public void join(InetAddress group) {
+    public void joinMulticastGroup(InetAddress group) {
         try {
             if (membershipChannel.isEmpty()) {
                 membershipChannel = Optional.of(DatagramChannel.open(StandardProtocolFamily.INET6));
@@ -184,7 +184,7 @@ public final class FrameSocket implements AutoCloseable {
     /** Sends without blocking; fails if the buffer is full. */
     public void send(MacAddress to, byte[] packet) throws IOException {
         try (Arena local = Arena.ofConfined()) {
-            socket.send(packet, NativeSocket.DO_NOT_WAIT, address(local, to));
+            socket.send(packet, NativeSocket.DO_NOT_WAIT, linkLayerSockaddr(local, to));
         }
     }
 

@@ -77,10 +77,10 @@ public final class IcmpSocket implements AutoCloseable {
      *
      * @param index the interface that scopes link-local IPv6 addresses
      */
-    public static IcmpSocket openAt(InetAddress localAddress, int index) throws IOException {
+    public static IcmpSocket openBoundTo(InetAddress localAddress, int index) throws IOException {
         IcmpSocket opened = open(localAddress instanceof Inet6Address, index);
         try (Arena arena = Arena.ofConfined()) {
-            opened.socket.bind(opened.address(arena, localAddress));
+            opened.socket.bind(opened.toSockaddr(arena, localAddress));
             return opened;
         } catch (NativeCallException e) {
             opened.close();
@@ -96,7 +96,7 @@ public final class IcmpSocket implements AutoCloseable {
                         v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
         try {
             socket.setReceiveTimeout(WAIT);
-            filterEchoReplies(socket, v6);
+            acceptOnlyEchoReplies(socket, v6);
             return new IcmpSocket(socket, v6, index);
         } catch (IOException e) {
             socket.close();
@@ -104,7 +104,7 @@ public final class IcmpSocket implements AutoCloseable {
         }
     }
 
-    private static void filterEchoReplies(NativeSocket socket, boolean v6) throws IOException {
+    private static void acceptOnlyEchoReplies(NativeSocket socket, boolean v6) throws IOException {
         int words = v6 ? 8 : 1;
         int type = v6 ? ECHO_REPLY_V6 : ECHO_REPLY;
         try (Arena arena = Arena.ofConfined()) {
@@ -120,11 +120,11 @@ public final class IcmpSocket implements AutoCloseable {
     /** Sends without blocking; fails if the buffer is full. */
     public void send(InetAddress to, byte[] message) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
-            socket.send(message, NativeSocket.DO_NOT_WAIT, address(arena, to));
+            socket.send(message, NativeSocket.DO_NOT_WAIT, toSockaddr(arena, to));
         }
     }
 
-    private MemorySegment address(Arena arena, InetAddress host) {
+    private MemorySegment toSockaddr(Arena arena, InetAddress host) {
         MemorySegment address = arena.allocate(v6 ? ADDRESS_V6_BYTES : ADDRESS_BYTES, 8);
         address.set(JAVA_SHORT, 0, v6 ? AF_INET6 : AF_INET);
         byte[] bytes = host.getAddress();

@@ -57,14 +57,19 @@ public record NeighbourPacket(
     /** Builds a solicitation for duplicate address detection, which has no source address. */
     public static NeighbourPacket probe(InetAddress address) {
         return new NeighbourPacket(
-                SOLICITATION, UNSPECIFIED, solicitedNode(address), address, 0, Optional.empty());
+                SOLICITATION,
+                UNSPECIFIED,
+                solicitedNodeGroup(address),
+                address,
+                0,
+                Optional.empty());
     }
 
     /** Builds an ordinary neighbour solicitation. */
-    public static NeighbourPacket request(
+    public static NeighbourPacket solicitation(
             MacAddress ownMac, InetAddress from, InetAddress address) {
         return new NeighbourPacket(
-                SOLICITATION, from, solicitedNode(address), address, 0, Optional.of(ownMac));
+                SOLICITATION, from, solicitedNodeGroup(address), address, 0, Optional.of(ownMac));
     }
 
     /** Builds an unsolicited advertisement to all nodes that overrides their cache entries. */
@@ -76,7 +81,7 @@ public record NeighbourPacket(
     }
 
     /** Returns the solicited-node multicast group, which every owner of the address joins. */
-    private static InetAddress solicitedNode(InetAddress address) {
+    private static InetAddress solicitedNodeGroup(InetAddress address) {
         byte[] group = new byte[IPV6_BYTES];
         System.arraycopy(SOLICITED_PREFIX, 0, group, 0, SOLICITED_PREFIX.length);
         int end = SOLICITED_PREFIX.length;
@@ -101,7 +106,7 @@ public record NeighbourPacket(
     }
 
     public byte[] encode() {
-        byte[] message = message();
+        byte[] message = encodeIcmpMessage();
         ByteBuffer packet = ByteBuffer.allocate(HEADER_BYTES + message.length);
         packet.putInt(VERSION << 28).putShort((short) message.length);
         packet.put((byte) ICMP).put((byte) HOP_LIMIT);
@@ -109,7 +114,7 @@ public record NeighbourPacket(
         return packet.put(message).array();
     }
 
-    private byte[] message() {
+    private byte[] encodeIcmpMessage() {
         ByteBuffer message =
                 ByteBuffer.allocate(FIXED_BYTES + mac.map(_ -> OPTION_BYTES).orElse(0));
         message.put((byte) type).put((byte) 0).putShort((short) 0);
@@ -144,7 +149,7 @@ public record NeighbourPacket(
         }
         byte[] message = new byte[length];
         header.get(HEADER_BYTES, message);
-        return decode(ip(packet, 8), ip(packet, 8 + IPV6_BYTES), message);
+        return decode(readIpv6Address(packet, 8), readIpv6Address(packet, 8 + IPV6_BYTES), message);
     }
 
     private static Optional<NeighbourPacket> decode(
@@ -160,12 +165,13 @@ public record NeighbourPacket(
                         type,
                         source,
                         destination,
-                        ip(message, TARGET_AT),
+                        readIpv6Address(message, TARGET_AT),
                         flags,
-                        mac(message, type == SOLICITATION ? SOURCE_MAC : TARGET_MAC)));
+                        findLinkLayerOption(
+                                message, type == SOLICITATION ? SOURCE_MAC : TARGET_MAC)));
     }
 
-    private static Optional<MacAddress> mac(byte[] message, int wanted) {
+    private static Optional<MacAddress> findLinkLayerOption(byte[] message, int wanted) {
         int at = FIXED_BYTES;
         while (at + OPTION_BYTES <= message.length) {
             int units = Byte.toUnsignedInt(message[at + 1]);
@@ -182,7 +188,7 @@ public record NeighbourPacket(
         return Optional.empty();
     }
 
-    private static InetAddress ip(byte[] bytes, int at) {
+    private static InetAddress readIpv6Address(byte[] bytes, int at) {
         byte[] address = new byte[IPV6_BYTES];
         System.arraycopy(bytes, at, address, 0, IPV6_BYTES);
         return AddressMessage.toInetAddress(address);

@@ -36,12 +36,13 @@ final class PacketFilter {
 
     static void attach(NativeSocket socket, int[][] code) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
-            socket.setOption(NativeSocket.SOL_SOCKET, SO_ATTACH_FILTER, program(arena, code));
+            socket.setOption(
+                    NativeSocket.SOL_SOCKET, SO_ATTACH_FILTER, allocateBpfProgram(arena, code));
         }
     }
 
     /** Builds a struct sock_fprog that lives as long as the arena. */
-    private static MemorySegment program(Arena arena, int[][] code) {
+    private static MemorySegment allocateBpfProgram(Arena arena, int[][] code) {
         MemorySegment instructions = arena.allocate((long) code.length * INSTRUCTION_BYTES, 8);
         for (int i = 0; i < code.length; i++) {
             long at = (long) i * INSTRUCTION_BYTES;

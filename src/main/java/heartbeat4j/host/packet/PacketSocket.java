@@ -53,11 +53,11 @@ public final class PacketSocket implements AutoCloseable {
     public static PacketSocket open(int interfaceIndex, int port) throws IOException {
         NativeSocket socket = openSocket();
         try {
-            configure(socket, interfaceIndex, port);
+            attachFilterAndBind(socket, interfaceIndex, port);
             return new PacketSocket(socket);
         } catch (NativeCallException e) {
             socket.close();
-            throw failure("listen on the interface", e);
+            throw failureWithRemedy("listen on the interface", e);
         }
     }
 
@@ -66,11 +66,11 @@ public final class PacketSocket implements AutoCloseable {
             // Protocol 0: nothing is received before the filter is in place.
             return NativeSocket.open(AF_PACKET, NativeSocket.DATAGRAM, 0);
         } catch (NativeCallException e) {
-            throw failure("open a packet socket", e);
+            throw failureWithRemedy("open a packet socket", e);
         }
     }
 
-    private static void configure(NativeSocket socket, int interfaceIndex, int port)
+    private static void attachFilterAndBind(NativeSocket socket, int interfaceIndex, int port)
             throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
             PacketFilter.attach(socket, UdpFilter.instructions(port));
@@ -85,7 +85,7 @@ public final class PacketSocket implements AutoCloseable {
         }
     }
 
-    private static IOException failure(String operation, NativeCallException cause) {
+    private static IOException failureWithRemedy(String operation, NativeCallException cause) {
         String fix =
                 cause.errno() == NativeCallException.EPERM
                         ? "; start it as root, or with the capability CAP_NET_RAW"

@@ -92,7 +92,7 @@ public final class HookRunner {
     }
 
     /** Queues a run of {@code rc.d/type}, with the type in lower case, if that script exists. */
-    public Answer notify(String type, Map<String, String> environment) {
+    public Answer queueHook(String type, Map<String, String> environment) {
         String name = type.toLowerCase(Locale.ROOT);
         // The type comes from the network and must not escape the directory.
         if (name.isEmpty() || name.startsWith(".") || name.contains("/") || name.contains("\0")) {

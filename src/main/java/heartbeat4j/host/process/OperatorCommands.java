@@ -68,7 +68,7 @@ public final class OperatorCommands implements AutoCloseable {
             if (closed) {
                 throw new InterruptedException("heartbeat is shutting down");
             }
-            runner.runAs(
+            runner.runAsUser(
                     job,
                     command.user(),
                     command.line(),
@@ -119,7 +119,7 @@ public final class OperatorCommands implements AutoCloseable {
      *
      * @return empty for a success without output
      */
-    public static String describe(ScriptResult result) {
+    public static String describeResult(ScriptResult result) {
         if (result.timedOut()) {
             return ScriptText.truncate(result.errorLine(), DESCRIPTION_MAX);
         }

@@ -28,19 +28,19 @@ final class OrphanScriptReaper {
     static List<ScriptRunner.ReapedOrphan> reap(
             Path directory, Duration grace, UnkillableCommands unkillable) {
         Map<RunRecord, List<Long>> running = new LinkedHashMap<>();
-        for (Path file : listRecords(directory)) {
+        for (Path file : listRunRecords(directory)) {
             RunRecord.read(file)
                     .filter(RunRecord::isScriptRunning)
-                    .ifPresent(run -> running.put(run, groupsOf(run)));
+                    .ifPresent(run -> running.put(run, processGroupsOf(run)));
         }
         List<Long> survivors =
-                terminate(running.values().stream().flatMap(List::stream).toList(), grace);
-        List<Path> obsolete = new ArrayList<>(listRecords(directory));
+                terminateGroups(running.values().stream().flatMap(List::stream).toList(), grace);
+        List<Path> obsolete = new ArrayList<>(listRunRecords(directory));
         List<ScriptRunner.ReapedOrphan> orphans = new ArrayList<>();
         running.forEach(
                 (run, groups) -> {
                     List<Long> alive = groups.stream().filter(survivors::contains).toList();
-                    if (run.isStart() && !alive.isEmpty()) {
+                    if (run.isStartAction() && !alive.isEmpty()) {
                         unkillable.recordSurvivors(RunRecord.withoutVerb(run.script()), alive);
                         obsolete.remove(run.file());
                     }
@@ -54,27 +54,28 @@ final class OrphanScriptReaper {
     }
 
     /** Returns the groups that survive. */
-    private static List<Long> terminate(List<Long> groups, Duration grace) {
+    private static List<Long> terminateGroups(List<Long> groups, Duration grace) {
         for (long group : groups) {
-            boolean unused = Libc.signalGroup(group, Libc.SIGTERM);
+            boolean unused = Libc.signalProcessGroup(group, Libc.SIGTERM);
         }
         try {
-            return ProcessGroup.kill(ProcessGroup.await(groups, grace));
+            return ProcessGroup.killAndListSurvivors(
+                    ProcessGroup.survivorsAfterWaiting(groups, grace));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return groups;
         }
     }
 
-    private static List<Long> groupsOf(RunRecord run) {
+    private static List<Long> processGroupsOf(RunRecord run) {
         List<Long> groups = new ArrayList<>(List.of(run.group()));
-        if (run.isStart()) {
+        if (run.isStartAction()) {
             groups.addAll(ProcessGroup.descendantGroups(run.group()));
         }
         return groups;
     }
 
-    private static List<Path> listRecords(Path directory) {
+    private static List<Path> listRunRecords(Path directory) {
         List<Path> files = new ArrayList<>();
         try (DirectoryStream<Path> found =
                 Files.newDirectoryStream(directory, "*" + RunRecord.SUFFIX)) {

@@ -87,7 +87,7 @@ final class OutputFile {
                 copied += count;
                 taken += count;
             }
-            readHead(channel);
+            captureHeadIfNeeded(channel);
             // Output written since the read is lost; this affects only megabytes of output.
             if (channel.size() >= FILE_BYTES_MAX) {
                 channel.truncate(0);
@@ -99,7 +99,7 @@ final class OutputFile {
         }
     }
 
-    private void readHead(FileChannel channel) throws IOException {
+    private void captureHeadIfNeeded(FileChannel channel) throws IOException {
         if (head.length == 0 && bytesWritten > TAIL_BYTES_MAX) {
             ByteBuffer buffer = ByteBuffer.allocate(HEAD_BYTES_MAX);
             head = Arrays.copyOf(buffer.array(), Math.max(0, channel.read(buffer, 0)));
@@ -108,13 +108,13 @@ final class OutputFile {
 
     private void recordOutput(byte[] newBytes) {
         bytesWritten += newBytes.length;
-        debugLog.ifPresent(log -> append(log, newBytes));
+        debugLog.ifPresent(log -> appendToDebugLog(log, newBytes));
         byte[] both = Arrays.copyOf(tail, tail.length + newBytes.length);
         System.arraycopy(newBytes, 0, both, tail.length, newBytes.length);
         tail = Arrays.copyOfRange(both, Math.max(0, both.length - TAIL_BYTES_MAX), both.length);
     }
 
-    private static void append(Path log, byte[] newBytes) {
+    private static void appendToDebugLog(Path log, byte[] newBytes) {
         try (FileChannel channel =
                 FileChannel.open(
                         log,
@@ -146,15 +146,15 @@ final class OutputFile {
         long beforeTail = Math.max(0, bytesWritten - tail.length);
         if (beforeTail > head.length) {
             // The lines that border on the gap are incomplete.
-            List<String> first = lines(head);
-            List<String> last = lines(tail);
+            List<String> first = nonBlankLines(head);
+            List<String> last = nonBlankLines(tail);
             return headAndTail(
                     first.size() > 1 ? first.subList(0, first.size() - 1) : first,
                     last.size() > 1 ? last.subList(1, last.size()) : last);
         }
         byte[] whole = Arrays.copyOf(head, (int) beforeTail + tail.length);
         System.arraycopy(tail, 0, whole, (int) beforeTail, tail.length);
-        List<String> all = lines(whole);
+        List<String> all = nonBlankLines(whole);
         return all.size() <= 2 * END_LINES_MAX ? all : headAndTail(all, all);
     }
 
@@ -166,7 +166,7 @@ final class OutputFile {
         return lines;
     }
 
-    private static List<String> lines(byte[] bytes) {
+    private static List<String> nonBlankLines(byte[] bytes) {
         return decodePlainText(bytes)
                 .lines()
                 .filter(line -> !line.isBlank())

@@ -73,17 +73,17 @@ final class OutputFileCleaner {
 
     /** Cleans up once; returns the files that are still open. */
     List<OutputFile> sweep(List<OutputFile> files) {
-        Set<Path> open = openFiles();
+        Set<Path> open = findFilesStillOpen();
         List<OutputFile> kept = new ArrayList<>();
         for (OutputFile output : files) {
-            if (cleanUp(output, open.contains(output.file()))) {
+            if (truncateOrDelete(output, open.contains(output.file()))) {
                 kept.add(output);
             }
         }
         return kept;
     }
 
-    private static boolean cleanUp(OutputFile output, boolean open) {
+    private static boolean truncateOrDelete(OutputFile output, boolean open) {
         try {
             if (open) {
                 output.copyAndTruncate();
@@ -98,7 +98,7 @@ final class OutputFileCleaner {
         }
     }
 
-    private Set<Path> openFiles() {
+    private Set<Path> findFilesStillOpen() {
         Set<Path> open = new HashSet<>();
         try (DirectoryStream<Path> processes =
                 Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {

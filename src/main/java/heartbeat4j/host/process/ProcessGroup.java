@@ -25,7 +25,7 @@ final class ProcessGroup {
 
     /** Zombies do not count, because a container without an init process never reaps them. */
     static boolean isAlive(long group) {
-        return Libc.signalGroup(group, Libc.SIGNAL_NONE) && hasLiveMember(group);
+        return Libc.signalProcessGroup(group, Libc.SIGNAL_NONE) && hasLiveMember(group);
     }
 
     /**
@@ -37,12 +37,12 @@ final class ProcessGroup {
     static boolean terminate(Process leader, Duration grace) throws InterruptedException {
         long group = leader.pid();
         // Until the leader has called setsid, its group does not exist.
-        boolean beforeSetsid = !Libc.signalGroup(group, Libc.SIGTERM) && leader.isAlive();
+        boolean beforeSetsid = !Libc.signalProcessGroup(group, Libc.SIGTERM) && leader.isAlive();
         if (beforeSetsid) {
             leader.destroyForcibly();
         }
         if (!awaitExit(leader, grace)) {
-            boolean unused = Libc.signalGroup(group, Libc.SIGKILL);
+            boolean unused = Libc.signalProcessGroup(group, Libc.SIGKILL);
         }
         return awaitExit(leader, AFTER_KILL_MAX);
     }
@@ -57,7 +57,7 @@ final class ProcessGroup {
         List<Long> others = descendantGroups(leader.pid());
         boolean gone = terminate(leader, grace);
         List<Long> survivors = new ArrayList<>(gone ? List.of() : List.of(leader.pid()));
-        survivors.addAll(kill(others));
+        survivors.addAll(killAndListSurvivors(others));
         return survivors;
     }
 
@@ -80,30 +80,31 @@ final class ProcessGroup {
     }
 
     /** Sends SIGKILL and waits; returns the groups that survive. */
-    static List<Long> kill(List<Long> groups) throws InterruptedException {
+    static List<Long> killAndListSurvivors(List<Long> groups) throws InterruptedException {
         for (long group : groups) {
-            boolean unused = Libc.signalGroup(group, Libc.SIGKILL);
+            boolean unused = Libc.signalProcessGroup(group, Libc.SIGKILL);
         }
-        return await(groups, AFTER_KILL_MAX);
+        return survivorsAfterWaiting(groups, AFTER_KILL_MAX);
     }
 
     /** Returns the groups that are still alive after the timeout. */
-    static List<Long> await(List<Long> groups, Duration timeout) throws InterruptedException {
+    static List<Long> survivorsAfterWaiting(List<Long> groups, Duration timeout)
+            throws InterruptedException {
         List<Long> alive = new ArrayList<>(groups);
         BooleanSupplier allGone =
                 () -> {
                     alive.removeIf(group -> !isAlive(group));
                     return alive.isEmpty();
                 };
-        return poll(allGone, timeout) ? List.of() : alive;
+        return pollUntil(allGone, timeout) ? List.of() : alive;
     }
 
     private static boolean awaitExit(Process leader, Duration timeout) throws InterruptedException {
-        return poll(() -> !leader.isAlive() && !isAlive(leader.pid()), timeout);
+        return pollUntil(() -> !leader.isAlive() && !isAlive(leader.pid()), timeout);
     }
 
     /** Returns false on timeout. */
-    private static boolean poll(BooleanSupplier done, Duration timeout)
+    private static boolean pollUntil(BooleanSupplier done, Duration timeout)
             throws InterruptedException {
         long start = System.nanoTime();
         while (!done.getAsBoolean()) {

@@ -32,8 +32,8 @@ public final class ProgramCount {
     }
 
     /** Counts the live processes; the result may be too low once it reaches {@code enough}. */
-    public int count(int enough) throws IOException {
-        cachedPids = cachedPids.stream().filter(this::matches).toList();
+    public int countLiveProcesses(int enough) throws IOException {
+        cachedPids = cachedPids.stream().filter(this::isLiveInstance).toList();
         if (cachedPids.size() < enough) {
             cachedPids = scanProcesses();
         }
@@ -45,7 +45,7 @@ public final class ProgramCount {
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
             for (Path process : processes) {
                 long id = Long.parseLong(process.getFileName().toString());
-                if (matches(id)) {
+                if (isLiveInstance(id)) {
                     matching.add(id);
                 }
             }
@@ -55,7 +55,7 @@ public final class ProgramCount {
         return List.copyOf(matching);
     }
 
-    private boolean matches(long process) {
+    private boolean isLiveInstance(long process) {
         return ProcessStat.of(process)
                 .filter(stat -> !stat.dead())
                 .filter(stat -> stat.name().equals(shortName) && matchesFullName(process))

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 
 /**
  * Keeps the program of a respawn or failfast directive running, as its user and in its own process
- * group, until {@link #end} is called.
+ * group, until {@link #stopAndAwaitExit} is called.
  *
  * <pre>
  * running --exit--> pause --> running ...        --code 100--> done
@@ -123,7 +123,7 @@ final class RespawnedProgram {
         CompletableFuture<Process> started = new CompletableFuture<>();
         process = started;
         startedAt = System.nanoTime();
-        Thread.ofPlatform().daemon().start(() -> execute(started));
+        Thread.ofPlatform().daemon().start(() -> runUntilExit(started));
         try {
             long pid = started.get(START_MAX.toSeconds(), TimeUnit.SECONDS).pid();
             state.set(new RespawnedPrograms.State.Running(pid, restarts));
@@ -136,7 +136,7 @@ final class RespawnedProgram {
         }
     }
 
-    private void execute(CompletableFuture<Process> started) {
+    private void runUntilExit(CompletableFuture<Process> started) {
         String prologue = DOPD.matcher(line.command()).find() ? PROLOGUE + DOPD_PROLOGUE : PROLOGUE;
         String runDirectory = record.getParent().getParent().toString();
         try {
@@ -158,7 +158,7 @@ final class RespawnedProgram {
     /** Returns true when the program is to be started again now. */
     private boolean handleEvent(SupervisorEvent event) throws InterruptedException {
         return switch (event) {
-            case SupervisorEvent.StopRequested _ -> terminate();
+            case SupervisorEvent.StopRequested _ -> terminateProcessGroup();
             case SupervisorEvent.Exited(int code) -> onExit(code, describeExit(code));
             case SupervisorEvent.NotStarted(String reason) ->
                     onExit(1, "could not be started: " + reason);
@@ -174,7 +174,7 @@ final class RespawnedProgram {
                 "Program \"%s\" (%s) %s".formatted(line.command(), line.user(), exitDescription);
         if (stopRequested.get() || context.isShuttingDown()) {
             context.log(Notice.Level.INFO, description);
-            return finish("it " + exitDescription + " while being stopped");
+            return markFinished("it " + exitDescription + " while being stopped");
         }
         Duration uptime = Duration.ofNanos(System.nanoTime() - startedAt);
         return switch (rule.onExit(code, uptime)) {
@@ -187,7 +187,7 @@ final class RespawnedProgram {
                 context.log(
                         Notice.Level.INFO,
                         description + ": not restarting it, as requested by that code");
-                yield finish("it requested no restart (exit code 100)");
+                yield markFinished("it requested no restart (exit code 100)");
             }
             case RespawnRule.Verdict.GiveUp(String reason) -> {
                 context.log(Notice.Level.ERROR, description + "; not restarting it, " + reason);
@@ -207,7 +207,7 @@ final class RespawnedProgram {
         };
     }
 
-    private boolean finish(String reason) {
+    private boolean markFinished(String reason) {
         state.set(new RespawnedPrograms.State.Over(reason));
         return false;
     }
@@ -220,10 +220,10 @@ final class RespawnedProgram {
         }
         state.set(new RespawnedPrograms.State.Waiting(reason));
         SupervisorEvent event = events.poll(pause.toNanos(), TimeUnit.NANOSECONDS);
-        return event == null || finish("heartbeat stopped it");
+        return event == null || markFinished("heartbeat stopped it");
     }
 
-    private boolean terminate() throws InterruptedException {
+    private boolean terminateProcessGroup() throws InterruptedException {
         context.log(Notice.Level.INFO, "killing %s process group".formatted(line.command()));
         try {
             Process leader = process.get(START_MAX.toSeconds(), TimeUnit.SECONDS);
@@ -235,13 +235,13 @@ final class RespawnedProgram {
             }
         } catch (ExecutionException | TimeoutException e) {
             // It never ran.
-            return finish("it could not be started");
+            return markFinished("it could not be started");
         }
-        return finish("heartbeat stopped it");
+        return markFinished("heartbeat stopped it");
     }
 
     /** Stops the program if it is running, and waits until it has exited. */
-    void end() throws InterruptedException {
+    void stopAndAwaitExit() throws InterruptedException {
         if (isSupervised() && stopRequested.compareAndSet(false, true)) {
             events.add(new SupervisorEvent.StopRequested());
         }

@@ -102,10 +102,10 @@ public final class RespawnedPrograms implements AutoCloseable {
             Duration stopGrace,
             BiConsumer<Notice.Level, String> log,
             Consumer<String> rebooter) {
-        this.directory = ScriptRunner.realDirectory(directory.toAbsolutePath());
+        this.directory = ScriptRunner.createAndResolveDirectory(directory.toAbsolutePath());
         this.context =
                 new Context(
-                        ScriptRunner.setsid(),
+                        ScriptRunner.setsidPath(),
                         workingDirectory,
                         stopGrace,
                         new AtomicBoolean(),
@@ -138,7 +138,7 @@ public final class RespawnedPrograms implements AutoCloseable {
             }
         }
         try {
-            stopAll(surplus);
+            stopInReverseOrder(surplus);
             for (Line line : missing) {
                 if (!context.isShuttingDown()) {
                     start(line, environment);
@@ -157,9 +157,9 @@ public final class RespawnedPrograms implements AutoCloseable {
     }
 
     /** Stops the programs in reverse order. */
-    private void stopAll(List<RespawnedProgram> toStop) throws InterruptedException {
+    private void stopInReverseOrder(List<RespawnedProgram> toStop) throws InterruptedException {
         for (RespawnedProgram program : toStop.reversed()) {
-            program.end();
+            program.stopAndAwaitExit();
             programs.remove(program);
         }
     }
@@ -169,7 +169,7 @@ public final class RespawnedPrograms implements AutoCloseable {
         context.stopping().set(true);
     }
 
-    public List<View> view() {
+    public List<View> programStates() {
         return programs.stream().map(p -> new View(p.line(), p.state())).toList();
     }
 
@@ -184,7 +184,9 @@ public final class RespawnedPrograms implements AutoCloseable {
         executor.shutdown();
         try {
             if (!executor.awaitTermination(CLOSE_MAX.toSeconds(), TimeUnit.SECONDS)) {
-                context.log(Notice.Level.ERROR, "Timed out stopping respawn programs: " + view());
+                context.log(
+                        Notice.Level.ERROR,
+                        "Timed out stopping respawn programs: " + programStates());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

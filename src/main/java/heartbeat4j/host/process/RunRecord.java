@@ -47,7 +47,7 @@ public record RunRecord(Path file, String bootId, long group, long startTicks, S
         return script.substring(0, Math.min(script.length(), SCRIPT_MAX));
     }
 
-    boolean isStart() {
+    boolean isStartAction() {
         return script.endsWith(" " + Verb.START.word());
     }
 
@@ -120,9 +120,9 @@ public record RunRecord(Path file, String bootId, long group, long startTicks, S
             if (fields.length <= START) {
                 return Optional.empty();
             }
-            OptionalLong process = number(line.substring(0, name));
-            OptionalLong group = number(fields[GROUP]);
-            OptionalLong start = number(fields[START]);
+            OptionalLong process = parseNumber(line.substring(0, name));
+            OptionalLong group = parseNumber(fields[GROUP]);
+            OptionalLong start = parseNumber(fields[START]);
             if (process.isEmpty() || group.isEmpty() || start.isEmpty()) {
                 return Optional.empty();
             }
@@ -136,7 +136,7 @@ public record RunRecord(Path file, String bootId, long group, long startTicks, S
                             start.getAsLong()));
         }
 
-        private static OptionalLong number(String text) {
+        private static OptionalLong parseNumber(String text) {
             return text.matches("\\d{1,18}")
                     ? OptionalLong.of(Long.parseLong(text))
                     : OptionalLong.empty();

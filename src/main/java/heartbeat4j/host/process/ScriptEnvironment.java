@@ -53,7 +53,7 @@ public record ScriptEnvironment(
     }
 
     /** Adds the timeout of one call, which OCF agents read as under Pacemaker. */
-    public Map<String, String> forResource(Duration timeout) {
+    public Map<String, String> forResourceWithTimeout(Duration timeout) {
         Map<String, String> all = forResources();
         all.put("OCF_RESKEY_CRM_meta_timeout", Long.toString(timeout.toMillis()));
         return all;
@@ -67,7 +67,7 @@ public record ScriptEnvironment(
      * @param extraVariables variables such as HA_OSTATUS and HA_NICEFAILBACK, by their full names;
      *     they override all others
      */
-    public Map<String, String> forMessage(
+    public Map<String, String> forMessageHook(
             Map<String, String> fields, Map<String, String> extraVariables) {
         Map<String, String> all = withHaPrefix(parameters);
         all.putAll(withHaPrefix(fields));
@@ -87,7 +87,7 @@ public record ScriptEnvironment(
      *
      * @param env the names and values of {@code env} directives
      */
-    public Map<String, String> forCommands(Map<String, String> env) {
+    public Map<String, String> forOperatorCommands(Map<String, String> env) {
         Map<String, String> all = withHaPrefix(env);
         Map<String, String> fixed = fixedVariables();
         for (String name : List.of("HA_CURHOST", "HA_DIR", "HA_FUNCS", "PATH", "LC_ALL")) {

@@ -108,15 +108,15 @@ final class ScriptRun {
         this.errors = errors;
     }
 
-    void kill() {
+    void requestKill() {
         if (killRequested.compareAndSet(false, true)) {
             events.add(new ScriptRunEvent.KillRequested());
         }
     }
 
-    void abort() {
+    void requestAbort() {
         aborted.set(true);
-        kill();
+        requestKill();
     }
 
     /** Lets a queued run be cancelled before it starts. */
@@ -124,12 +124,12 @@ final class ScriptRun {
         return killRequested.get();
     }
 
-    boolean isStop() {
+    boolean isStopAction() {
         return hasVerb(Verb.STOP);
     }
 
     /** Identifies the command or, for a resource script, the resource regardless of the action. */
-    private String subject() {
+    private String commandWithoutVerb() {
         List<String> arguments = job.arguments();
         return job.user().isPresent() || arguments.isEmpty()
                 ? job.command()
@@ -142,7 +142,7 @@ final class ScriptRun {
                 && job.user().isEmpty();
     }
 
-    static ScriptResult neverStarted(String reason) {
+    static ScriptResult notStartedResult(String reason) {
         return new ScriptResult(ScriptResult.NOT_EXECUTED, false, "", reason);
     }
 
@@ -151,34 +151,37 @@ final class ScriptRun {
      *
      * @param stillRunning called periodically while the script is still running
      */
-    ScriptResult perform(Runnable stillRunning) throws InterruptedException {
-        Optional<String> refusal = settings.unkillable().refusal(subject());
+    ScriptResult runToCompletion(Runnable stillRunning) throws InterruptedException {
+        Optional<String> refusal = settings.unkillable().runRefusalReason(commandWithoutVerb());
         if (refusal.isPresent()) {
-            return neverStarted(refusal.get());
+            return notStartedResult(refusal.get());
         }
         try {
             output.create();
             errors.create();
         } catch (IOException e) {
-            return neverStarted(
+            return notStartedResult(
                     "not run, cannot capture its output: "
                             + DurableFile.describeFailure(output.file(), e));
         }
-        Thread.ofPlatform().daemon().name("script " + job.id().number()).start(this::execute);
+        Thread.ofPlatform()
+                .daemon()
+                .name("script " + job.id().number())
+                .start(this::launchAndReportExit);
         try {
-            return await(stillRunning);
+            return awaitResult(stillRunning);
         } finally {
             RunRecord.delete(record);
         }
     }
 
-    private void execute() {
+    private void launchAndReportExit() {
         try {
             int code =
                     ProcessLauncher.runShell(
                             settings.setsid(),
-                            job.user().map(ScriptRun::prologue).orElse(PROLOGUE),
-                            arguments(),
+                            job.user().map(ScriptRun::shellPrologueForUser).orElse(PROLOGUE),
+                            shellArguments(),
                             settings.workingDirectory(),
                             job.environment().get(),
                             process);
@@ -190,13 +193,13 @@ final class ScriptRun {
         }
     }
 
-    private static String prologue(String user) {
+    private static String shellPrologueForUser(String user) {
         return PROLOGUE_OF_USER
                 + (UserCommand.isDaemonUser(user) ? "" : HAND_OVER_OUTPUT)
                 + UserCommand.shellCode(user);
     }
 
-    private List<String> arguments() {
+    private List<String> shellArguments() {
         List<String> arguments = new ArrayList<>();
         arguments.add(record.toString());
         arguments.add(output.file().toString());
@@ -207,7 +210,7 @@ final class ScriptRun {
         return arguments;
     }
 
-    private ScriptResult await(Runnable stillRunning) throws InterruptedException {
+    private ScriptResult awaitResult(Runnable stillRunning) throws InterruptedException {
         long start = System.nanoTime();
         while (true) {
             long left = job.timeout().toNanos() - (System.nanoTime() - start);
@@ -224,17 +227,18 @@ final class ScriptRun {
             }
             return switch (event) {
                 case null ->
-                        killAndReport(
+                        killAndBuildResult(
                                 true,
-                                "killed: timed out after " + wholeSecondsOrMillis(job.timeout()));
-                case ScriptRunEvent.KillRequested _ -> killAndReport(false, "killed on request");
+                                "killed: timed out after " + formatSecondsOrMillis(job.timeout()));
+                case ScriptRunEvent.KillRequested _ ->
+                        killAndBuildResult(false, "killed on request");
                 case ScriptRunEvent.Exited exited -> exitResult(exited.code());
-                case ScriptRunEvent.NotStarted notStarted -> neverStarted(notStarted.reason());
+                case ScriptRunEvent.NotStarted notStarted -> notStartedResult(notStarted.reason());
             };
         }
     }
 
-    private static String wholeSecondsOrMillis(Duration duration) {
+    private static String formatSecondsOrMillis(Duration duration) {
         return duration.toMillis() % 1000 == 0
                 ? duration.toSeconds() + " s"
                 : duration.toMillis() + " ms";
@@ -260,9 +264,9 @@ final class ScriptRun {
         return lines.isEmpty() && !hasVerb(Verb.STATUS) ? output.excerpt() : lines;
     }
 
-    private ScriptResult killAndReport(boolean timedOut, String reason)
+    private ScriptResult killAndBuildResult(boolean timedOut, String reason)
             throws InterruptedException {
-        boolean dead = killGroup();
+        boolean dead = killProcessGroup();
         output.copyNewOutput();
         errors.copyNewOutput();
         String last = errors.lastLine();
@@ -279,8 +283,8 @@ final class ScriptRun {
                 timedOut ? errorOutput() : List.of());
     }
 
-    private boolean killGroup() throws InterruptedException {
-        Optional<Process> leader = leader();
+    private boolean killProcessGroup() throws InterruptedException {
+        Optional<Process> leader = awaitGroupLeader();
         if (leader.isEmpty()) {
             return true;
         }
@@ -291,11 +295,11 @@ final class ScriptRun {
         // A start that survives KILL, such as a mount in disk wait, may still take effect. Until
         // it is gone, no stop or status may report the resource as stopped.
         List<Long> survivors = ProcessGroup.terminateWithDescendants(leader.get(), grace);
-        settings.unkillable().recordSurvivors(subject(), survivors);
+        settings.unkillable().recordSurvivors(commandWithoutVerb(), survivors);
         return survivors.isEmpty();
     }
 
-    private Optional<Process> leader() throws InterruptedException {
+    private Optional<Process> awaitGroupLeader() throws InterruptedException {
         try {
             return Optional.of(process.get(START_MAX.toNanos(), TimeUnit.NANOSECONDS));
         } catch (ExecutionException | TimeoutException e) {

@@ -78,10 +78,10 @@ public final class ScriptRunner {
             int runsMax,
             int jobsMax,
             Duration killGrace) {
-        this.outputDirectory = realDirectory(outputDirectory.toAbsolutePath());
+        this.outputDirectory = createAndResolveDirectory(outputDirectory.toAbsolutePath());
         this.settings =
                 new ScriptRun.Settings(
-                        setsid(), workingDirectory, killGrace, new UnkillableCommands());
+                        setsidPath(), workingDirectory, killGrace, new UnkillableCommands());
         this.jobsMax = jobsMax;
         this.throttle = new ScriptThrottle(runsMax);
         this.stopThrottle = new ScriptThrottle(runsMax);
@@ -92,7 +92,7 @@ public final class ScriptRunner {
     }
 
     /** Returns the path of setsid(1), which runs a program in a new session. */
-    static Path setsid() {
+    static Path setsidPath() {
         return SETSID.stream().filter(Files::isExecutable).findFirst().orElse(SETSID.get(0));
     }
 
@@ -114,7 +114,7 @@ public final class ScriptRunner {
             Consumer<ScriptResult> whenDone) {
         boolean outputIsResult =
                 !arguments.isEmpty() && arguments.getLast().equals(Verb.STATUS.word());
-        start(
+        startJobThread(
                 new ScriptRun.Job(
                         id,
                         Optional.empty(),
@@ -146,7 +146,7 @@ public final class ScriptRunner {
      * @param extraArguments additional arguments, passed unchanged
      * @param environment as {@link #run}
      */
-    void runAs(
+    void runAsUser(
             JobId id,
             String user,
             String command,
@@ -155,7 +155,7 @@ public final class ScriptRunner {
             Duration timeout,
             Consumer<ScriptResult> whenDone) {
         Map<String, String> fixed = Map.copyOf(environment);
-        start(
+        startJobThread(
                 new ScriptRun.Job(
                         id,
                         Optional.of(user),
@@ -172,7 +172,8 @@ public final class ScriptRunner {
      *
      * @param outputIsResult whether standard output is a result, which is not logged
      */
-    private void start(ScriptRun.Job job, boolean outputIsResult, Consumer<ScriptResult> whenDone) {
+    private void startJobThread(
+            ScriptRun.Job job, boolean outputIsResult, Consumer<ScriptResult> whenDone) {
         check(job.timeout().isPositive(), "script time limit %s", job.timeout());
         JobId id = job.id();
         Optional<Path> log =
@@ -197,40 +198,46 @@ public final class ScriptRunner {
         Thread.ofPlatform()
                 .daemon()
                 .name("job " + id.number())
-                .start(() -> finish(id, execute(run, job.command(), output, errors), whenDone));
+                .start(
+                        () ->
+                                completeJob(
+                                        id,
+                                        runThrottled(run, job.command(), output, errors),
+                                        whenDone));
     }
 
-    private ScriptResult execute(
+    private ScriptResult runThrottled(
             ScriptRun run, String script, OutputFile output, OutputFile errors) {
-        if (runs.size() > jobsMax && !run.isStop()) {
-            return ScriptRun.neverStarted(
+        if (runs.size() > jobsMax && !run.isStopAction()) {
+            return ScriptRun.notStartedResult(
                     "not run: " + jobsMax + " scripts are already running or queued");
         }
         try {
             Optional<ScriptThrottle.Permit> permit =
-                    (run.isStop() ? stopThrottle : throttle).await(run::isKillRequested);
+                    (run.isStopAction() ? stopThrottle : throttle)
+                            .acquirePermit(run::isKillRequested);
             if (permit.isEmpty()) {
-                return ScriptRun.neverStarted("killed on request before it was started");
+                return ScriptRun.notStartedResult("killed on request before it was started");
             }
             try (ScriptThrottle.Permit running = permit.get()) {
                 createDirectory(outputDirectory);
-                return run.perform(running::endStartPhase);
+                return run.runToCompletion(running::endStartPhase);
             } finally {
                 cleaner.add(output);
                 cleaner.add(errors);
             }
         } catch (IOException e) {
-            return ScriptRun.neverStarted(
+            return ScriptRun.notStartedResult(
                     script + " not run: " + DurableFile.describeFailure(outputDirectory, e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return ScriptRun.neverStarted("interrupted");
+            return ScriptRun.notStartedResult("interrupted");
         }
     }
 
     // Returns the real path, by which /proc names open files (/var/run is a link). If the directory
     // cannot be created, each run reports that.
-    static Path realDirectory(Path directory) {
+    static Path createAndResolveDirectory(Path directory) {
         try {
             createDirectory(directory);
             return directory.toRealPath();
@@ -247,7 +254,7 @@ public final class ScriptRunner {
         }
     }
 
-    private void finish(JobId id, ScriptResult result, Consumer<ScriptResult> whenDone) {
+    private void completeJob(JobId id, ScriptResult result, Consumer<ScriptResult> whenDone) {
         runs.remove(id);
         whenDone.accept(result);
     }
@@ -256,7 +263,7 @@ public final class ScriptRunner {
     public void kill(JobId id) {
         ScriptRun run = runs.get(id);
         if (run != null) {
-            run.kill();
+            run.requestKill();
         }
     }
 
@@ -264,13 +271,13 @@ public final class ScriptRunner {
     public void abort(JobId id) {
         ScriptRun run = runs.get(id);
         if (run != null) {
-            run.abort();
+            run.requestAbort();
         }
     }
 
     /** Kills every job; the results are delivered as usual. */
     public void killAll() {
-        runs.values().forEach(ScriptRun::kill);
+        runs.values().forEach(ScriptRun::requestKill);
     }
 
     /** Returns the scripts that a previous daemon left running. */

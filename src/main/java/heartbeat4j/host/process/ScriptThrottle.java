@@ -52,13 +52,13 @@ final class ScriptThrottle {
      *
      * @param cancelled polled for cancellation while waiting
      */
-    Optional<Permit> await(BooleanSupplier cancelled) throws InterruptedException {
-        if (!acquire(running, cancelled)) {
+    Optional<Permit> acquirePermit(BooleanSupplier cancelled) throws InterruptedException {
+        if (!acquireUnlessCancelled(running, cancelled)) {
             return Optional.empty();
         }
         boolean acquired = false;
         try {
-            acquired = acquire(starting, cancelled);
+            acquired = acquireUnlessCancelled(starting, cancelled);
         } finally {
             if (!acquired) {
                 running.release();
@@ -67,7 +67,7 @@ final class ScriptThrottle {
         return acquired ? Optional.of(new Permit()) : Optional.empty();
     }
 
-    private static boolean acquire(Semaphore permits, BooleanSupplier cancelled)
+    private static boolean acquireUnlessCancelled(Semaphore permits, BooleanSupplier cancelled)
             throws InterruptedException {
         while (!permits.tryAcquire(100, TimeUnit.MILLISECONDS)) {
             if (cancelled.getAsBoolean()) {

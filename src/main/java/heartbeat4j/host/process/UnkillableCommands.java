@@ -19,7 +19,7 @@ final class UnkillableCommands {
     }
 
     /** Returns the reason not to run the command while its previous run still exists. */
-    Optional<String> refusal(String command) {
+    Optional<String> runRefusalReason(String command) {
         for (long group : groups.getOrDefault(command, List.of())) {
             if (ProcessGroup.isAlive(group)) {
                 return Optional.of(

@@ -50,10 +50,10 @@ public final class AdminStateFile {
         this.writer = writer;
         List<String> basic = file.read("check ha status");
         List<String> detailed = details.read("check ha status");
-        this.saved = parse(withoutDetails(detailed).equals(basic) ? detailed : basic);
+        this.saved = parse(withoutDetailLines(detailed).equals(basic) ? detailed : basic);
     }
 
-    private static List<String> withoutDetails(List<String> lines) {
+    private static List<String> withoutDetailLines(List<String> lines) {
         return lines.stream()
                 .filter(it -> Stream.of("history ", "known ", FOLLOWS).noneMatch(it::startsWith))
                 .toList();
@@ -72,7 +72,9 @@ public final class AdminStateFile {
             Optional<AdminSetting> setting = AdminSetting.parse(line);
             if (setting.isPresent()) {
                 Optional<List<String>> follows =
-                        i + 1 < lines.size() ? parseFollows(lines.get(i + 1)) : Optional.empty();
+                        i + 1 < lines.size()
+                                ? parseFollowsLine(lines.get(i + 1))
+                                : Optional.empty();
                 settings.add(setting.get().withResources(follows.orElse(List.of())));
             } else if (line.startsWith("history ") && SettingHistory.parse(value).isPresent()) {
                 history = SettingHistory.parse(value).orElseThrow();
@@ -82,7 +84,7 @@ public final class AdminStateFile {
                 at = Long.parseLong(value);
             } else if (line.matches("unprobed [A-Za-z0-9_-]{1,20}")) {
                 unprobed.add(value);
-            } else if (parseFollows(line).isEmpty()) {
+            } else if (parseFollowsLine(line).isEmpty()) {
                 damaged = true;
                 file.reportDamaged(i, "check the settings in ha status");
             }
@@ -94,19 +96,19 @@ public final class AdminStateFile {
                 at);
     }
 
-    private static Optional<List<String>> parseFollows(String line) {
+    private static Optional<List<String>> parseFollowsLine(String line) {
         return line.startsWith(FOLLOWS)
                 ? AdminSetting.parseResources(line.substring(FOLLOWS.length()))
                 : Optional.empty();
     }
 
     /** The last stored state as of that time, even if it has not reached the disk yet. */
-    public AdminState get(long unixSeconds) {
+    public AdminState stateAt(long unixSeconds) {
         Saved last = saved;
-        return last.state().after(unixSeconds - last.at());
+        return last.state().afterElapsedSeconds(unixSeconds - last.at());
     }
 
-    public void store(AdminState state, long unixSeconds) {
+    public void storeAsync(AdminState state, long unixSeconds) {
         saved = new Saved(state, unixSeconds);
         writer.execute(this::write);
     }
@@ -125,7 +127,8 @@ public final class AdminStateFile {
                 text.append(FOLLOWS).append(setting.formatResources()).append('\n');
             }
         }
-        String basic = String.join("\n", withoutDetails(text.toString().lines().toList())) + "\n";
+        String basic =
+                String.join("\n", withoutDetailLines(text.toString().lines().toList())) + "\n";
         try {
             details.replace(text.toString());
             file.replace(basic);

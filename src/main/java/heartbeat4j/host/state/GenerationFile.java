@@ -45,12 +45,12 @@ public final class GenerationFile {
      *
      * @param unixSeconds the wall clock, which is the initial value if none is stored
      */
-    public Next next(long unixSeconds) {
-        return next(unixSeconds, Generation.UNKNOWN);
+    public Next allocateNext(long unixSeconds) {
+        return allocateNext(unixSeconds, Generation.UNKNOWN);
     }
 
     /** Allocates the next generation, above one that peers have seen. */
-    public Next next(long unixSeconds, Generation floor) {
+    public Next allocateNext(long unixSeconds, Generation floor) {
         long minimum = Math.max(floor.number() + 1, minimumAfterLostWrite());
         if (Files.notExists(file)) {
             return store(Math.max(unixSeconds + 1, minimum), Optional.empty());

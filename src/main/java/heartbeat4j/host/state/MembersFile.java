@@ -98,20 +98,20 @@ public final class MembersFile {
     }
 
     private static <E extends Enum<E>> Optional<E> parseEnum(E[] constants, String word) {
-        return Stream.of(constants).filter(it -> word(it).equals(word)).findFirst();
+        return Stream.of(constants).filter(it -> lowerCaseName(it).equals(word)).findFirst();
     }
 
-    private static String word(Enum<?> constant) {
+    private static String lowerCaseName(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
     /** The last stored state, even if it has not reached the disk yet. */
-    public MemberState get() {
+    public MemberState lastStoredState() {
         return state;
     }
 
     /** Writes in the background, so that a slow disk delays no heartbeat. */
-    public void storeLater(MemberState changed) {
+    public void storeAsync(MemberState changed) {
         state = changed;
         writer.execute(this::write);
     }
@@ -134,7 +134,7 @@ public final class MembersFile {
         MemberState last = state;
         StringBuilder text = new StringBuilder();
         last.lists().forEach(list -> text.append("list " + list.encode() + "\n"));
-        last.protections().forEach(it -> text.append("protection " + word(it) + "\n"));
+        last.protections().forEach(it -> text.append("protection " + lowerCaseName(it) + "\n"));
         last.peers()
                 .forEach(
                         (node, peer) ->
@@ -142,7 +142,7 @@ public final class MembersFile {
                                         "peer %s %s %s %s\n"
                                                 .formatted(
                                                         node,
-                                                        word(peer.activity()),
+                                                        lowerCaseName(peer.activity()),
                                                         peer.generation(),
                                                         peer.guarded() ? "1" : "0")));
         last.omittingPeers().forEach(node -> text.append("omitted_by " + node + "\n"));

@@ -50,11 +50,11 @@ public final class PeerGenerationsFile {
     }
 
     /** The last stored value, even if it has not reached the disk yet. */
-    public SortedMap<NodeName, Generation> get() {
+    public SortedMap<NodeName, Generation> lastStored() {
         return new TreeMap<>(generations);
     }
 
-    public void store(SortedMap<NodeName, Generation> changed) {
+    public void storeAsync(SortedMap<NodeName, Generation> changed) {
         generations = new TreeMap<>(changed);
         writer.execute(this::write);
     }

@@ -77,7 +77,8 @@ public final class PidFile implements AutoCloseable {
      */
     public static OptionalLong runningPid(Path file, String mainClass) {
         try {
-            return livePid(Files.readString(file, StandardCharsets.ISO_8859_1), mainClass);
+            return parseLiveDaemonPid(
+                    Files.readString(file, StandardCharsets.ISO_8859_1), mainClass);
         } catch (IOException e) {
             return OptionalLong.empty();
         }
@@ -92,9 +93,9 @@ public final class PidFile implements AutoCloseable {
                         StandardOpenOption.WRITE);
         boolean claimed = false;
         try {
-            Optional<FileLock> lock = lock(channel);
+            Optional<FileLock> lock = tryLock(channel);
             String text = readContent(channel);
-            OptionalLong other = livePid(text, mainClass);
+            OptionalLong other = parseLiveDaemonPid(text, mainClass);
             if (other.isPresent()) {
                 return new Claim.AlreadyRunning(other.getAsLong());
             }
@@ -123,7 +124,7 @@ public final class PidFile implements AutoCloseable {
         return new String(bytes.array(), 0, bytes.position(), StandardCharsets.ISO_8859_1);
     }
 
-    private static Optional<FileLock> lock(FileChannel channel) throws IOException {
+    private static Optional<FileLock> tryLock(FileChannel channel) throws IOException {
         try {
             return Optional.ofNullable(channel.tryLock());
         } catch (OverlappingFileLockException e) {
@@ -133,7 +134,7 @@ public final class PidFile implements AutoCloseable {
     }
 
     // The pid alone proves nothing, because it may have been reused after a reboot.
-    private static OptionalLong livePid(String text, String mainClass) {
+    private static OptionalLong parseLiveDaemonPid(String text, String mainClass) {
         String number = text.strip();
         if (!number.matches("\\d{1,10}")) {
             return OptionalLong.empty();
@@ -146,11 +147,11 @@ public final class PidFile implements AutoCloseable {
 
     /** Returns whether the process is a heartbeat daemon; false for a zombie. */
     public static boolean isDaemon(long pid, String mainClass) {
-        List<String> arguments = commandLine(pid);
+        List<String> arguments = readCommandLine(pid);
         return !arguments.isEmpty() && isDaemon(arguments, mainClass);
     }
 
-    private static List<String> commandLine(long pid) {
+    private static List<String> readCommandLine(long pid) {
         try {
             byte[] bytes = Files.readAllBytes(Path.of("/proc", Long.toString(pid), "cmdline"));
             return Arrays.asList(new String(bytes, StandardCharsets.ISO_8859_1).split("\0"));
@@ -161,7 +162,7 @@ public final class PidFile implements AutoCloseable {
 
     /** Returns whether the process is a Heartbeat 3 daemon rather than heartbeat4j. */
     public static boolean isHeartbeat3(long pid, String mainClass) {
-        return isDaemon(pid, mainClass) && !commandLine(pid).contains(mainClass);
+        return isDaemon(pid, mainClass) && !readCommandLine(pid).contains(mainClass);
     }
 
     // Heartbeat 3 appears as its path, and later as "heartbeat: master control process".

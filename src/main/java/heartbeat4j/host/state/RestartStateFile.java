@@ -90,7 +90,7 @@ public final class RestartStateFile {
      * @param precedes whether that generation directly precedes the caller's. An earlier release
      *     may have run in between, and would have left the file in place.
      */
-    public Optional<RestartState> take(Predicate<Generation> precedes) {
+    public Optional<RestartState> readAndDelete(Predicate<Generation> precedes) {
         List<String> lines;
         try {
             lines = Files.readAllLines(file);

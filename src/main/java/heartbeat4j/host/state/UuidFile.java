@@ -37,9 +37,9 @@ public final class UuidFile {
     }
 
     /** Reads the file; creates a new UUID if it is missing, too short or all zero. */
-    public Identity read() {
+    public Identity readOrCreate() {
         if (Files.notExists(file)) {
-            return create("created " + file);
+            return generateAndStore("created " + file);
         }
         try {
             byte[] bytes = Files.readAllBytes(file);
@@ -50,7 +50,7 @@ public final class UuidFile {
                     return new Identity.Known(uuid, Optional.empty());
                 }
             }
-            return create(file + " contained no valid uuid; generated a new one");
+            return generateAndStore(file + " contained no valid uuid; generated a new one");
         } catch (IOException e) {
             // Do not replace the file: its content may be valid.
             return new Identity.Failed(
@@ -58,7 +58,7 @@ public final class UuidFile {
         }
     }
 
-    private Identity create(String notice) {
+    private Identity generateAndStore(String notice) {
         UUID random = UUID.randomUUID();
         byte[] bytes =
                 ByteBuffer.allocate(NodeUuid.BYTES)

@@ -72,9 +72,9 @@ final class CheckReader {
     }
 
     private void read(Statement check, Kind kind) {
-        set("checktype", kind.checktype(), check);
+        putSetting("checktype", kind.checktype(), check);
         if (!kind.service().isEmpty()) {
-            set("service", kind.service(), check);
+            putSetting("service", kind.service(), check);
         }
         if (kind.keyword().equals("MISC_CHECK")) {
             readMiscCheck(check);
@@ -92,7 +92,7 @@ final class CheckReader {
 
     private void applyRetryDefaults(Statement check, Kind kind) {
         if (!server.settings.containsKey("failurecount")) {
-            set("failurecount", "" + (kind.retry() + 1), check);
+            putSetting("failurecount", "" + (kind.retry() + 1), check);
         }
         // DNS_CHECK waits for delay_loop before a retry, as the load balancer does.
         if (!server.settings.get("failurecount").value().equals("1")
@@ -101,13 +101,13 @@ final class CheckReader {
         }
     }
 
-    private void set(String directive, String value, Statement line) {
-        set(server.settings, directive, value, line);
+    private void putSetting(String directive, String value, Statement line) {
+        putSetting(server.settings, directive, value, line);
     }
 
-    private static void set(
+    private static void putSetting(
             Map<String, Setting> settings, String directive, String value, Statement line) {
-        settings.put(directive, new Setting(value, line.place(), line.title()));
+        settings.put(directive, new Setting(value, line.place(), line.textWithoutBlock()));
     }
 
     /** Reads a setting that is valid at service, server and checker level; false for any other. */
@@ -116,16 +116,18 @@ final class CheckReader {
         switch (line.keyword()) {
             case "virtualhost" ->
                     values.requireFirst(line, "a host name")
-                            .ifPresent(word -> set(settings, "virtualhost", word.text(), line));
+                            .ifPresent(
+                                    word -> putSetting(settings, "virtualhost", word.text(), line));
             case "delay_loop" -> readTime(line, settings, "checkinterval", values);
             case "connect_timeout", "misc_timeout" ->
                     readTime(line, settings, "checktimeout", values);
             case "retry", "nb_get_retry" ->
                     // keepalived's retry count excludes the first attempt.
                     values.parseNumber(line, 0, 1_000_000)
-                            .ifPresent(n -> set(settings, "failurecount", "" + (n + 1), line));
+                            .ifPresent(
+                                    n -> putSetting(settings, "failurecount", "" + (n + 1), line));
             case "inhibit_on_failure" ->
-                    set(settings, "quiescent", values.parseFlag(line) ? "yes" : "no", line);
+                    putSetting(settings, "quiescent", values.parseFlag(line) ? "yes" : "no", line);
             default -> {
                 return false;
             }
@@ -141,7 +143,7 @@ final class CheckReader {
             StatementValues values) {
         values.parseSecondsAsMillis(line, SECONDS_MAX)
                 .map(millis -> Math.max(1, (millis + 999) / 1000))
-                .ifPresent(seconds -> set(settings, directive, "" + seconds, line));
+                .ifPresent(seconds -> putSetting(settings, directive, "" + seconds, line));
     }
 
     private void readMiscCheck(Statement check) {
@@ -163,9 +165,9 @@ final class CheckReader {
             case "connect_port" ->
                     values.parseNumber(line, 1, 65_535)
                             .filter(port -> !server.port.equals(Optional.of("" + port)))
-                            .ifPresent(port -> set("checkport", "" + port, line));
+                            .ifPresent(port -> putSetting("checkport", "" + port, line));
             case "misc_path" -> {}
-            case "alpha" -> line.useAllWords();
+            case "alpha" -> line.consumeAllWords();
             case "type" -> readDnsType(line);
             case "misc_dynamic" ->
                     remarks.reportDifferent(
@@ -193,8 +195,11 @@ final class CheckReader {
     /** Falls back to a connect check, because a different query could fail healthy servers. */
     private void fallBackToConnect(Statement line, String reason) {
         remarks.reportDifferent(
-                line.place(), "%s: %s; a connect check is used instead", line.title(), reason);
-        set("checktype", "connect", line);
+                line.place(),
+                "%s: %s; a connect check is used instead",
+                line.textWithoutBlock(),
+                reason);
+        putSetting("checktype", "connect", line);
         server.settings.remove("service");
         server.request = Optional.empty();
     }
@@ -215,11 +220,11 @@ final class CheckReader {
                                     remarks.reportOmitted(
                                             other.place(),
                                             "%s: overridden by the virtualhost in the url block",
-                                            other.title()));
+                                            other.textWithoutBlock()));
                     readCommonSetting(line, server.settings, values);
                 }
                 case "status_code" ->
-                        set(
+                        putSetting(
                                 "status",
                                 line.values().stream()
                                         .map(Word::text)

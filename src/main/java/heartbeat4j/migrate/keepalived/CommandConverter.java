@@ -21,7 +21,8 @@ final class CommandConverter {
     static Optional<String> convertForScript(Statement line, Remarks remarks) {
         Optional<ShellText> text = line.value(0).flatMap(word -> ShellText.of(word.text()));
         if (text.isEmpty()) {
-            remarks.reportOmitted(line.place(), "%s: unclosed quotation mark", line.title());
+            remarks.reportOmitted(
+                    line.place(), "%s: unclosed quotation mark", line.textWithoutBlock());
         }
         return text.map(ShellText::line);
     }
@@ -34,7 +35,7 @@ final class CommandConverter {
                     line.place(),
                     "%s: keepalived runs %s without its arguments, because the command is not"
                             + " quoted; they are now passed",
-                    line.title(),
+                    line.textWithoutBlock(),
                     words.getFirst().text());
         }
         String text = words.stream().map(Word::text).collect(Collectors.joining(" "));
@@ -48,17 +49,20 @@ final class CommandConverter {
                     line.place(),
                     "%s: \"#\" begins a comment in ha.cf; put the command in a script and use"
                             + " that script in ha.cf",
-                    line.title());
+                    line.textWithoutBlock());
             return Optional.empty();
         }
         Optional<ShellText> shell = ShellText.of(command);
         if (shell.isEmpty()) {
-            remarks.reportOmitted(line.place(), "%s: unclosed quotation mark", line.title());
+            remarks.reportOmitted(
+                    line.place(), "%s: unclosed quotation mark", line.textWithoutBlock());
             return Optional.empty();
         }
         if (command.matches("(?s)[^/<\\s]+/.*")) {
             remarks.reportOmitted(
-                    line.place(), "%s: use the absolute path of the program", line.title());
+                    line.place(),
+                    "%s: use the absolute path of the program",
+                    line.textWithoutBlock());
             return Optional.empty();
         }
         if (shell.get().shellSyntax()) {
@@ -66,7 +70,7 @@ final class CommandConverter {
                     line.place(),
                     "%s: keepalived runs it without a shell and passes characters like | and > as"
                             + " arguments; a shell now interprets them",
-                    line.title());
+                    line.textWithoutBlock());
         }
         return command.isEmpty() ? Optional.empty() : Optional.of(shell.get().line());
     }

@@ -59,7 +59,10 @@ public final class KeepalivedConfigReader {
                 case "smtp_alert" -> {
                     globals.smtpAlert = Optional.of(values.parseFlag(line));
                     if (block.children().stream()
-                            .anyMatch(other -> other.title().startsWith("smtp_alert_vrrp"))) {
+                            .anyMatch(
+                                    other ->
+                                            other.textWithoutBlock()
+                                                    .startsWith("smtp_alert_vrrp"))) {
                         remarks.reportOmitted(
                                 line,
                                 "smtp_alert: smtp_alert_vrrp overrides it for VRRP instances");
@@ -93,7 +96,7 @@ public final class KeepalivedConfigReader {
         remarks.reportDifferent(
                 line.place(),
                 "%s: now decides whether ldirectord.cf has an emailalert",
-                line.title());
+                line.textWithoutBlock());
     }
 
     private void readTopLevel(Statement block) {
@@ -120,7 +123,7 @@ public final class KeepalivedConfigReader {
             problems.at(block.place())
                     .error(
                             "expected \"{\" after %s, found the end of the line",
-                            ConfigText.quoted(block.title()));
+                            ConfigText.quoted(block.textWithoutBlock()));
             return Optional.empty();
         }
         return name;

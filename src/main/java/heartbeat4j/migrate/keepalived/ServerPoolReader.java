@@ -79,7 +79,7 @@ public final class ServerPoolReader {
             case "omega" -> pool.quorum.put("omega", "yes");
             // alpha needs no setting: a server never gets traffic before its first successful
             // check.
-            case "alpha" -> line.useAllWords();
+            case "alpha" -> line.consumeAllWords();
             case "quorum_up", "quorum_down" ->
                     CommandConverter.convertAllValues(line, remarks)
                             .ifPresent(command -> pool.quorum.put(line.keyword(), command));
@@ -120,7 +120,7 @@ public final class ServerPoolReader {
             remarks.reportOmitted(
                     line.place(),
                     "%s: only TCP and UDP are supported; this virtual_server is not imported",
-                    line.title());
+                    line.textWithoutBlock());
             block.markReported();
         }
     }
@@ -142,7 +142,7 @@ public final class ServerPoolReader {
                         .map(Word::text)
                         .filter(mask -> mask.matches("\\d+(\\.\\d+){3}|\\d{1,3}"));
         if (pool.netmask.isEmpty()) {
-            remarks.reportOmitted(line.place(), "%s: invalid netmask", line.title());
+            remarks.reportOmitted(line.place(), "%s: invalid netmask", line.textWithoutBlock());
         }
     }
 
@@ -155,10 +155,11 @@ public final class ServerPoolReader {
                             "expected NAT, DR or TUN, found %s",
                             ConfigText.quoted(word.get().text()));
         }
-        if (line.valueCount() > 1 && !line.title().endsWith("TUN type ipip")) {
-            remarks.reportOmitted(line, "%s: only ipip tunnels are supported", line.title());
+        if (line.valueCount() > 1 && !line.textWithoutBlock().endsWith("TUN type ipip")) {
+            remarks.reportOmitted(
+                    line, "%s: only ipip tunnels are supported", line.textWithoutBlock());
         } else {
-            line.useAllWords();
+            line.consumeAllWords();
         }
         return forward;
     }
@@ -196,7 +197,7 @@ public final class ServerPoolReader {
             case "weight" -> values.parseNumber(line, 0, 65_535).ifPresent(n -> server.weight = n);
             case "lvs_method", "lb_kind" ->
                     readForwardingMethod(line).ifPresent(word -> server.forward = word);
-            case "alpha" -> line.useAllWords();
+            case "alpha" -> line.consumeAllWords();
             case "lthreshold" ->
                     readThreshold(line).ifPresent(n -> server.limits = " l:" + n + server.limits);
             case "uthreshold" -> readThreshold(line).ifPresent(n -> server.limits += " u:" + n);

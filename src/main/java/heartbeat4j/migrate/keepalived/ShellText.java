@@ -69,7 +69,7 @@ public record ShellText(String line, boolean shellSyntax) {
                 words.add(text);
             }
         }
-        String line = orderRedirections(words);
+        String line = joinWithStdoutRedirectFirst(words);
         boolean bash = command.contains("/dev/tcp/") || command.contains("/dev/udp/");
         boolean wrapped = compound || line.startsWith("<") || (bash && shellSyntax);
         // keepalived itself uses a shell only for commands that begin with "<".
@@ -91,7 +91,7 @@ public record ShellText(String line, boolean shellSyntax) {
     }
 
     /** For {@code &> FILE}, stdout must be redirected before stderr is joined to it. */
-    private static String orderRedirections(List<String> words) {
+    private static String joinWithStdoutRedirectFirst(List<String> words) {
         return String.join(" ", words).replaceAll("2>&1 (>>?) (\\S+)", "$1$2 2>&1");
     }
 

@@ -49,11 +49,12 @@ final class TrackedItemReader {
                 };
         block.children().forEach(line -> readSetting(blockType, line));
         if (target.isEmpty()) {
-            if (block.children().stream().noneMatch(line -> line.title().matches(TARGET))) {
+            if (block.children().stream()
+                    .noneMatch(line -> line.textWithoutBlock().matches(TARGET))) {
                 remarks.reportOmitted(
                         block.place(),
                         "%s: no script, process or file is specified",
-                        block.title());
+                        block.textWithoutBlock());
             }
             return Optional.empty();
         }
@@ -112,7 +113,9 @@ final class TrackedItemReader {
     private long validateInterval(Statement line, long millis) {
         if (millis < 100) {
             problems.at(line.place())
-                    .error("expected an interval of 0.1 or more, found %s", line.title());
+                    .error(
+                            "expected an interval of 0.1 or more, found %s",
+                            line.textWithoutBlock());
         }
         return millis;
     }

@@ -42,7 +42,7 @@ public record VirtualAddress(
      */
     static Optional<VirtualAddress> read(
             Statement line, String defaultDevice, Problems problems, Remarks remarks) {
-        Word first = line.useAllWords().getFirst();
+        Word first = line.consumeAllWords().getFirst();
         String[] parts = first.text().split("/", 2);
         Optional<IpAddress> address = IpAddress.parse(parts[0]);
         int prefixMax = address.isPresent() && address.get().v4() ? 32 : 128;
@@ -74,7 +74,7 @@ public record VirtualAddress(
                 case "label" -> label = Optional.of(rest.next().text());
                 case "brd", "broadcast" ->
                         broadcast = IpAddress.parse(rest.next().text()).map(IpAddress::text);
-                default -> skipOption(option, isFlag, rest, problems, remarks);
+                default -> reportAndSkipOption(option, isFlag, rest, problems, remarks);
             }
         }
         return Optional.of(
@@ -96,7 +96,7 @@ public record VirtualAddress(
         return prefix <= prefixMax ? prefix : -1;
     }
 
-    private static void skipOption(
+    private static void reportAndSkipOption(
             Word option, boolean isFlag, Iterator<Word> rest, Problems problems, Remarks remarks) {
         if (!isFlag && !WITH_VALUE.contains(option.text())) {
             problems.at(option.place())
@@ -128,7 +128,7 @@ public record VirtualAddress(
     }
 
     /** The resource in haresources syntax. */
-    public String resource() {
+    public String toResourceText() {
         if (!address.v4()) {
             return "IPv6addr::" + address.text() + "/" + prefix + "/" + device;
         }

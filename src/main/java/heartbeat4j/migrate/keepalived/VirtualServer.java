@@ -41,7 +41,7 @@ public record VirtualServer(
                             ConfigText.didYouMean(name, host.serverGroups.keySet()));
         }
         return group.map(Statement::children).orElse(List.of()).stream()
-                .flatMap(line -> read(line.useAllWords(), line, problems, remarks))
+                .flatMap(line -> read(line.consumeAllWords(), line, problems, remarks))
                 .toList();
     }
 
@@ -53,7 +53,7 @@ public record VirtualServer(
         }
         if (words.isEmpty()) {
             problems.at(line.place())
-                    .error("expected an address after %s, found nothing", line.title());
+                    .error("expected an address after %s, found nothing", line.textWithoutBlock());
             return Stream.empty();
         }
         String port = words.size() > 1 ? words.get(1).text() : "0";

@@ -64,7 +64,7 @@ public final class VrrpInstance {
     }
 
     /** Whether this host's file alone suggests that it is the backup. */
-    public boolean isBackup() {
+    public boolean isProbablyBackup() {
         int own = effectivePriority();
         return !master && (own < PRIORITY_DEFAULT || (backup && own == PRIORITY_DEFAULT));
     }

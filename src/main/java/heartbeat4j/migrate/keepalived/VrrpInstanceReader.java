@@ -39,14 +39,16 @@ final class VrrpInstanceReader {
 
     void read(Statement block) {
         remarks.reportOverridden(block.children(), "state|notify.*");
-        unicast = block.children().stream().anyMatch(l -> l.title().startsWith("unicast_peer"));
+        unicast =
+                block.children().stream()
+                        .anyMatch(l -> l.textWithoutBlock().startsWith("unicast_peer"));
         // The instance's interface is the default for its virtual IPs, so read it first.
         block.children().stream()
                 .filter(line -> line.keyword().equals("interface"))
                 .forEach(line -> readInterface(line));
         for (Statement line : block.children()) {
             if (line.hasBlock()) {
-                readList(block.keyword(), line);
+                readListBlock(block.keyword(), line);
             } else {
                 readSetting(block.keyword(), line);
             }
@@ -128,7 +130,9 @@ final class VrrpInstanceReader {
         if (instance.notifications.stream()
                 .anyMatch(notification -> notification.keyword().equals(line.keyword()))) {
             remarks.reportOmitted(
-                    line, "%s: only the first such command runs, as in keepalived", line.title());
+                    line,
+                    "%s: only the first such command runs, as in keepalived",
+                    line.textWithoutBlock());
             return;
         }
         Optional<String> user = values.parseUser(line, 1, remarks).or(() -> globals.user);
@@ -140,7 +144,7 @@ final class VrrpInstanceReader {
                                                 line.place(), line.keyword(), command, user)));
     }
 
-    private void readList(String blockType, Statement block) {
+    private void readListBlock(String blockType, Statement block) {
         List<Statement> lines = block.children();
         switch (block.keyword()) {
             case "virtual_ipaddress", "virtual_ipaddress_excluded" ->
@@ -155,19 +159,21 @@ final class VrrpInstanceReader {
             case "group" -> instance.members.addAll(block.listEntries());
             case "virtual_routes" -> instance.routes.addAll(lines);
             case "virtual_rules" -> instance.rules.addAll(lines);
-            case "track_script" -> lines.forEach(line -> readTrack(TrackedItem.Kind.SCRIPT, line));
+            case "track_script" ->
+                    lines.forEach(line -> readTrackReference(TrackedItem.Kind.SCRIPT, line));
             case "track_process" ->
-                    lines.forEach(line -> readTrack(TrackedItem.Kind.PROCESS, line));
-            case "track_file" -> lines.forEach(line -> readTrack(TrackedItem.Kind.FILE, line));
+                    lines.forEach(line -> readTrackReference(TrackedItem.Kind.PROCESS, line));
+            case "track_file" ->
+                    lines.forEach(line -> readTrackReference(TrackedItem.Kind.FILE, line));
             case "track_interface" ->
-                    lines.forEach(line -> readTrack(TrackedItem.Kind.INTERFACE, line));
+                    lines.forEach(line -> readTrackReference(TrackedItem.Kind.INTERFACE, line));
             default -> remarks.reportUnhandled(blockType, block);
         }
     }
 
     /** Reads a peer's address and its optional TTL limits. */
     private void readPeer(Statement line) {
-        for (Iterator<Word> words = line.useAllWords().iterator(); words.hasNext(); ) {
+        for (Iterator<Word> words = line.consumeAllWords().iterator(); words.hasNext(); ) {
             Word word = words.next();
             if (word.text().matches("min_ttl|max_ttl") && words.hasNext()) {
                 words.next();
@@ -181,7 +187,7 @@ final class VrrpInstanceReader {
         }
     }
 
-    private void readTrack(TrackedItem.Kind kind, Statement line) {
+    private void readTrackReference(TrackedItem.Kind kind, Statement line) {
         Optional<Word> option = line.value(0);
         Optional<Integer> weight = Optional.empty();
         if (option.isPresent() && option.get().text().equals("weight")) {
@@ -198,7 +204,7 @@ final class VrrpInstanceReader {
                             ConfigText.quoted(option.get().text()));
         }
         boolean reverse = line.value(2).map(Word::text).filter("reverse"::equals).isPresent();
-        Word name = line.useAllWords().getFirst();
+        Word name = line.consumeAllWords().getFirst();
         instance.tracks.add(new TrackReference(name.place(), kind, name.text(), weight, reverse));
     }
 }

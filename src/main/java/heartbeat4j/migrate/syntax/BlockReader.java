@@ -24,7 +24,7 @@ public final class BlockReader {
 
     public static List<Statement> read(List<SourceLine> lines, Problems problems) {
         List<Token> tokens = new ArrayList<>();
-        lines.forEach(line -> new Lexer(line, problems).addTo(tokens));
+        lines.forEach(line -> new Lexer(line, problems).tokenizeInto(tokens));
         return new BlockReader(tokens, problems).readAll();
     }
 
@@ -71,7 +71,8 @@ public final class BlockReader {
         if (after < tokens.size()
                 && tokens.get(after) instanceof Token.Open(SourcePosition place)) {
             next = after;
-            return new Statement(words, Optional.of(readBlock(plain.title(), place, depth)));
+            return new Statement(
+                    words, Optional.of(readBlock(plain.textWithoutBlock(), place, depth)));
         }
         return plain;
     }

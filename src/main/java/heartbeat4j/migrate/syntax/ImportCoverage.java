@@ -42,13 +42,13 @@ public final class ImportCoverage {
 
     /** Records a line that the preprocessor consumed or rewrote. */
     void markConsumed(SourceLine line) {
-        consumedLines.add(key(line.place(0)));
+        consumedLines.add(fileAndLine(line.positionAt(0)));
     }
 
     /** Records a definition, which is reported if it stays unused. */
     void recordDefinition(String name, SourceLine line) {
         markConsumed(line);
-        definitions.putIfAbsent(name, line.place(0));
+        definitions.putIfAbsent(name, line.positionAt(0));
     }
 
     void markDefinitionUsed(String name) {
@@ -57,7 +57,7 @@ public final class ImportCoverage {
 
     /** Records an include whose files are missing or unreadable. */
     void recordMissingInclude(SourceLine line) {
-        missingIncludes.add(line.place(0));
+        missingIncludes.add(line.positionAt(0));
     }
 
     /** The positions of includes whose files are missing or unreadable. */
@@ -68,7 +68,7 @@ public final class ImportCoverage {
     /** Records a conditional ({@code @ID}) line. */
     void recordCondition(String host, SourceLine line) {
         markConsumed(line);
-        conditions.putIfAbsent(host, line.place(0));
+        conditions.putIfAbsent(host, line.positionAt(0));
     }
 
     /** The IDs of conditional lines, each with its first position. */
@@ -84,21 +84,21 @@ public final class ImportCoverage {
                         remarks.reportOmitted(place, "$%s: this definition is unused", name);
                     }
                 });
-        Set<String> linesWithRemarks = remarks.lines();
+        Set<String> linesWithRemarks = remarks.reportedFileLines();
         statements.forEach(statement -> recordOutcomes(statement, linesWithRemarks));
         statements.forEach(statement -> reportUnusedWords(statement, remarks));
     }
 
     /** A file may be read for several hosts; a word counts as used if any of them uses it. */
     private void recordOutcomes(Statement statement, Set<String> linesWithRemarks) {
-        boolean read = statement.words().getFirst().isUsed();
+        boolean read = statement.peekWords().getFirst().isUsed();
         Outcome unused =
-                linesWithRemarks.contains(key(statement.place()))
+                linesWithRemarks.contains(fileAndLine(statement.place()))
                         ? Outcome.NAMED
                         : read ? Outcome.SURPLUS : Outcome.OVERLOOKED;
-        for (Word word : statement.words()) {
+        for (Word word : statement.peekWords()) {
             words.computeIfAbsent(word.place(), _ -> new HashMap<>())
-                    .merge(word.text(), outcome(word, unused), ImportCoverage::better);
+                    .merge(word.text(), outcome(word, unused), ImportCoverage::betterOutcome);
         }
         statement.children().forEach(line -> recordOutcomes(line, linesWithRemarks));
     }
@@ -107,27 +107,30 @@ public final class ImportCoverage {
         return word.isReported() ? Outcome.NAMED : word.isUsed() ? Outcome.USED : unused;
     }
 
-    private static Outcome better(Outcome one, Outcome other) {
+    private static Outcome betterOutcome(Outcome one, Outcome other) {
         return one.compareTo(other) > 0 ? one : other;
     }
 
     private void reportUnusedWords(Statement statement, Remarks remarks) {
         List<Outcome> outcomes =
-                statement.words().stream().map(w -> words.get(w.place()).get(w.text())).toList();
+                statement.peekWords().stream()
+                        .map(w -> words.get(w.place()).get(w.text()))
+                        .toList();
         int surplus = outcomes.indexOf(Outcome.SURPLUS);
         if (outcomes.contains(Outcome.OVERLOOKED)) {
-            remarks.reportOmitted(statement.place(), "%s: not imported", statement.title());
+            remarks.reportOmitted(
+                    statement.place(), "%s: not imported", statement.textWithoutBlock());
         } else if (surplus > 0) {
             remarks.reportOmitted(
                     statement.place(),
                     "%s: arguments after %s are ignored",
-                    statement.title(),
-                    ConfigText.quoted(statement.words().get(surplus - 1).text()));
+                    statement.textWithoutBlock(),
+                    ConfigText.quoted(statement.peekWords().get(surplus - 1).text()));
         }
         statement.children().forEach(line -> reportUnusedWords(line, remarks));
     }
 
-    private static String key(SourcePosition place) {
+    private static String fileAndLine(SourcePosition place) {
         return place.file() + ":" + place.line();
     }
 
@@ -135,7 +138,7 @@ public final class ImportCoverage {
     public Outcome outcome(SourcePosition place) {
         Map<String, Outcome> found = words.getOrDefault(place, Map.of());
         Outcome fallback =
-                consumedLines.contains(key(place)) ? Outcome.STRUCTURE : Outcome.OVERLOOKED;
+                consumedLines.contains(fileAndLine(place)) ? Outcome.STRUCTURE : Outcome.OVERLOOKED;
         return found.values().stream().min(Comparator.naturalOrder()).orElse(fallback);
     }
 }

@@ -198,7 +198,7 @@ public final class KnownKeywords {
      * Returns why a keyword is not imported: an empty string if it is imported, and no value if
      * keepalived does not accept it in this block.
      */
-    static Optional<String> reason(String block, String keyword) {
+    static Optional<String> reasonNotImported(String block, String keyword) {
         return Optional.ofNullable(BLOCKS.get(block).get(keyword));
     }
 
@@ -219,7 +219,7 @@ public final class KnownKeywords {
     }
 
     /** Suggests a similar keyword, or the blocks in which this one is valid. */
-    static String hint(String block, String keyword) {
+    static String suggestCorrection(String block, String keyword) {
         String suggestion = ConfigText.didYouMean(keyword, BLOCKS.get(block).keySet());
         if (!suggestion.isEmpty()) {
             return suggestion;

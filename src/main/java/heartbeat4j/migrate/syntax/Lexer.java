@@ -32,32 +32,32 @@ final class Lexer {
         this.problems = problems;
     }
 
-    void addTo(List<Token> tokens) {
+    void tokenizeInto(List<Token> tokens) {
         while (position < text.length()) {
             char c = text.charAt(position);
             if (Character.isWhitespace(c)) {
                 position++;
             } else if (text.startsWith("{{", position) || text.startsWith("{%", position)) {
-                problems.at(line.place(position))
+                problems.at(line.positionAt(position))
                         .error(
                                 "expected a value, found the template syntax \"%s\"; import the"
                                         + " rendered file",
                                 text.substring(position, position + 2));
                 position = text.length();
             } else if (c == '{') {
-                tokens.add(new Token.Open(line.place(position++)));
+                tokens.add(new Token.Open(line.positionAt(position++)));
             } else if (c == '}') {
-                tokens.add(new Token.Close(line.place(position++)));
+                tokens.add(new Token.Close(line.positionAt(position++)));
             } else {
                 tokens.add(new Token.Text(readWord()));
             }
         }
-        tokens.add(new Token.End(line.place(text.length())));
+        tokens.add(new Token.End(line.positionAt(text.length())));
     }
 
     /** Reads one word; quoted parts belong to the word that they adjoin. */
     private Word readWord() {
-        SourcePosition place = line.place(position);
+        SourcePosition place = line.positionAt(position);
         StringBuilder word = new StringBuilder();
         boolean quoted = false;
         while (position < text.length() && !isAtWordEnd()) {
@@ -86,7 +86,7 @@ final class Lexer {
     private void rejectTypographicQuote() {
         for (String mark : TYPOGRAPHIC) {
             if (text.startsWith(mark, position)) {
-                problems.at(line.place(position))
+                problems.at(line.positionAt(position))
                         .error("expected a plain quotation mark (\"), found a typographic one");
             }
         }
@@ -105,7 +105,7 @@ final class Lexer {
             }
         }
         if (position == text.length()) {
-            problems.at(line.place(begin))
+            problems.at(line.positionAt(begin))
                     .error(
                             "expected a closing %c for the quotation mark here, found the end of"
                                     + " the line",

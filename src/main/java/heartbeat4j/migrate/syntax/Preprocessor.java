@@ -69,13 +69,13 @@ public final class Preprocessor {
         while (!pending.isEmpty()) {
             SourceLine line = pending.removeFirst();
             if (++count > LINES_MAX) {
-                problems.at(line.place(0))
+                problems.at(line.positionAt(0))
                         .error(
                                 "more than %d lines; does a file or a definition contain itself?",
                                 LINES_MAX);
                 return List.of();
             }
-            process(line.changed() ? line : withoutComment(line));
+            processLine(line.changed() ? line : withoutComment(line));
         }
         return output;
     }
@@ -105,7 +105,7 @@ public final class Preprocessor {
         return line;
     }
 
-    private void process(SourceLine line) {
+    private void processLine(SourceLine line) {
         Matcher condition = CONDITION.matcher(line.text());
         Matcher definition = DEFINITION.matcher(line.text());
         Matcher include = INCLUDE.matcher(line.text());
@@ -118,12 +118,12 @@ public final class Preprocessor {
             }
         } else if (definition.matches()) {
             coverage.recordDefinition(definition.group(1), line);
-            define(definition.group(1), definition.group(2));
+            readDefinition(definition.group(1), definition.group(2));
         } else if (include.matches()) {
-            include(line, include.group(1));
+            includeFiles(line, include.group(1));
         } else if (Repetition.isRepetition(line.text())) {
             expandRepetition(line);
-        } else if (!tryExpand(line)) {
+        } else if (!tryExpandDefinitions(line)) {
             SourceLine joined = joinContinuedLines(line);
             if (joined.changed()) {
                 coverage.markConsumed(joined);
@@ -132,7 +132,7 @@ public final class Preprocessor {
         }
     }
 
-    private void define(String name, String first) {
+    private void readDefinition(String name, String first) {
         List<String> value = new ArrayList<>();
         String text = first.stripTrailing();
         while (text.endsWith("\\") && !pending.isEmpty()) {
@@ -159,21 +159,21 @@ public final class Preprocessor {
         return "";
     }
 
-    private void include(SourceLine line, String pattern) {
+    private void includeFiles(SourceLine line, String pattern) {
         coverage.markConsumed(line);
         String plain = pattern.replaceAll("^[\"']|[\"']$", "");
         List<IncludeResolver.Source> found = sources.findMatching(plain, line.file());
         if (found.isEmpty()) {
             coverage.recordMissingInclude(line);
             remarks.reportOmitted(
-                    line.place(0),
+                    line.positionAt(0),
                     "include %s: file not found, so its settings are not imported; copy it to"
                             + " this host and import again",
                     ConfigText.printable(plain));
         }
         fileCount += found.size();
         if (fileCount > FILES_MAX) {
-            problems.at(line.place(0))
+            problems.at(line.positionAt(0))
                     .error("more than %d files; does one include itself?", FILES_MAX);
             return;
         }
@@ -183,7 +183,7 @@ public final class Preprocessor {
                             problem -> {
                                 coverage.recordMissingInclude(line);
                                 remarks.reportOmitted(
-                                        line.place(0),
+                                        line.positionAt(0),
                                         "include: %s %s, so its settings are not imported",
                                         ConfigText.printable(source.file()),
                                         problem);
@@ -197,10 +197,10 @@ public final class Preprocessor {
     private void expandRepetition(SourceLine line) {
         coverage.markConsumed(line);
         int end = Math.max(0, line.text().indexOf(')'));
-        String numbers = expandSingleLine(line.file(), line.text().substring(0, end));
+        String numbers = expandSingleLineDefinitions(line.file(), line.text().substring(0, end));
         Optional<Repetition> repetition = Repetition.parse(numbers + line.text().substring(end));
         if (repetition.isEmpty()) {
-            problems.at(line.place(0))
+            problems.at(line.positionAt(0))
                     .error(
                             "expected ~SEQ(NAME, FIRST, STEP, LAST) or ~LST(NAME, VALUE, ...),"
                                     + " found %s",
@@ -216,7 +216,7 @@ public final class Preprocessor {
     }
 
     /** Expands definitions and queues the result for another pass; false if there are none. */
-    private boolean tryExpand(SourceLine line) {
+    private boolean tryExpandDefinitions(SourceLine line) {
         String text = line.text();
         for (int i = 0; i < EXPANSIONS_MAX; i++) {
             Optional<Matcher> next = nextDefinedReference(line.file(), text);
@@ -228,7 +228,7 @@ public final class Preprocessor {
                 return changed;
             }
             Matcher reference = next.get();
-            List<String> value = valueOf(reference, line.file()).orElseThrow();
+            List<String> value = resolveDefinition(reference, line.file()).orElseThrow();
             String before = text.substring(0, reference.start());
             String after = text.substring(reference.end());
             if (value.size() > 1) {
@@ -241,18 +241,18 @@ public final class Preprocessor {
             }
             text = before + value.getFirst() + after;
         }
-        problems.at(line.place(0)).error("recursive definition");
+        problems.at(line.positionAt(0)).error("recursive definition");
         return true;
     }
 
     /** Expands single-line definitions only. */
-    private String expandSingleLine(String file, String text) {
+    private String expandSingleLineDefinitions(String file, String text) {
         return REFERENCE
                 .matcher(text)
                 .replaceAll(
                         reference ->
                                 Matcher.quoteReplacement(
-                                        valueOf(reference, file)
+                                        resolveDefinition(reference, file)
                                                 .filter(value -> value.size() == 1)
                                                 .map(List::getFirst)
                                                 .orElse(reference.group())));
@@ -261,14 +261,14 @@ public final class Preprocessor {
     private Optional<Matcher> nextDefinedReference(String file, String text) {
         Matcher reference = REFERENCE.matcher(text);
         while (reference.find()) {
-            if (valueOf(reference, file).isPresent()) {
+            if (resolveDefinition(reference, file).isPresent()) {
                 return Optional.of(reference);
             }
         }
         return Optional.empty();
     }
 
-    private Optional<List<String>> valueOf(MatchResult reference, String file) {
+    private Optional<List<String>> resolveDefinition(MatchResult reference, String file) {
         String name = reference.group(1) != null ? reference.group(1) : reference.group(2);
         if (name.equals("_PWD")) {
             int slash = file.lastIndexOf('/');

@@ -44,13 +44,16 @@ public final class Remarks {
             Statement later = last.putIfAbsent(line.keyword(), line);
             if (later != null && !line.hasBlock() && !line.keyword().matches(exemptKeywords)) {
                 reportOmitted(
-                        line, "%s: overridden by line %d", line.title(), later.place().line());
+                        line,
+                        "%s: overridden by line %d",
+                        line.textWithoutBlock(),
+                        later.place().line());
             }
         }
     }
 
     /** FILE:LINE of all remarks. */
-    Set<String> lines() {
+    Set<String> reportedFileLines() {
         return remarks.stream()
                 .map(remark -> remark.place().file() + ":" + remark.place().line())
                 .collect(Collectors.toSet());
@@ -60,20 +63,20 @@ public final class Remarks {
     public void reportUnhandled(String block, Statement statement) {
         statement.markReported();
         String keyword = statement.keyword();
-        Optional<String> reason = KnownKeywords.reason(block, keyword);
+        Optional<String> reason = KnownKeywords.reasonNotImported(block, keyword);
         if (reason.isEmpty()) {
             reportOmitted(
                     statement.place(),
                     "unknown keyword %s%s",
                     ConfigText.quoted(keyword),
-                    KnownKeywords.hint(block, keyword));
+                    KnownKeywords.suggestCorrection(block, keyword));
         } else if (!reason.get().isEmpty()) {
             reportOmitted(statement.place(), "%s: %s", keyword, reason.get());
         } else {
             reportOmitted(
                     statement.place(),
                     "%s: keepalived does not accept it %s a block in braces",
-                    ConfigText.printable(statement.title()),
+                    ConfigText.printable(statement.textWithoutBlock()),
                     statement.hasBlock() ? "with" : "without");
         }
     }

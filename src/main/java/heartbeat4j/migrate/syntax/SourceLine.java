@@ -9,7 +9,7 @@ import heartbeat4j.diagnostics.SourcePosition;
  * @param changed whether the text was rewritten, so that only its start has a known position
  */
 public record SourceLine(String file, int number, int column, String text, boolean changed) {
-    SourcePosition place(int index) {
+    SourcePosition positionAt(int index) {
         return new SourcePosition(file, number, changed ? column : column + index);
     }
 

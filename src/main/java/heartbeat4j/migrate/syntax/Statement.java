@@ -38,7 +38,7 @@ public final class Statement {
     }
 
     public List<Word> values() {
-        return useAllWords().subList(1, words.size());
+        return consumeAllWords().subList(1, words.size());
     }
 
     public Optional<Word> value(int index) {
@@ -48,13 +48,13 @@ public final class Statement {
     }
 
     /** Returns all words and marks them as used; for lines without a keyword, as in a list. */
-    public List<Word> useAllWords() {
+    public List<Word> consumeAllWords() {
         words.forEach(Word::markUsed);
         return words;
     }
 
     /** Returns all words without marking them as used. */
-    List<Word> words() {
+    List<Word> peekWords() {
         return words;
     }
 
@@ -69,7 +69,7 @@ public final class Statement {
 
     /** All words of the block: some blocks are lists, with any number of entries on a line. */
     public List<Word> listEntries() {
-        return children().stream().flatMap(line -> line.useAllWords().stream()).toList();
+        return children().stream().flatMap(line -> line.consumeAllWords().stream()).toList();
     }
 
     /** Marks the statement and its block as covered by a remark. */
@@ -79,7 +79,7 @@ public final class Statement {
     }
 
     /** The statement's text, without its block. */
-    public String title() {
+    public String textWithoutBlock() {
         return words.stream().map(Word::text).collect(Collectors.joining(" "));
     }
 }

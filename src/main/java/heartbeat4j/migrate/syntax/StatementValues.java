@@ -79,7 +79,7 @@ public final class StatementValues {
 
     /** Parses an address and ignores any prefix length. */
     public Optional<IpAddress> parseAddressIgnoringPrefix(Word word) {
-        String text = ConfigText.untilFirst("/", word.text());
+        String text = ConfigText.beforeAnyOf("/", word.text());
         return parseAddress(new Word(text, word.isQuoted(), word.place()));
     }
 
