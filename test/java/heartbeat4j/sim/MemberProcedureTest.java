@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Verb;
@@ -497,6 +498,21 @@ class MemberProcedureTest {
         cluster.run(20);
         assertEquals(List.of(), obstacles("bob"));
         assertEquals(List.of(), obstacles("carol"));
+    }
+
+    /** A known disagreement: the daemons released alice by timeout before the settings changed. */
+    @Test
+    void modelRejectsARequestAfterATimedOutOwnerBecameAWitnessUnderSelfFencing() {
+        start("alice bob carol", DISK);
+        cluster.machine("alice").powerCut();
+        cluster.run(30);
+        load("witness:alice bob carol self_fence", "bob", "carol");
+        assertEquals(List.of("bob"), hosts(DISK));
+
+        cluster.machine("bob").submitCommand(new OperatorCommand.Standby(Holdings.ALL));
+
+        String message = assertThrows(Violation.class, () -> cluster.run(10)).getMessage();
+        assertTrue(message.contains("rule M1: carol requests"), message);
     }
 
     /** Shows why the guarantees assume that a removed node of a pair stays stopped. */
