@@ -32,16 +32,17 @@ class PagesTest {
     /** ManualIT, UpgradeIT, FencingPageIT and DatabaseIT follow the steps of these pages. */
     private static final Set<String> TESTED_PAGES =
             Set.of(
-                    "example.md",
-                    "daily-work.md",
+                    "highly-available-web-server.md",
+                    "operations-and-maintenance.md",
                     "troubleshooting.md",
                     "install.md",
-                    "upgrade-from-heartbeat.md",
+                    "migrate-from-heartbeat-3.md",
                     "fencing.md",
-                    "database.md");
+                    "postgresql-on-drbd.md");
 
     /** Their blocks are a diagram and commands that would load a driver into the host's kernel. */
-    private static final Set<String> NOT_RUNNABLE = Set.of("developers.md", "watchdog.md");
+    private static final Set<String> NOT_RUNNABLE =
+            Set.of("architecture.md", "watchdog-and-self-fencing.md");
 
     private static final Pattern BLOCK =
             Pattern.compile("^```(.*)\n((?s:.*?))^```$", Pattern.MULTILINE);

@@ -21,7 +21,7 @@ class CloudPageTest {
             Pattern.compile("<parameter name=\"(\\w+)\"[^>]* required=\"1\"");
 
     static List<String> rows() throws IOException {
-        return Files.readAllLines(Path.of("src/site/markdown/cloud.md")).stream()
+        return Files.readAllLines(Path.of("src/site/markdown/cloud-floating-ip.md")).stream()
                 .filter(line -> line.matches("\\| `(aws|gcp).*"))
                 .toList();
     }

@@ -50,7 +50,12 @@ class ManualIT {
 
             Guide.of(Path.of("README.md"), lab).follow();
             // The last one removes the package from alice and goes on without it.
-            for (String page : List.of("example", "daily-work", "troubleshooting", "install")) {
+            for (String page :
+                    List.of(
+                            "highly-available-web-server",
+                            "operations-and-maintenance",
+                            "troubleshooting",
+                            "install")) {
                 Guide.of(PAGES.resolve(page + ".md"), lab).follow();
             }
 

@@ -21,7 +21,7 @@ import java.util.Map;
 @LabTest
 @Order(1)
 class UpgradeIT {
-    private static final Path PAGE = Path.of("src/site/markdown/upgrade-from-heartbeat.md");
+    private static final Path PAGE = Path.of("src/site/markdown/migrate-from-heartbeat-3.md");
     private static final Path REPORT = Path.of("target/upgrade.txt");
     private static final String HA_CF =
             """

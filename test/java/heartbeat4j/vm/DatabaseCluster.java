@@ -17,7 +17,7 @@ import java.nio.file.Path;
 
 /** Sets up and inspects the cluster of the manual's page "PostgreSQL on DRBD". */
 final class DatabaseCluster {
-    private static final Path PAGE = Path.of("src/site/markdown/database.md");
+    private static final Path PAGE = Path.of("src/site/markdown/postgresql-on-drbd.md");
     private static final Path RELEASE = Path.of("target/releases/8a47d4b.deb");
 
     /** That release has no Filesystem script, systemd units, fence agents or dopd. */

@@ -130,13 +130,13 @@ class DirectorFileTest {
     void samplesOfTheManualAreAccepted() throws IOException {
         Path pages = Path.of("src/site/markdown");
         String file =
-                Files.readAllLines(pages.resolve("director.md")).stream()
+                Files.readAllLines(pages.resolve("load-balancer.md")).stream()
                         .dropWhile(line -> !line.matches(" +checkinterval = .*"))
                         .takeWhile(line -> !line.isBlank())
                         .map(line -> line.substring("       ".length()) + "\n")
                         .collect(Collectors.joining());
         String server =
-                Files.readAllLines(pages.resolve("from-keepalived.md")).stream()
+                Files.readAllLines(pages.resolve("migrate-from-keepalived.md")).stream()
                         .filter(line -> line.startsWith("    real = "))
                         .findFirst()
                         .orElseThrow();

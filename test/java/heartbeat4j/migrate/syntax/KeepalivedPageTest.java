@@ -13,7 +13,7 @@ import java.util.List;
 class KeepalivedPageTest {
     @Test
     void pageNamesEveryImportedKeyword() throws IOException {
-        String page = Files.readString(Path.of("src/site/markdown/from-keepalived.md"));
+        String page = Files.readString(Path.of("src/site/markdown/migrate-from-keepalived.md"));
 
         List<String> missing =
                 List.of("file", "vrrp_script", "vrrp_track_process", "track_file", "vrrp_instance")
