@@ -1,6 +1,7 @@
 package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -500,19 +501,23 @@ class MemberProcedureTest {
         assertEquals(List.of(), obstacles("carol"));
     }
 
-    /** A known disagreement: the daemons released alice by timeout before the settings changed. */
     @Test
-    void modelRejectsARequestAfterATimedOutOwnerBecameAWitnessUnderSelfFencing() {
+    void ownerThatTimedOutBeforeSelfFencingWasAddedMustBeConfirmedOff() {
         start("alice bob carol", DISK);
         cluster.machine("alice").powerCut();
         cluster.run(30);
         load("witness:alice bob carol self_fence", "bob", "carol");
         assertEquals(List.of("bob"), hosts(DISK));
 
-        cluster.machine("bob").submitCommand(new OperatorCommand.Standby(Holdings.ALL));
+        assertFalse(obstacles("carol").isEmpty());
 
-        String message = assertThrows(Violation.class, () -> cluster.run(10)).getMessage();
-        assertTrue(message.contains("rule M1: carol requests"), message);
+        cluster.machine("bob").submitCommand(new OperatorCommand.ConfirmFence(name("alice")));
+        cluster.run(20);
+        assertEquals(List.of(), obstacles("carol"));
+        cluster.machine("bob").submitCommand(new OperatorCommand.Standby(Holdings.ALL));
+        cluster.run(10);
+
+        assertEquals(List.of("carol"), hosts(DISK));
     }
 
     /** Shows why the guarantees assume that a removed node of a pair stays stopped. */

@@ -361,7 +361,9 @@ public final class MemberChange {
     public void onMemberReleased(NodeName node) {
         PeerRecord known = ledger.peerRecord(node);
         if (known.activity() == Activity.ACTIVE && !ledger.isChanging()) {
-            ledger.putPeerRecord(node, known.withActivity(Activity.IDLE));
+            // M5: without fencing it has merely timed out, and may be hung.
+            Activity released = ledger.isSilenceProofOfStop(node) ? Activity.SILENT : Activity.IDLE;
+            ledger.putPeerRecord(node, known.withActivity(released));
         }
     }
 

@@ -35,7 +35,7 @@ public record MemberState(
         ACTIVE,
         /** It may, and it has other settings or is changing them. */
         FOREIGN,
-        /** It timed out under other settings; it becomes foreign if this node adds a protection. */
+        /** It timed out without any fencing; it becomes foreign if this node adds a protection. */
         SILENT,
         /** It has reported that it holds nothing, or was silent long enough to prove that. */
         IDLE,
