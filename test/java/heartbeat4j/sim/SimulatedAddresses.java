@@ -56,7 +56,10 @@ final class SimulatedAddresses implements AddressEffects {
 
     @Override
     public boolean supportsLease(Vip vip) {
-        return slot(vip).isAddress();
+        // Any line that begins with the address adds it with a lease, whatever other lines say.
+        return slot(vip).isAddress()
+                || slotsIn(machine.marks().values(), vip).stream()
+                        .anyMatch(ResourceSlot::isAddress);
     }
 
     @Override
@@ -153,15 +156,24 @@ final class SimulatedAddresses implements AddressEffects {
         return vips.stream().map(this::slot).toList();
     }
 
+    private static List<ResourceSlot> slotsIn(Collection<Group> lines, Vip vip) {
+        List<ResourceSlot> slots = new ArrayList<>();
+        for (Group line : lines) {
+            for (int i = 0; i < line.resources().size(); i++) {
+                if (line.resources().get(i).isSameAs(vip.resource())) {
+                    slots.add(new ResourceSlot(line, i));
+                }
+            }
+        }
+        return slots;
+    }
+
     /** Finds the line of an address; one that no line names any more gets a line of its own. */
     private ResourceSlot slot(Vip vip) {
         for (Collection<Group> lines : List.of(machine.marks().values(), world.groups())) {
-            for (Group line : lines) {
-                for (int i = 0; i < line.resources().size(); i++) {
-                    if (line.resources().get(i).isSameAs(vip.resource())) {
-                        return new ResourceSlot(line, i);
-                    }
-                }
+            List<ResourceSlot> slots = slotsIn(lines, vip);
+            if (!slots.isEmpty()) {
+                return slots.getFirst();
             }
         }
         return new ResourceSlot(World.group(machine.name().text(), vip.resource().text()), 0);
