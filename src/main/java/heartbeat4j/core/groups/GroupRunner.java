@@ -52,6 +52,9 @@ public final class GroupRunner {
     /** The interval between attempts to start a failed group or to stop a blocked one. */
     public static final Duration RETRY = Duration.ofSeconds(60);
 
+    /** An address that failed to stop is no longer renewed, so it soon expires by itself. */
+    private static final Duration ADDRESS_STOP_RETRY = Duration.ofSeconds(10);
+
     /** Between status calls for an unmonitored resource whose status is unknown. */
     static final Duration RECHECK = Duration.ofSeconds(10);
 
@@ -679,7 +682,8 @@ public final class GroupRunner {
             case BLOCKED -> {
                 runState.transitionTo(
                         GroupState.BLOCKED, stops.currentResource() + " failed to stop");
-                runState.scheduleRetry(now.plus(RETRY));
+                boolean address = AddressArgument.of(stops.currentResource()).isPresent();
+                runState.scheduleRetry(now.plus(address ? ADDRESS_STOP_RETRY : RETRY));
             }
             case DONE -> {
                 if (stops.kind() == GroupStops.Kind.PART) {
