@@ -9,12 +9,15 @@ import heartbeat4j.auth.Method;
 import heartbeat4j.control.status.StatusProblem;
 import heartbeat4j.control.status.StatusProblem.Code;
 import heartbeat4j.control.status.StatusProblems;
+import heartbeat4j.core.Holdings;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.status.Finding;
 import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.Event.OperatorCommand;
 
 import org.junit.jupiter.api.Test;
 
@@ -100,12 +103,63 @@ class VerdictTest {
         for (int second = 0; second < 100 && !bob.scripts().runsAll(WEB.name()); second++) {
             run(1);
         }
-        run(3);
 
         assertTrue(bob.scripts().runsAll(WEB.name()));
+        assertTrue(codes(bob).contains(Code.GROUP_INCOMPLETE), codes(bob)::toString);
         assertTrue(codes(alice).contains(Code.GROUP_INCOMPLETE), codes(alice)::toString);
-        run(interval.toSeconds());
+        run(4);
         assertFalse(codes(alice).contains(Code.GROUP_INCOMPLETE), codes(alice)::toString);
+    }
+
+    @Test
+    void replayedHeartbeatsOfADeadOwnerDoNotEndAnOutage() {
+        start();
+        List<Runnable> recording = world.network().captureReplays(alice.index());
+        alice.powerCut();
+        bob.powerCut();
+        bob.scripts()
+                .injectFailure("web", Verb.START, new SimulatedScripts.InjectedFailure(100, false));
+        bob.start();
+        run(40);
+        assertTrue(isOutageFound(bob));
+
+        recording.forEach(Runnable::run);
+        run(2);
+        assertFalse(isOutageFound(bob), "bob has accepted the recording");
+        run(10);
+
+        assertTrue(isOutageFound(bob));
+    }
+
+    private static boolean isOutageFound(Machine machine) {
+        return !Verdicts.document(machine)
+                .orElseThrow()
+                .findings(Finding.Kind.NOT_RUNNING)
+                .isEmpty();
+    }
+
+    @Test
+    void addressThatFailedToStopMovesSoonAfterItsLeaseHasExpired() {
+        start();
+        int attempts = world.limits().stopRetries() + 1;
+        alice.scripts()
+                .injectFailure(
+                        "192.0.2.10",
+                        Verb.STOP,
+                        new SimulatedScripts.InjectedFailure(attempts, false));
+        alice.scripts()
+                .injectFailure(
+                        "192.0.2.10", Verb.STATUS, new SimulatedScripts.InjectedFailure(1, true));
+        alice.submitCommand(new OperatorCommand.Standby(Holdings.ALL));
+        for (int second = 0; second < 60 && !codes(alice).contains(Code.GROUP_BLOCKED); second++) {
+            run(1);
+        }
+        assertTrue(codes(alice).contains(Code.GROUP_BLOCKED));
+
+        run(15);
+
+        assertTrue(bob.scripts().runsAll(WEB.name()));
+        assertEquals(List.of(), codes(alice));
     }
 
     @Test

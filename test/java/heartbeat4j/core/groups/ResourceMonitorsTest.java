@@ -17,6 +17,7 @@ import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.status.GroupCondition;
 import heartbeat4j.core.status.Status.GroupState;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
@@ -117,10 +118,48 @@ class ResourceMonitorsTest {
         calls.clear();
     }
 
+    /** The first regular check is due three seconds later. */
+    private void startAndConfirm() {
+        start();
+        advance(TargetState.WANTED, seconds(2));
+        calls.clear();
+    }
+
+    private GroupCondition condition() {
+        return runner.inspect().condition(now, RESOURCES.resources());
+    }
+
+    @Test
+    void startIsConfirmedBeforeTheFirstRegularCheck() {
+        monitor(1, 1, 1);
+        start();
+        assertEquals(GroupCondition.UNCONFIRMED, condition());
+
+        advance(TargetState.WANTED, seconds(4));
+
+        assertEquals(List.of("status web"), calls);
+        assertEquals(GroupCondition.RUNNING, condition());
+    }
+
+    @Test
+    void failedConfirmationCausesNoRestart() {
+        monitor(1, 1, 1);
+        start();
+        running.remove("web");
+        advance(TargetState.WANTED, seconds(4));
+        assertEquals(GroupCondition.UNCONFIRMED, condition());
+
+        running.add("web");
+        advance(TargetState.WANTED, seconds(1));
+
+        assertEquals(List.of("status web", "status web", "status web"), calls);
+        assertEquals(GroupCondition.RUNNING, condition());
+    }
+
     @Test
     void statusRunsEachIntervalWhileTheGroupIsWanted() {
         monitor(2, 1, 1);
-        start();
+        startAndConfirm();
         advance(TargetState.WANTED, seconds(11));
         assertEquals(List.of("status web", "status web"), calls);
 
@@ -131,7 +170,7 @@ class ResourceMonitorsTest {
     @Test
     void anUnknownStatusIsReportedAndStopsNothing() {
         monitor(1, 1, 0);
-        start();
+        startAndConfirm();
         statusUnknown = true;
         advance(TargetState.WANTED, seconds(15));
 
@@ -145,9 +184,9 @@ class ResourceMonitorsTest {
     @Test
     void aDeadServiceIsStartedAgainInPlaceAndTheAddressIsNotTouched() {
         monitor(2, 1, 1);
-        start();
+        startAndConfirm();
         running.remove("web");
-        advance(TargetState.WANTED, seconds(10));
+        advance(TargetState.WANTED, seconds(8));
         assertEquals(
                 List.of(
                         "status web",
@@ -164,7 +203,7 @@ class ResourceMonitorsTest {
     @Test
     void isolatedFailureCausesNoRestart() {
         monitor(2, 1, 1);
-        start();
+        startAndConfirm();
         for (int i = 0; i < 3; i++) {
             running.remove("web");
             advance(TargetState.WANTED, seconds(5));
@@ -273,7 +312,7 @@ class ResourceMonitorsTest {
     void groupMonitorChecksAllResourcesFromLeftToRight() {
         Monitor all = new Monitor(GROUP, Optional.empty(), seconds(5), seconds(3), 2, 1, 1);
         runner.applyReloadedLine(RESOURCES, Fixture.LIMITS, List.of(all));
-        start();
+        startAndConfirm();
         advance(TargetState.WANTED, seconds(5));
         assertEquals(List.of("status ip", "status web", "status log"), calls);
     }

@@ -125,7 +125,16 @@ public final class ClusterAssessment {
         }
         Map<NodeName, ServiceReport> reports = collectReports(now);
         boolean allAgree = sameLines && reports.keySet().containsAll(policy.nodes());
-        differences.recordSample(now, assessGroups(reports), this::wasAbsentAtLastSample, allAgree);
+        differences.recordSample(
+                now,
+                assessGroups(reports),
+                this::wasAbsentAtLastSample,
+                this::hasReportedSince,
+                allAgree);
+    }
+
+    private boolean hasReportedSince(NodeName node, Moment moment) {
+        return node.equals(policy.self()) || ownership.hasAcknowledgedSince(node, moment);
     }
 
     private boolean hasPeerAppeared() {
@@ -143,7 +152,7 @@ public final class ClusterAssessment {
 
     /** This node's report, for a heartbeat. */
     public ServiceReport localServiceReport(Moment now) {
-        return localReporter.buildReport(now, policy, layout, differences);
+        return localReporter.buildReport(now, policy, layout);
     }
 
     public List<Finding> findings(Moment now) {

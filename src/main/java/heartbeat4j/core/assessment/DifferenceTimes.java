@@ -10,9 +10,8 @@ import heartbeat4j.core.resource.ResourceKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -20,9 +19,6 @@ import java.util.function.Predicate;
  */
 final class DifferenceTimes {
     private Map<GroupName, Moment> groupsSince = new TreeMap<>();
-
-    /** The groups in which a resource has failed during their present difference. */
-    private final Set<GroupName> failing = new TreeSet<>();
 
     /** Since when any group has differed, or any node has been absent or had other lines. */
     private Moment clusterSince = Moment.NEVER;
@@ -34,12 +30,14 @@ final class DifferenceTimes {
      * Records the current state.
      *
      * @param wasAbsent whether a node was absent at the previous sample
+     * @param hasReportedSince whether a node's report is known to have been made after a moment
      * @param allAgree every node is in contact and has this node's haresources
      */
     void recordSample(
             Moment now,
             List<GroupAssessment> groups,
             Predicate<NodeName> wasAbsent,
+            BiPredicate<NodeName, Moment> hasReportedSince,
             boolean allAgree) {
         Map<GroupName, Moment> differing = new TreeMap<>();
         for (GroupAssessment group : groups) {
@@ -48,13 +46,16 @@ final class DifferenceTimes {
                 differing.put(group.name(), Moment.LONG_AGO);
             } else if (!group.isInTargetState()) {
                 differing.put(group.name(), groupsSince.getOrDefault(group.name(), now));
-                if (group.hasFailingResource()) {
-                    failing.add(group.name());
+            } else if (groupsSince.containsKey(group.name())) {
+                // A delayed or replayed heartbeat says nothing about an outage that began after it
+                // was sent.
+                Moment since = groupsSince.get(group.name());
+                if (group.isActiveOn(node -> !hasReportedSince.test(node, since))) {
+                    differing.put(group.name(), since);
                 }
             }
         }
         groupsSince = differing;
-        failing.retainAll(differing.keySet());
         if (allAgree && differing.isEmpty()) {
             clusterSince = Moment.NEVER;
             linesChanged = false;
@@ -85,15 +86,6 @@ final class DifferenceTimes {
 
     void recordChangedLines() {
         linesChanged = true;
-    }
-
-    /**
-     * Whether only a passed check ends the group's outage. A service that crashes on every node
-     * would otherwise count as recovered after each start.
-     */
-    boolean needsPassedCheckToRecover(Moment now, GroupName group) {
-        return failing.contains(group)
-                && GroupAssessment.exceedsTransitionTime(now, differingSince(group));
     }
 
     /** Never if the group was as wanted at the last sample. */

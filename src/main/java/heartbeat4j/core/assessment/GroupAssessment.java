@@ -76,13 +76,11 @@ final class GroupAssessment {
 
     /** Whether it is active on several nodes, one of which matches. */
     boolean hasSecondCopyOn(Predicate<NodeName> node) {
-        return activeNodes.size() > 1 && activeNodes.stream().anyMatch(node);
+        return activeNodes.size() > 1 && isActiveOn(node);
     }
 
-    /** Whether a node reports that a resource has failed, or is in doubt, while the group runs. */
-    boolean hasFailingResource() {
-        return !nodesInCondition(GroupCondition.UNCONFIRMED).isEmpty()
-                || !nodesInCondition(GroupCondition.PARTLY_FAILED).isEmpty();
+    boolean isActiveOn(Predicate<NodeName> node) {
+        return activeNodes.stream().anyMatch(node);
     }
 
     private boolean hasSingleCopyIn(GroupCondition condition) {

@@ -62,8 +62,7 @@ final class LocalReporter {
                 && GroupAssessment.exceedsTransitionTime(now, reloadIncompleteSince);
     }
 
-    ServiceReport buildReport(
-            Moment now, Policy policy, ReportLayout layout, DifferenceTimes differences) {
+    ServiceReport buildReport(Moment now, Policy policy, ReportLayout layout) {
         HealthPenalty penalty = condition.checks().penaltyWithoutColocation();
         GroupCondition readiness = takeoverReadiness(now, policy);
         List<GroupCondition> groups = new ArrayList<>();
@@ -74,11 +73,6 @@ final class LocalReporter {
                 scripts.add(toScriptEntry(now, groups.size(), line, script.get()));
             }
             GroupCondition state = services.groupCondition(now, line);
-            if (state == GroupCondition.RUNNING
-                    && differences.needsPassedCheckToRecover(now, line.name())
-                    && services.awaitsFirstPassedCheck(line.name())) {
-                state = GroupCondition.UNCONFIRMED;
-            }
             groups.add(
                     state == GroupCondition.READY
                             ? takeoverReadinessFor(line.name(), readiness, penalty)

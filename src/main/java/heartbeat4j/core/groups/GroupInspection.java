@@ -66,7 +66,7 @@ record GroupInspection(
                     isInStartGracePeriod(now) ? GroupCondition.IN_GRACE : GroupCondition.STARTING;
             case STOPPING ->
                     isInStartGracePeriod(now) ? GroupCondition.IN_GRACE : GroupCondition.STOPPING;
-            case RUNNING -> runningCondition(wanted);
+            case RUNNING -> runningCondition(now, wanted);
         };
     }
 
@@ -82,7 +82,7 @@ record GroupInspection(
         return !now.hasReached(runState.enteredAt().plus(grace));
     }
 
-    private GroupCondition runningCondition(List<Resource> wanted) {
+    private GroupCondition runningCondition(Moment now, List<Resource> wanted) {
         // The comparison of the lists saves a quadratic search in nearly every call.
         boolean allStarted =
                 runState.areAllResourcesStarted()
@@ -100,7 +100,24 @@ record GroupInspection(
         boolean confirmed =
                 runState.areAllResourcesStarted()
                         && scripts.resourceStates().unknownNeverSeenRunning().isEmpty();
-        return confirmed ? monitors.groupCondition() : GroupCondition.UNCONFIRMED;
+        return confirmed ? monitoredCondition(now) : GroupCondition.UNCONFIRMED;
+    }
+
+    /**
+     * A start alone ends no outage: an earlier resource may have died before the last one started.
+     */
+    private GroupCondition monitoredCondition(Moment now) {
+        GroupCondition condition = monitors.groupCondition();
+        // Checks run only while the group is wanted.
+        if (condition != GroupCondition.RUNNING
+                || target != TargetState.WANTED
+                || !monitors.awaitsConfirmation()) {
+            return condition;
+        }
+        Duration grace = monitors.longestGraceUpTo(line.current().resources().size() - 1);
+        return now.hasReached(runState.enteredAt().plus(grace))
+                ? GroupCondition.UNCONFIRMED
+                : GroupCondition.IN_GRACE;
     }
 
     private boolean wasStarted(Resource wanted) {

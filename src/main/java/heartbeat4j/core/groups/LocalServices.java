@@ -54,11 +54,6 @@ public final class LocalServices {
         return condition;
     }
 
-    /** See {@link ResourceMonitors#awaitsFirstPassedCheck}. */
-    public boolean awaitsFirstPassedCheck(GroupName group) {
-        return runners.get(group).monitors().awaitsFirstPassedCheck();
-    }
-
     /** The script for which a start or a stop of the group is waiting. */
     public Optional<RunningScript> runningTransitionScript(GroupName group) {
         return runners.get(group).inspect().runningTransitionScript();

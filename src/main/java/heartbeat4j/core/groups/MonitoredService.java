@@ -1,6 +1,7 @@
 package heartbeat4j.core.groups;
 
 import heartbeat4j.core.CheckName;
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.ScriptText;
@@ -27,10 +28,16 @@ import java.util.OptionalInt;
  * UNHEALTHY: restarted every RETRY while the group stays; ends FAILURE_EXPIRY after it has left
  * after each start: failures do not count until a success, or the end of the grace period
  * </pre>
+ *
+ * <p>Until the first regular check, confirmation checks tell the status whether the start worked.
+ * They never cause a restart, because a service may need the whole first interval to come up.
  */
 final class MonitoredService {
     /** Restarts and failures are forgotten after this long without a failure. */
     static final Duration FAILURE_EXPIRY = HealthReport.FAILED_START_TIMEOUT;
+
+    /** The longest wait for a confirmation check; a service that exits at once is gone by then. */
+    private static final Duration CONFIRMATION_DELAY_MAX = Duration.ofSeconds(2);
 
     /** The maximum length of the status output that is shown. */
     private static final int DETAIL_MAX = 120;
@@ -41,6 +48,10 @@ final class MonitoredService {
     private final Resource resource;
     private final Monitor monitor;
     private Moment nextCheckAt = Moment.NEVER;
+
+    /** When the next confirmation check is due; never after a success or a regular check. */
+    private Moment confirmationAt = Moment.NEVER;
+
     private boolean healthy = true;
     private int streak;
     private boolean down;
@@ -99,14 +110,41 @@ final class MonitoredService {
 
     // ---- input ----
 
-    /** Schedules a status call one interval from now, unless one is scheduled. */
+    /** Schedules the first regular check one interval from now, unless one is scheduled. */
     void scheduleFirstCheck(Moment now) {
-        nextCheckAt = nextCheckAt.equals(Moment.NEVER) ? now.plus(monitor.interval()) : nextCheckAt;
+        if (nextCheckAt.equals(Moment.NEVER)) {
+            nextCheckAt = now.plus(monitor.interval());
+            scheduleConfirmation(now);
+        }
+    }
+
+    private void scheduleConfirmation(Moment now) {
+        Duration halfInterval = Durations.divide(monitor.interval(), 2);
+        confirmationAt = now.plus(Durations.shorter(halfInterval, CONFIRMATION_DELAY_MAX));
     }
 
     /** When the next status call is due; never, until one is scheduled. */
     Moment nextCheckAt() {
-        return nextCheckAt;
+        return Moment.earlier(nextCheckAt, confirmationAt);
+    }
+
+    /** Whether the next or running status call is a confirmation check. */
+    boolean isConfirming() {
+        return confirmationAt.compareTo(nextCheckAt) < 0;
+    }
+
+    /** Whether no check has shown yet how its start went. */
+    boolean awaitsConfirmation() {
+        return !confirmationAt.equals(Moment.NEVER);
+    }
+
+    void recordConfirmationResult(Moment now, ScriptResult result) {
+        if (ResourceStatus.of(resource, result) == ResourceStatus.RUNNING) {
+            confirmationAt = Moment.NEVER;
+            unsuccessfulRestarts = 0;
+        } else {
+            scheduleConfirmation(now);
+        }
     }
 
     /**
@@ -117,6 +155,7 @@ final class MonitoredService {
     void recordCheckResult(Moment now, ScriptResult result, boolean inGrace) {
         ResourceStatus status = ResourceStatus.of(resource, result);
         nextCheckAt = now.plus(monitor.interval());
+        confirmationAt = Moment.NEVER;
         changedAt = Moment.earlier(changedAt, now);
         checkedAt = Optional.of(now);
         detail = describeResult(result);
@@ -203,6 +242,7 @@ final class MonitoredService {
     void suspendMonitoring() {
         healthy |= !areRestartsExhausted();
         nextCheckAt = Moment.NEVER;
+        confirmationAt = Moment.NEVER;
         starting = false;
         streak = 0;
         down = false;
@@ -265,7 +305,7 @@ final class MonitoredService {
      */
     Moment wakeAt(boolean monitored) {
         if (monitored) {
-            return !healthy && down ? Moment.earlier(nextCheckAt, retryAt) : nextCheckAt;
+            return !healthy && down ? Moment.earlier(nextCheckAt(), retryAt) : nextCheckAt();
         }
         return isUnhealthy() ? failedAt.plus(FAILURE_EXPIRY) : Moment.NEVER;
     }

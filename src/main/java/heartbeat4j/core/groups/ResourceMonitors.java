@@ -104,6 +104,10 @@ final class ResourceMonitors {
     }
 
     private void recordCheckResult(Moment now, MonitoredService service, ScriptResult result) {
+        if (service.isConfirming()) {
+            service.recordConfirmationResult(now, result);
+            return;
+        }
         Resource resource = service.resource();
         boolean wasStarting = service.isFailingInGracePeriod();
         Moment start = startedAt.get(resource);
@@ -228,9 +232,9 @@ final class ResourceMonitors {
         return condition;
     }
 
-    /** Whether a monitored resource has passed no check since it was started. */
-    boolean awaitsFirstPassedCheck() {
-        return services.stream().anyMatch(service -> startedAt.containsKey(service.resource()));
+    /** See {@link MonitoredService#awaitsConfirmation}. */
+    boolean awaitsConfirmation() {
+        return services.stream().anyMatch(MonitoredService::awaitsConfirmation);
     }
 
     /** The longest grace period of the resources up to that index. */

@@ -35,6 +35,11 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
+    public boolean hasAcknowledgedSince(NodeName member, Moment moment) {
+        return delegate().hasAcknowledgedSince(member, moment);
+    }
+
+    @Override
     public boolean isMember(Peer peer) {
         return delegate().isMember(peer);
     }

@@ -1,6 +1,7 @@
 package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Holdings;
+import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.resource.GroupName;
@@ -19,6 +20,9 @@ public interface OwnershipView extends PhaseView {
 
     /** Whether the peer takes part in ownership; only the nodes in ha.cf do. */
     boolean isMember(Peer peer);
+
+    /** Whether that member has acknowledged a heartbeat that was sent at or after the moment. */
+    boolean hasAcknowledgedSince(NodeName member, Moment moment);
 
     /** The peer, in a two-node cluster. */
     Optional<OnlyPeer> onlyPeer();

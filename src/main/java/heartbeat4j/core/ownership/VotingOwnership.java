@@ -177,6 +177,14 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
+    public boolean hasAcknowledgedSince(NodeName member, Moment moment) {
+        return electorate
+                .findPeer(member)
+                .filter(it -> it.hasAcknowledgedSince(moment))
+                .isPresent();
+    }
+
+    @Override
     public boolean isMember(Peer peer) {
         return electorate.findPeer(peer.name()).isPresent();
     }

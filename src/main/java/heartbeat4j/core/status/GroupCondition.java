@@ -7,7 +7,8 @@ public enum GroupCondition {
     /** Every enabled resource of the haresources line has started, and no monitor disagrees. */
     RUNNING("runs on %s"),
     /**
-     * No start or status call has shown that all of it runs, or its last monitor check has failed.
+     * No start or status call has shown that all of it runs, or its monitor has failed or has yet
+     * to confirm the start.
      */
     UNCONFIRMED("is not confirmed to work on %s"),
     /** Some of its resources are not started. */
