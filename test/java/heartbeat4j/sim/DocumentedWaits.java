@@ -38,6 +38,7 @@ final class DocumentedWaits {
                 || up.stream().anyMatch(it -> extendsDeadtime(it, up))
                 || up.stream().anyMatch(this::delaysFencingForOwnRestart)
                 || awaitsStartRetry(group, owners)
+                || owners.stream().anyMatch(world.checks()::awaitsRequiredCheck)
                 || up.stream().anyMatch(it -> failedWithin(it, Verb.STOP, RETRY))
                 || owners.stream().anyMatch(it -> awaitsMonitor(group, it));
     }

@@ -38,12 +38,13 @@ final class HealthSettings {
     }
 
     /**
-     * Parses {@code check NAME [fall N] [rise N] [weight N] [groups A,B]}. The defaults are fall 2,
-     * rise 2, unhealthy on failure, and all groups.
+     * Parses {@code check NAME [fall N] [rise N] [weight N] [groups A,B] [required yes]}. The
+     * defaults are fall 2, rise 2, unhealthy on failure, and all groups.
      */
     private static Check check(String... words) {
         int fall = 2;
         int rise = 2;
+        boolean required = false;
         OptionalInt weight = OptionalInt.empty();
         List<GroupName> groups = List.of();
         for (int i = 2; i < words.length; i += 2) {
@@ -52,12 +53,13 @@ final class HealthSettings {
                 case "fall" -> fall = Integer.parseInt(value);
                 case "rise" -> rise = Integer.parseInt(value);
                 case "weight" -> weight = OptionalInt.of(Integer.parseInt(value));
+                case "required" -> required = value.equals("yes");
                 case "groups" ->
                         groups = Arrays.stream(value.split(",")).map(GroupName::new).toList();
                 default -> throw new IllegalArgumentException("no such word: " + words[i]);
             }
         }
-        return new Check(new CheckName(words[1]), fall, rise, weight, groups);
+        return new Check(new CheckName(words[1]), fall, rise, weight, groups, required);
     }
 
     /**

@@ -93,6 +93,21 @@ class PlanTest {
         assertEquals(List.of(), missing);
     }
 
+    @Test
+    void planAccountsForRequiredChecks() {
+        List<Result> results =
+                LongStream.range(0, SEEDS / 4)
+                        .mapToObj(it -> new PlanTrial(PlanTrial.REQUIRED_CHECKS_FROM + it))
+                        .map(it -> it.run(UnaryOperator.identity()))
+                        .toList();
+
+        assertEquals(List.of(), results.stream().flatMap(PlanTest::failure).toList());
+        assertTrue(
+                results.stream()
+                        .anyMatch(
+                                it -> it.noPlan().isEmpty() && it.features().contains("penalty")));
+    }
+
     private static Stream<String> failure(Result result) {
         String replay = "; replay: mvn test -Dtest=PlanTest -Dplan.seed=" + result.seed();
         return result.difference().map(it -> "seed " + result.seed() + ": " + it + replay).stream();

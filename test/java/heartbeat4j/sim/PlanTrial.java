@@ -66,6 +66,9 @@ final class PlanTrial {
             Optional<String> difference,
             Set<String> features) {}
 
+    /** Seeds from here on have required checks. */
+    static final long REQUIRED_CHECKS_FROM = 1_000_000_000;
+
     private static final Timing TIMING =
             new Timing(
                     Duration.ofSeconds(1),
@@ -131,16 +134,24 @@ final class PlanTrial {
         if (random.nextInt(4) == 0) {
             world.setPingNodes("192.0.2.252");
         }
+        boolean required = seed >= REQUIRED_CHECKS_FROM;
         List<Check> checks =
                 List.of(
-                        new Check(new CheckName("disk"), 1, 1, OptionalInt.empty(), List.of()),
+                        new Check(
+                                new CheckName("disk"),
+                                1,
+                                1,
+                                OptionalInt.empty(),
+                                List.of(),
+                                required),
                         new Check(new CheckName("load"), 1, 1, OptionalInt.of(200), List.of()),
                         new Check(
                                 new CheckName("app"),
                                 1,
                                 1,
-                                OptionalInt.of(100),
-                                List.of(groups.getFirst().name())));
+                                required ? OptionalInt.empty() : OptionalInt.of(100),
+                                List.of(groups.getFirst().name()),
+                                required));
         world.setHealthChecks(
                 new HealthRules(checks, List.of(), Duration.ZERO, Optional.empty()),
                 CHECK_INTERVAL);

@@ -30,6 +30,7 @@ final class SimulatedChecks {
     private HealthRules rules;
     private final long interval;
     private final TreeMap<CheckKey, Long> failingSince = new TreeMap<>();
+    private final TreeMap<CheckKey, Long> recoveredAt = new TreeMap<>();
     private List<Check> interfaces = List.of();
     private boolean started;
     private boolean windowOpen;
@@ -47,6 +48,29 @@ final class SimulatedChecks {
                     new HealthRules(
                             rules.checks(), monitors, rules.preemptDelay(), rules.failbackHours());
         }
+    }
+
+    /** Configures another check; called before any daemon starts. */
+    void add(Check check) {
+        List<Check> all = Stream.concat(rules.checks().stream(), Stream.of(check)).toList();
+        rules = new HealthRules(all, rules.monitors(), rules.preemptDelay(), rules.failbackHours());
+        begin();
+    }
+
+    /** Whether a required check has not had the time for its first result, or to rise. */
+    boolean awaitsRequiredCheck(Machine machine) {
+        for (Check check : rules.checks()) {
+            long recovered =
+                    recoveredAt.getOrDefault(new CheckKey(machine.index(), check.name()), 0L);
+            long passesAt =
+                    Math.max(
+                            machine.generationStartedAt() + interval,
+                            recovered + interval * check.rise());
+            if (check.required() && world.now() <= passesAt) {
+                return true;
+            }
+        }
+        return false;
     }
 
     HealthRules rules() {
@@ -112,12 +136,14 @@ final class SimulatedChecks {
             for (Check check : checks()) {
                 boolean good = isPassing(machine, check.name());
                 machine.input(
-                        engine ->
-                                engine.onCheckFinished(
-                                        machine.moment(),
-                                        check.name(),
-                                        good,
-                                        good ? "exit code 0" : "exit code 1"));
+                        engine -> {
+                            world.verifier().requiredChecks().onResult(machine, check, good);
+                            engine.onCheckFinished(
+                                    machine.moment(),
+                                    check.name(),
+                                    good,
+                                    good ? "exit code 0" : "exit code 1");
+                        });
             }
             if (rules.failbackHours().isPresent()) {
                 boolean now = windowOpen;
@@ -142,6 +168,7 @@ final class SimulatedChecks {
             CheckKey key = new CheckKey(machine.index(), check);
             if (good) {
                 failingSince.remove(key);
+                recoveredAt.put(key, world.now());
             } else {
                 failingSince.put(key, world.now());
             }

@@ -68,8 +68,7 @@ final class Simulation {
     private final RecoveryCheck recovery;
     private long healedAt;
 
-    private Simulation(
-            long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
+    Simulation(long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
         this.seed = seed;
         this.transcript = transcript;
         Random random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
@@ -293,7 +292,12 @@ final class Simulation {
                                                         : 40)));
     }
 
-    private void run() {
+    World world() {
+        return world;
+    }
+
+    /** Injects the faults, heals them, and waits until every group runs. */
+    void runUntilRecovered() {
         injectFaults();
         heal();
         adminChaos.ifPresent(it -> it.heal(livenessBound()));
@@ -304,6 +308,10 @@ final class Simulation {
         awaitLiveness();
         recovery.end();
         requireNoAlarm();
+    }
+
+    private void run() {
+        runUntilRecovered();
         if (topology.isPresent()) {
             requireServiceUnderOneWayCut();
             return;
@@ -392,7 +400,7 @@ final class Simulation {
         chaos.restartOnExit();
     }
 
-    private long livenessBound() {
+    long livenessBound() {
         // Allows for two rounds of retries of failed groups, a standby that runs into its timeouts,
         // and the longest scripts that began before the healing.
         long retries = Duration.ofSeconds(60 * 3 + 20 * 11).plus(world.limits().stop()).toNanos();

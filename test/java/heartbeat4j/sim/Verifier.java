@@ -37,6 +37,7 @@ final class Verifier {
     private final TiebreakSafety tiebreak;
     private final RoleNotificationSafety roles;
     private final AdminSafety admin;
+    private final RequiredCheckSafety requiredChecks;
     private final ModelConformance model;
     private final VerdictCheck verdicts;
     private Consumer<Operation> observer = _ -> {};
@@ -47,6 +48,7 @@ final class Verifier {
         this.heartbeat3 = new Heartbeat3Safety(world);
         this.roles = new RoleNotificationSafety(world);
         this.admin = new AdminSafety(world);
+        this.requiredChecks = new RequiredCheckSafety(world);
         this.model = new ModelConformance(world);
         this.history = new ActivityHistory(world);
         this.verdicts = new VerdictCheck(world, reception, history);
@@ -81,6 +83,10 @@ final class Verifier {
 
     AdminSafety admin() {
         return admin;
+    }
+
+    RequiredCheckSafety requiredChecks() {
+        return requiredChecks;
     }
 
     ModelConformance model() {
@@ -145,6 +151,7 @@ final class Verifier {
         }
         majority.onScriptLaunched(machine, group, verb);
         admin.onScriptLaunched(machine, group, slot, verb);
+        requiredChecks.onScriptLaunched(machine, group, slot, verb);
         if (verb == Verb.START) {
             guarantee.onStartLaunched(machine, slot);
             moveRate.onStartLaunched(machine, slot, world.now());

@@ -53,6 +53,41 @@ class HealthFieldsTest {
         assertEquals(Optional.empty(), map.firstError());
     }
 
+    @Test
+    void barredGroupIsUnfitForEarlierReleases() {
+        HealthPenalty penalty =
+                new HealthPenalty(
+                        30,
+                        new TreeMap<>(
+                                Map.of(
+                                        new GroupName("db"),
+                                        HealthPenalty.BARRED,
+                                        new GroupName("web"),
+                                        HealthPenalty.UNHEALTHY)));
+        HealthReport report = new HealthReport(0, Holdings.NONE, Optional.empty(), penalty, false);
+        List<Field> fields = new ArrayList<>();
+        HealthFields.write(report, fields);
+        FieldMap map = new FieldMap(fields);
+
+        assertEquals("30 db unfit web unfit", map.requiredText("h4j_points"));
+        assertEquals("010", map.requiredText("h4j_barred"));
+        assertEquals(report, HealthFields.read(map));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "011", "0x", "11"})
+    void barredFlagsMustMatchThePenalties(String flags) {
+        FieldMap map =
+                new FieldMap(
+                        List.of(
+                                Field.text("h4j_points", "0 web unfit"),
+                                Field.text("h4j_barred", flags)));
+
+        HealthFields.read(map);
+
+        assertTrue(map.firstError().isPresent());
+    }
+
     @ParameterizedTest
     @CsvSource({
         "h4j_health, 5",

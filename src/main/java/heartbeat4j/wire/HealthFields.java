@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The heartbeat fields that carry a {@link HealthReport}; healthy values are omitted.
@@ -19,6 +21,7 @@ import java.util.TreeMap;
  * h4j_unfit   local, foreign or all     resource sets with a recent start failure
  * h4j_stops   milliseconds, hexadecimal isolation time by which all groups have stopped
  * h4j_points  OTHERS GROUP POINTS ...   the penalty for each group: a number, or "unfit"
+ * h4j_barred  0 or 1 for each penalty   1 if a required check fails; 4.1.0 reads only "unfit"
  * h4j_undecided  1                      the penalties may still increase
  * </pre>
  */
@@ -45,7 +48,17 @@ final class HealthFields {
         }
         if (!report.penalty().equals(HealthPenalty.NONE)) {
             fields.add(Field.text("h4j_points", formatPenalty(report.penalty())));
+            String barred = formatBarred(report.penalty());
+            if (barred.contains("1")) {
+                fields.add(Field.text("h4j_barred", barred));
+            }
         }
+    }
+
+    private static String formatBarred(HealthPenalty penalty) {
+        return Stream.concat(Stream.of(penalty.others()), penalty.named().values().stream())
+                .map(points -> points == HealthPenalty.BARRED ? "1" : "0")
+                .collect(Collectors.joining());
     }
 
     private static String formatPenalty(HealthPenalty points) {
@@ -61,7 +74,7 @@ final class HealthFields {
     }
 
     private static String formatPoints(int points) {
-        return points == HealthPenalty.UNHEALTHY ? UNHEALTHY_TOKEN : "" + points;
+        return points >= HealthPenalty.UNHEALTHY ? UNHEALTHY_TOKEN : "" + points;
     }
 
     static HealthReport read(FieldMap map) {
@@ -90,10 +103,16 @@ final class HealthFields {
             return HealthPenalty.NONE;
         }
         String[] tokens = map.requiredText("h4j_points").split(" ", -1);
-        OptionalInt others = parsePoints(tokens[0]);
+        int count = (tokens.length + 1) / 2;
+        String barred = map.has("h4j_barred") ? map.requiredText("h4j_barred") : "0".repeat(count);
+        if (barred.length() != count || !barred.matches("[01]*")) {
+            map.recordError("h4j_barred is malformed");
+            return HealthPenalty.NONE;
+        }
+        OptionalInt others = parsePoints(tokens[0], barred.charAt(0) == '1');
         TreeMap<GroupName, Integer> named = new TreeMap<>();
         for (int i = 1; i + 1 < tokens.length; i += 2) {
-            OptionalInt penalty = parsePoints(tokens[i + 1]);
+            OptionalInt penalty = parsePoints(tokens[i + 1], barred.charAt((i + 1) / 2) == '1');
             if (!tokens[i].isEmpty() && penalty.isPresent()) {
                 named.put(new GroupName(tokens[i]), penalty.getAsInt());
             }
@@ -107,12 +126,12 @@ final class HealthFields {
         return new HealthPenalty(others.getAsInt(), named);
     }
 
-    private static OptionalInt parsePoints(String token) {
+    private static OptionalInt parsePoints(String token, boolean barred) {
         if (token.equals(UNHEALTHY_TOKEN)) {
-            return OptionalInt.of(HealthPenalty.UNHEALTHY);
+            return OptionalInt.of(barred ? HealthPenalty.BARRED : HealthPenalty.UNHEALTHY);
         }
         boolean valid =
                 token.matches("[0-9]{1,7}") && Integer.parseInt(token) < HealthPenalty.UNHEALTHY;
-        return valid ? OptionalInt.of(Integer.parseInt(token)) : OptionalInt.empty();
+        return valid && !barred ? OptionalInt.of(Integer.parseInt(token)) : OptionalInt.empty();
     }
 }

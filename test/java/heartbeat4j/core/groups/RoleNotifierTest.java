@@ -6,23 +6,29 @@ import static heartbeat4j.core.Fixture.WEB;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.HealthRules;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.Role;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 class RoleNotifierTest {
     private final Outbox outbox = new Outbox();
@@ -34,10 +40,20 @@ class RoleNotifierTest {
                     new ConfigConsistency(policy, List.of(), Fixture.OUR_GENERATION),
                     outbox);
     private final List<String> notifications = new ArrayList<>();
-    private Optional<String> unhealthyReason = Optional.empty();
+    private final Checks checks = new Checks(START, HealthRules.NONE, resources, outbox);
     private boolean startsFail;
-    private final RoleNotifier notifier =
-            new RoleNotifier(policy, resources, () -> _ -> unhealthyReason, outbox);
+    private final RoleNotifier notifier = new RoleNotifier(policy, resources, checks, outbox);
+
+    private void setHealthy(boolean good) {
+        Check check = new Check(new CheckName("chk_nginx"), 1, 1, OptionalInt.empty(), List.of());
+        checks.onBuiltInCheck(START, new Event.BuiltInCheck(check, good, ""));
+    }
+
+    private void reloadWithRequiredCheck(CheckName name) {
+        Check check = new Check(name, 1, 1, OptionalInt.empty(), List.of(), /* required= */ true);
+        checks.setRules(
+                START, new HealthRules(List.of(check), List.of(), Duration.ZERO, Optional.empty()));
+    }
 
     /** Drives the group "ip" to the target state, and updates the roles after each script. */
     private void driveTo(TargetState target) {
@@ -84,16 +100,35 @@ class RoleNotifierTest {
     @Test
     void unhealthyNodeIsInFaultUntilItRecovers() {
         driveTo(TargetState.UNWANTED);
-        unhealthyReason = Optional.of("chk_nginx is bad");
+        setHealthy(false);
         updateRoles(false);
-        unhealthyReason = Optional.empty();
+        setHealthy(true);
         updateRoles(false);
         assertEquals(List.of("? BACKUP", "BACKUP FAULT", "FAULT BACKUP"), notifications);
     }
 
     @Test
+    void firstRoleWaitsForTheResultOfARequiredCheck() {
+        CheckName primary = new CheckName("primary");
+        reloadWithRequiredCheck(primary);
+        driveTo(TargetState.UNWANTED);
+        checks.recordResult(START, new Event.CheckFinished(primary, false, ""));
+        updateRoles(false);
+        assertEquals(List.of("? FAULT"), notifications);
+    }
+
+    @Test
+    void masterRoleEndsEvenBeforeTheResultOfARequiredCheck() {
+        driveTo(TargetState.UNWANTED);
+        driveTo(TargetState.WANTED);
+        reloadWithRequiredCheck(new CheckName("primary"));
+        driveTo(TargetState.UNWANTED);
+        assertEquals("MASTER BACKUP", notifications.getLast());
+    }
+
+    @Test
     void unhealthyNodeThatRunsTheGroupIsMaster() {
-        unhealthyReason = Optional.of("chk_nginx is bad");
+        setHealthy(false);
         driveTo(TargetState.UNWANTED);
         driveTo(TargetState.WANTED);
         assertEquals(List.of("? FAULT", "FAULT MASTER"), notifications);
@@ -134,8 +169,7 @@ class RoleNotifierTest {
     void ineligibleNodeSendsNoNotification() {
         NodeName carol = NodeName.of("carol");
         Policy three = threeNodePolicy(carol);
-        RoleNotifier carolsNotifier =
-                new RoleNotifier(three, resources, () -> _ -> unhealthyReason, outbox);
+        RoleNotifier carolsNotifier = new RoleNotifier(three, resources, checks, outbox);
         driveTo(TargetState.UNWANTED);
 
         carolsNotifier.notifyChanges(false);

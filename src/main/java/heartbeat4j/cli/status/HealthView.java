@@ -50,6 +50,9 @@ final class HealthView {
     }
 
     private static String failureEffect(HealthCheckStatus check) {
+        if (check.required()) {
+            return "stop";
+        }
         return check.weight().isEmpty() ? "unhealthy" : "penalty " + check.weight().getAsInt();
     }
 
@@ -73,13 +76,7 @@ final class HealthView {
         List<String> lines = new ArrayList<>();
         for (HealthCheckStatus check : document.checks()) {
             if (check.appliesTo(group)) {
-                String consequence =
-                        !check.isFailing()
-                                ? ""
-                                : check.weight().isEmpty()
-                                        ? ", so this node is unhealthy for the group"
-                                        : ", so this node has a penalty of %d for the group"
-                                                .formatted(check.weight().getAsInt());
+                String consequence = check.isFailing() ? describeConsequence(check) : "";
                 lines.add(
                         "  check         %s is %s: %s%s"
                                 .formatted(
@@ -100,5 +97,15 @@ final class HealthView {
             }
         }
         return lines;
+    }
+
+    private static String describeConsequence(HealthCheckStatus check) {
+        if (check.required()) {
+            return ", so this node may not run the group";
+        }
+        return check.weight().isEmpty()
+                ? ", so this node is unhealthy for the group"
+                : ", so this node has a penalty of %d for the group"
+                        .formatted(check.weight().getAsInt());
     }
 }

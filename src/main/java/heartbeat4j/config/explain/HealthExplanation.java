@@ -114,6 +114,10 @@ public final class HealthExplanation {
                         watch.probe(), printable(check.name().text()), check.fall());
         boolean all = check.groups().isEmpty();
         String groups = all ? "all groups" : formatGroups(check.groups());
+        if (check.required()) {
+            return "%s this node stops %s, even if no other node can take over"
+                    .formatted(failureCondition, groups);
+        }
         return check.weight().isPresent()
                 ? "%s this node loses %s for %s; a healthier node takes over"
                         .formatted(

@@ -163,7 +163,10 @@ final class DirectiveOptions {
         boolean equals = next.size() > 1 && next.get(1).startsWith("=");
         // "timeout 5 COMMAND" is valid: it runs the command under the program timeout(1).
         boolean program = key.equals("timeout") && !equals;
-        if (keys.contains(key) && next.size() > 1 && !program) {
+        if (key.equals("required") && keys.contains(key) && !equals) {
+            error("write \"required=yes\"");
+            rest = "";
+        } else if (keys.contains(key) && next.size() > 1 && !program) {
             String value = next.get(1).replace("=", "");
             String shown = value.isEmpty() && next.size() > 2 ? next.get(2) : value;
             error(WITHOUT_SPACES, ConfigText.quoted(key + "=" + shown));
@@ -242,6 +245,16 @@ final class DirectiveOptions {
             return fallback;
         }
         return number;
+    }
+
+    /** False if the line does not set the option. */
+    boolean parseFlag(String key) {
+        String text = values.getOrDefault(key, "no");
+        Optional<Boolean> flag = ValueParser.parseBoolean(text);
+        if (flag.isEmpty()) {
+            error("%s=%s: write yes or no", key, ConfigText.printable(text));
+        }
+        return flag.orElse(false);
     }
 
     /** The penalty of a failed check; empty (weight 0, as in keepalived) means unhealthy. */

@@ -114,7 +114,15 @@ final class HealthDirectiveParser {
         String name = DirectiveOptions.unquote(first);
         String subject = ("track_script " + ConfigText.printable(name)).strip();
         List<String> keys =
-                List.of("interval", "timeout", "fall", "rise", "weight", "user", "groups");
+                List.of(
+                        "interval",
+                        "timeout",
+                        "fall",
+                        "rise",
+                        "weight",
+                        "user",
+                        "groups",
+                        "required");
         DirectiveOptions options =
                 DirectiveOptions.parseBeforeCommand(
                         place, subject, rest.substring(first.length()), keys);
@@ -154,6 +162,12 @@ final class HealthDirectiveParser {
         int fall = parseRiseOrFall(options, "fall", defaultFall);
         int rise = parseRiseOrFall(options, "rise", 1);
         var weight = options.parseWeight(Check.WEIGHT_MAX);
+        boolean required = options.parseFlag("required");
+        if (required && weight.isPresent()) {
+            options.error(
+                    "a required check stops its groups, so it cannot have a weight;"
+                            + " remove weight= or required=");
+        }
         if (!CheckName.isValid(name)) {
             options.error(
                     "%s is not a valid check name; use 1 to 64 ASCII letters, digits or"
@@ -169,13 +183,15 @@ final class HealthDirectiveParser {
                             fall,
                             rise,
                             weight,
-                            options.groups()));
+                            options.groups(),
+                            required));
         }
     }
 
     private void parseTrackInterface(Place place, String rest) {
         DirectiveOptions options =
-                DirectiveOptions.parse(place, "track_interface", rest, List.of("weight", "groups"));
+                DirectiveOptions.parse(
+                        place, "track_interface", rest, List.of("weight", "groups", "required"));
         List<String> names = ConfigText.splitValues(String.join(",", options.operands()));
         if (names.isEmpty() && options.isValid()) {
             options.error("name an interface, as \"track_interface eth1\"");
@@ -202,7 +218,8 @@ final class HealthDirectiveParser {
     }
 
     private void parseTrackProcess(Place place, String rest) {
-        List<String> keys = List.of("quorum", "interval", "fall", "rise", "weight", "groups");
+        List<String> keys =
+                List.of("quorum", "interval", "fall", "rise", "weight", "groups", "required");
         DirectiveOptions options = DirectiveOptions.parse(place, "track_process", rest, keys);
         Optional<String> argument =
                 requireSingleOperand(options, "a program, as \"track_process nginx\"");
@@ -220,7 +237,7 @@ final class HealthDirectiveParser {
     }
 
     private void parseTrackFile(Place place, String rest) {
-        List<String> keys = List.of("interval", "weight", "groups");
+        List<String> keys = List.of("interval", "weight", "groups", "required");
         DirectiveOptions options = DirectiveOptions.parse(place, "track_file", rest, keys);
         String path =
                 requireSingleOperand(options, "a file, as \"track_file /run/unhealthy\"")

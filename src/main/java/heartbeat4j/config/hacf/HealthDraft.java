@@ -35,7 +35,8 @@ final class HealthDraft {
             int fall,
             int rise,
             OptionalInt weight,
-            List<String> groups) {}
+            List<String> groups,
+            boolean required) {}
 
     /** A {@code monitor} line. */
     record Monitored(

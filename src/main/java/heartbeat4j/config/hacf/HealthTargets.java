@@ -101,7 +101,12 @@ public final class HealthTargets {
                     new Watch(
                             line.probe(),
                             new Check(
-                                    line.name(), line.fall(), line.rise(), line.weight(), names)));
+                                    line.name(),
+                                    line.fall(),
+                                    line.rise(),
+                                    line.weight(),
+                                    names,
+                                    line.required())));
         }
         return watches;
     }

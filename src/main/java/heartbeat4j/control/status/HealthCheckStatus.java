@@ -18,6 +18,7 @@ import java.util.OptionalLong;
  * @param streak the number of consecutive results that contradict the state, which changes at
  *     {@code fall} or {@code rise}
  * @param weight the node's penalty while the check fails; if absent, the node is unhealthy then
+ * @param required whether the groups stop here while the check fails
  * @param groups the groups that depend on the check; empty means all
  * @param lastResult the last result as text; may be empty
  * @param resultAgeMillis the age of the last result
@@ -31,6 +32,7 @@ public record HealthCheckStatus(
         int fall,
         int rise,
         OptionalInt weight,
+        boolean required,
         List<String> groups,
         String lastResult,
         OptionalLong resultAgeMillis,
@@ -56,6 +58,7 @@ public record HealthCheckStatus(
                 check.fall(),
                 check.rise(),
                 check.weight(),
+                check.required(),
                 check.groups().stream().map(GroupName::text).toList(),
                 view.detail(),
                 toMillis(view.resultAge()),

@@ -23,6 +23,9 @@ final class HealthJson {
         json.addProperty("fall", check.fall());
         json.addProperty("rise", check.rise());
         check.weight().ifPresent(weight -> json.addProperty("weight", weight));
+        if (check.required()) {
+            json.addProperty("required", true);
+        }
         JsonArray groups = new JsonArray();
         check.groups().forEach(groups::add);
         json.add("groups", groups);
@@ -44,6 +47,7 @@ final class HealthJson {
                 json.get("fall").getAsInt(),
                 json.get("rise").getAsInt(),
                 weight == null ? OptionalInt.empty() : OptionalInt.of(weight.getAsInt()),
+                json.has("required") && json.get("required").getAsBoolean(),
                 groups,
                 json.get("words").getAsString(),
                 readMillis(json, "answeredMillis"),

@@ -59,7 +59,11 @@ record ReportLayout(List<Group> groups, String linesChecksum, String checksCheck
                 check.groups().stream().map(ReportLayout::canonicalText).sorted().toList();
         return "%s %d %d %d %s"
                 .formatted(
-                        check.name(), check.fall(), check.rise(), check.weight().orElse(0), groups);
+                        check.name(),
+                        check.fall(),
+                        check.rise(),
+                        check.required() ? -1 : check.weight().orElse(0),
+                        groups);
     }
 
     private static String canonicalText(Monitor monitor) {

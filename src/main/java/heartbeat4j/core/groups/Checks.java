@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /** Tracks the results of this node's health checks and derives its health for each group. */
 public final class Checks {
-    /** How long the first result of a check is awaited; after that it may never come. */
+    /** How long the first result of a check is awaited, unless the check is required. */
     private static final Duration FIRST_RESULT_TIMEOUT = Duration.ofMinutes(1);
 
     private final ResourceTable resources;
@@ -161,12 +161,28 @@ public final class Checks {
         for (CheckState state : states.values()) {
             boolean due =
                     state.passing.isEmpty()
-                            && !now.hasReached(state.since.plus(FIRST_RESULT_TIMEOUT));
+                            && (state.check.required()
+                                    || !now.hasReached(state.since.plus(FIRST_RESULT_TIMEOUT)));
             if (due || (state.passing.equals(Optional.of(true)) && state.streak > 0)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Whether a required check of the group has no result yet. */
+    public boolean awaitsRequiredResult(GroupName group) {
+        for (CheckState state : states.values()) {
+            if (state.check.required() && state.passing.isEmpty() && state.check.appliesTo(group)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the group must not start yet. One that already runs is still kept running. */
+    public boolean delaysStartOf(GroupName group) {
+        return awaitsRequiredResult(group) && !resources.hasStartedAllSinceAcquired(group);
     }
 
     public boolean isAnyFailing() {
@@ -240,9 +256,9 @@ public final class Checks {
         TreeMap<GroupName, Integer> named = new TreeMap<>();
         for (GroupName group : affectedGroups) {
             int points =
-                    unhealthy.contains(group)
-                            ? HealthPenalty.UNHEALTHY
-                            : failingChecksPenalty(group);
+                    Math.max(
+                            unhealthy.contains(group) ? HealthPenalty.UNHEALTHY : 0,
+                            failingChecksPenalty(group));
             if (points > defaultPenalty && named.size() < HealthPenalty.NAMED_MAX) {
                 named.put(group, points);
             }
@@ -259,8 +275,11 @@ public final class Checks {
     }
 
     private static int addWeight(int points, Check check) {
+        if (check.required()) {
+            return HealthPenalty.BARRED;
+        }
         return check.weight().isEmpty()
-                ? HealthPenalty.UNHEALTHY
+                ? Math.max(points, HealthPenalty.UNHEALTHY)
                 : HealthPenalty.addWeight(points, check.weight().getAsInt());
     }
 
@@ -278,7 +297,8 @@ public final class Checks {
         List<String> reasons = new ArrayList<>();
         for (CheckState state : states.values()) {
             if (state.isFailingFor(group)) {
-                reasons.add("health check %s is failing".formatted(state.check.name()));
+                String prefix = state.check.required() ? "required " : "";
+                reasons.add(prefix + "health check %s is failing".formatted(state.check.name()));
             }
         }
         resources.monitorFailure(group).ifPresent(reasons::add);

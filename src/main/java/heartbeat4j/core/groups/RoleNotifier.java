@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Notifies the operator's programs once of each change in this node's role for a group. The role is
@@ -23,7 +22,7 @@ import java.util.function.Supplier;
  */
 public final class RoleNotifier {
     private final ResourceTable resources;
-    private final Supplier<Function<GroupName, Optional<String>>> unhealthy;
+    private final Checks checks;
     private final Outbox outbox;
     private final Map<GroupName, Role> notified = new LinkedHashMap<>();
 
@@ -35,19 +34,10 @@ public final class RoleNotifier {
 
     private Policy policy;
 
-    /**
-     * Creates a notifier that has reported no role yet.
-     *
-     * @param unhealthy called once per step; gives for each group why this node is unhealthy for
-     *     it, if it is
-     */
-    public RoleNotifier(
-            Policy policy,
-            ResourceTable resources,
-            Supplier<Function<GroupName, Optional<String>>> unhealthy,
-            Outbox outbox) {
+    /** Creates a notifier that has reported no role yet. */
+    public RoleNotifier(Policy policy, ResourceTable resources, Checks checks, Outbox outbox) {
         this.resources = resources;
-        this.unhealthy = unhealthy;
+        this.checks = checks;
         this.outbox = outbox;
         setPolicy(policy);
     }
@@ -72,7 +62,7 @@ public final class RoleNotifier {
      * @param exiting the daemon is about to exit
      */
     public void notifyChanges(boolean exiting) {
-        Function<GroupName, Optional<String>> unhealthyReasons = unhealthy.get();
+        Function<GroupName, Optional<String>> unhealthyReasons = checks.unhealthyReasons();
         for (Group group : policy.groups()) {
             if (ownable.contains(group.name()) || resources.mayHoldResourcesOf(group.name())) {
                 involved.add(group.name());
@@ -119,6 +109,10 @@ public final class RoleNotifier {
                 }
             }
             case STOPPED -> {
+                if (checks.awaitsRequiredResult(name) && notified.get(name) != Role.MASTER) {
+                    // The first result decides between BACKUP and FAULT.
+                    return;
+                }
                 Optional<String> reason = unhealthyReasons.apply(name);
                 notifyRole(
                         name,

@@ -18,6 +18,9 @@ public record HealthPenalty(int others, SortedMap<GroupName, Integer> named) {
     /** The node is unhealthy, which is worse than any sum of weights. */
     public static final int UNHEALTHY = 1_000_000;
 
+    /** A required check fails, so the node is unhealthy and may not run the group at all. */
+    public static final int BARRED = UNHEALTHY + 1;
+
     /** Beyond this limit, the last groups by name get the general penalty. */
     public static final int NAMED_MAX = OwnershipReport.ENTRIES_MAX;
 
@@ -34,20 +37,26 @@ public record HealthPenalty(int others, SortedMap<GroupName, Integer> named) {
     }
 
     public static boolean isValid(int points) {
-        return 0 <= points && points <= UNHEALTHY;
+        return 0 <= points && points <= BARRED;
     }
 
     public boolean isNone() {
         return others == 0 && named.isEmpty();
     }
 
+    /** The points by which nodes are ranked. They end at {@link #UNHEALTHY} in every release. */
     public int penaltyFor(GroupName group) {
-        return named.getOrDefault(group, others);
+        return Math.min(named.getOrDefault(group, others), UNHEALTHY);
+    }
+
+    /** Whether a required check of the group fails on the node. */
+    public boolean isBarredFrom(GroupName group) {
+        return named.getOrDefault(group, others) == BARRED;
     }
 
     /** Adds a weight; the sum never reaches {@link #UNHEALTHY}. */
     public static int addWeight(int points, int weight) {
-        return points == UNHEALTHY ? UNHEALTHY : Math.min(points + weight, UNHEALTHY - 1);
+        return points >= UNHEALTHY ? points : Math.min(points + weight, UNHEALTHY - 1);
     }
 
     /** How much lower the other node's penalty is; all unhealthy nodes are equal. */

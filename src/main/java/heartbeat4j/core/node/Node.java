@@ -181,8 +181,7 @@ public final class Node implements ClusterView {
         this.operatorRequests =
                 new OperatorRequests(ownership, /* fencing= */ ownership, context, ipfail);
         this.predictor = new TakeoverPredictor(membership, outbox);
-        this.roleNotifier =
-                new RoleNotifier(policy, resources, condition.checks()::unhealthyReasons, outbox);
+        this.roleNotifier = new RoleNotifier(policy, resources, condition.checks(), outbox);
 
         this.wake = now;
         stallDetector.expectWakeAt(now);

@@ -109,9 +109,20 @@ public final class BundleTable {
             candidacy
                     .bundle()
                     .groups()
-                    .forEach(line -> owners.put(line.name(), ownersUnderAnyName(line, nodes)));
+                    .forEach(
+                            line ->
+                                    owners.put(
+                                            line.name(),
+                                            ownersUnderAnyName(line, withoutBarred(line, nodes))));
         }
         return owners;
+    }
+
+    /** A node may own a bundle without running the groups whose required checks fail there. */
+    private List<NodeName> withoutBarred(Group line, List<NodeName> owners) {
+        return owners.stream()
+                .filter(it -> !voting.adminRules().mustStopForRequiredCheck(it, line.name()))
+                .toList();
     }
 
     /** A peer with another member list may own the line under a name that this node cannot read. */

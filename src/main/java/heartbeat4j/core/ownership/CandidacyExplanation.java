@@ -10,6 +10,7 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.voting.Candidacy;
 import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.PeerOwnershipState;
 
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ record CandidacyExplanation(
                                                         view.name(), candidacy.claim()),
                                         // Both can report the same failed monitor.
                                         text.contains(view.reason()) ? "" : view.reason(),
+                                        context.health().describeStartDelay(view.name()),
                                         text))
                         .withPlacement(
                                 Optional.of(
@@ -60,6 +62,7 @@ record CandidacyExplanation(
                                     ? "no group starts while the cluster settings change"
                                     : "",
                             context.health().describeLocalProblems(candidacy.claim()),
+                            describeBarredPeers(),
                             describeBlockingVotes(now),
                             placement.preemption().dampingMessage(now));
             case OWNING -> placement.preemption().describeReasonToStay(now);
@@ -76,6 +79,20 @@ record CandidacyExplanation(
                             + candidacy.claim().handover().map(it -> " to " + it.to()).orElse("");
             case UNFIT -> "it recently failed to start on this node";
         };
+    }
+
+    /** Names the live peers on which a required check fails; may be empty. */
+    private String describeBarredPeers() {
+        Electorate electorate = context.voting().electorate();
+        String names =
+                electorate.peers().stream()
+                        .filter(PeerOwnershipState::isLiveMember)
+                        .map(PeerOwnershipState::name)
+                        .filter(candidacy.claim()::mayBeOwnedBy)
+                        .filter(it -> electorate.failsRequiredCheck(it, candidacy.claim()))
+                        .map(NodeName::text)
+                        .collect(Collectors.joining(", "));
+        return names.isEmpty() ? "" : "a required health check is failing on " + names;
     }
 
     /** Describes the votes for other nodes; empty if the group has a known owner. */

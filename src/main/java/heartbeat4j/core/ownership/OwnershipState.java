@@ -20,6 +20,7 @@ import heartbeat4j.core.step.Wait;
 import heartbeat4j.core.voting.Candidacies;
 import heartbeat4j.core.voting.Candidacy;
 import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.Eligibility;
 import heartbeat4j.core.voting.PeerOwnershipState;
 import heartbeat4j.core.voting.Voting;
 
@@ -232,9 +233,15 @@ public final class OwnershipState {
                         it ->
                                 it
                                         .ineligibilityReason()
+                                        .or(() -> requiredCheckReason(it.node(), group))
                                         .map(reason -> it.node() + " " + reason)
                                         .stream())
                 .toList();
+    }
+
+    private Optional<String> requiredCheckReason(NodeName node, GroupName group) {
+        return Optional.of(Eligibility.FAILS_REQUIRED_CHECK)
+                .filter(_ -> table.voting().adminRules().mustStopForRequiredCheck(node, group));
     }
 
     /** For a model node: it owns the bundle through a manual move. */

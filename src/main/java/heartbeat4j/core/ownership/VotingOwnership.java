@@ -526,7 +526,8 @@ public final class VotingOwnership implements OwnershipProtocol {
         election.applyTargetStates(
                 now,
                 phase(),
-                mayStart.and(resourceSets.linkedGroupStartFilter(now, policy.moves())));
+                mayStart.and(resourceSets.linkedGroupStartFilter(now, policy.moves()))
+                        .and(group -> !checks.delaysStartOf(group)));
     }
 
     @Override

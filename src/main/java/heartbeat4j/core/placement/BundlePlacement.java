@@ -95,7 +95,8 @@ public class BundlePlacement implements PlacementAdvisor {
         return claim.isRunningExcept(
                 it ->
                         claim.bundle().isNodeExcludedFromGroup(electorate.self(), it)
-                                || voting.adminRules().isDisabled(it));
+                                || voting.adminRules().isDisabled(it)
+                                || voting.adminRules().mustStopForRequiredCheck(it));
     }
 
     @Override

@@ -6,6 +6,7 @@ import heartbeat4j.core.groups.Checks;
 import heartbeat4j.core.membership.LocalHealth;
 import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.voting.ClaimState;
 import heartbeat4j.core.voting.Electorate;
 
@@ -57,6 +58,11 @@ public final class HealthComparison {
                 .filter(reason -> !reason.isEmpty())
                 .distinct()
                 .collect(Collectors.joining(", "));
+    }
+
+    /** A clause that says why the group cannot start here yet; may be empty. */
+    public String describeStartDelay(GroupName group) {
+        return checks.delaysStartOf(group) ? "a required health check has no result yet" : "";
     }
 
     /** A clause that explains a health-based move to the node. */

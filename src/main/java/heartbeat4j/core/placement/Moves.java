@@ -118,12 +118,24 @@ public final class Moves {
     private Optional<Handover> chooseHandover(Moment now, ClaimState claim, MoveReason moveReason) {
         boolean manual = moveReason == MoveReason.OPERATOR;
         Optional<NodeName> best = ranking.bestEligiblePeer(now, claim);
-        return (manual ? best.or(() -> voting.eligibility().onlyPeerIfReady(claim)) : best)
+        return (manual ? best.or(() -> voting.eligibility().onlyPeerIfReady(now, claim)) : best)
                 .map(to -> new Handover(to, manual, Duration.ZERO));
     }
 
     private Optional<String> adminRefusal(List<Candidacy> moved, Optional<NodeName> to) {
-        return voting.adminRules().moveRefusal(moved.stream().map(Candidacy::claim).toList(), to);
+        List<ClaimState> claims = moved.stream().map(Candidacy::claim).toList();
+        return voting.adminRules()
+                .moveRefusal(claims, to)
+                .or(() -> to.flatMap(node -> requiredCheckRefusal(claims, node)));
+    }
+
+    private Optional<String> requiredCheckRefusal(List<ClaimState> moved, NodeName to) {
+        String text =
+                "%1$s cannot take %2$s: a required health check is failing; run ha status on %1$s";
+        return moved.stream()
+                .filter(it -> electorate.failsRequiredCheck(to, it))
+                .findFirst()
+                .map(it -> text.formatted(to, it.bundle()));
     }
 
     /**

@@ -140,7 +140,11 @@ public final class Preemption {
         String previousDeferral = deferralReason;
         deferralReason = "";
         int advantage = bestPeerHealthAdvantage(now);
-        toleratedAdvantage = Math.min(toleratedAdvantage, advantage);
+        // A manual move does not override a required check.
+        toleratedAdvantage =
+                electorate.failsRequiredCheck(electorate.self(), claim)
+                        ? 0
+                        : Math.min(toleratedAdvantage, advantage);
         Optional<Move> move =
                 advantage > toleratedAdvantage
                         ? evaluateHealthMove(now, advantage)

@@ -114,7 +114,7 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
     /** Whether the node is a peer that is eligible for the group or is about to join. */
     boolean isEligibleOrJoiningPeer(Moment now, NodeName node, ClaimState claim) {
         return !node.equals(electorate.self())
-                && eligibility.exclusionReason(node, claim).isEmpty()
+                && eligibility.exclusionReason(now, node, claim).isEmpty()
                 && (eligibility.isEligible(now, node, claim) || electorate.peer(node).isJoining());
     }
 

@@ -33,7 +33,7 @@ public final class RequestSchedule {
         boolean willing =
                 electorate.isWillingToOwnGroups()
                         && ranking.eligibility()
-                                .exclusionReason(electorate.self(), claim)
+                                .exclusionReason(now, electorate.self(), claim)
                                 .isEmpty();
         boolean held = claim.stance().mayBeRunning();
         boolean unowned = willing && !mayRunOnPeer && !held;

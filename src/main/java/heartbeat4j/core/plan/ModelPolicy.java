@@ -111,6 +111,11 @@ final class ModelPolicy {
     /** Adds checks that raise the penalty of these groups from one value to another. */
     private static void addPenaltyChecks(
             List<Check> checks, int from, int to, List<GroupName> groups) {
+        if (to == HealthPenalty.BARRED) {
+            CheckName name = new CheckName("required" + checks.size());
+            checks.add(new Check(name, 1, 1, OptionalInt.empty(), groups, /* required= */ true));
+            return;
+        }
         if (to == HealthPenalty.UNHEALTHY) {
             checks.add(newPenaltyCheck(checks.size(), OptionalInt.empty(), groups));
             return;

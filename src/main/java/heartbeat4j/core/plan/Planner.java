@@ -97,7 +97,10 @@ public final class Planner {
         for (Member member : snapshot.members()) {
             HealthPenalty penalty = member.penalty();
             // An unhealthy group may take others along, whereas a weight counts only where set.
-            boolean spreads = !sameGroups && penalty.named().containsValue(HealthPenalty.UNHEALTHY);
+            boolean spreads =
+                    !sameGroups
+                            && penalty.named().values().stream()
+                                    .anyMatch(it -> it >= HealthPenalty.UNHEALTHY);
             if (spreads || (!sameChecks && !penalty.isNone())) {
                 throw new NoPlanException(
                         ("a health check or monitor is failing on %s, and its effect under the new"

@@ -16,9 +16,15 @@ import java.util.OptionalInt;
  * @param weight this node's penalty for the groups while the check fails, 1 to {@link #WEIGHT_MAX};
  *     absent: the node is unhealthy for them
  * @param groups the groups that depend on it; empty for all
+ * @param required the groups start here only while it passes, and stop when it fails
  */
 public record Check(
-        CheckName name, int fall, int rise, OptionalInt weight, List<GroupName> groups) {
+        CheckName name,
+        int fall,
+        int rise,
+        OptionalInt weight,
+        List<GroupName> groups,
+        boolean required) {
     /** As in keepalived. */
     public static final int WEIGHT_MAX = 253;
 
@@ -34,6 +40,12 @@ public record Check(
                 "%s: weight %s",
                 name,
                 weight);
+        check(!required || weight.isEmpty(), "%s: required with weight %s", name, weight);
+    }
+
+    /** Creates a check that is not required. */
+    public Check(CheckName name, int fall, int rise, OptionalInt weight, List<GroupName> groups) {
+        this(name, fall, rise, weight, groups, /* required= */ false);
     }
 
     public boolean appliesTo(GroupName group) {

@@ -86,7 +86,19 @@ public final class AdminRules {
         if (restrictions.unmanaged().contains(group)) {
             return target == TargetState.WANTED ? TargetState.UNMANAGED : target;
         }
-        return isDisabled(group) ? TargetState.UNWANTED : target;
+        return isDisabled(group) || mustStopForRequiredCheck(group) ? TargetState.UNWANTED : target;
+    }
+
+    /**
+     * A failing required check stops the group even if this node owns it, except in maintenance.
+     */
+    public boolean mustStopForRequiredCheck(GroupName group) {
+        return mustStopForRequiredCheck(electorate.self(), group);
+    }
+
+    public boolean mustStopForRequiredCheck(NodeName node, GroupName group) {
+        return electorate.penaltyOf(node).isBarredFrom(group)
+                && !restrictions.unmanaged().contains(group);
     }
 
     /** No group would be started after fencing, so it waits until maintenance is switched off. */

@@ -275,7 +275,8 @@ public final class Candidacy {
 
     /**
      * Releases a bundle that this node may not keep, whatever the votes. A successor is named for
-     * standby, shutdown and a failed watchdog, but not for a configuration change.
+     * standby, a required check, shutdown and a failed watchdog, but not for a configuration
+     * change.
      */
     private void releaseUnconditionally(Moment now) {
         if (voting.adminRules().mustReleaseForStandby(claim)) {
@@ -283,6 +284,12 @@ public final class Candidacy {
         } else if (electorate.memberChange().mustReleaseAllGroups()) {
             releaseWithoutHandover(
                     now, OwnershipReason.CONFIGURATION, "this node is becoming a witness");
+        } else if (voting.eligibility().isBarred(now, electorate.self(), claim)) {
+            release(
+                    now,
+                    chooseHandover(now),
+                    OwnershipReason.HEALTH,
+                    "a required health check is failing");
         } else if (electorate.isWillingToOwnGroups()) {
             releaseWithoutHandover(now, OwnershipReason.CONFIGURATION, "haresources has changed");
         } else {

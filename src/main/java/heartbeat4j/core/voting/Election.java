@@ -2,6 +2,7 @@ package heartbeat4j.core.voting;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.message.OwnershipReport;
@@ -77,7 +78,7 @@ public final class Election {
             check(round < ROUNDS_MAX, "the votes and claims for %s do not converge", names);
             changed = voter.updateVotes(now, parts, mayElect, candidacies.indexByPart());
             for (Candidacy each : evaluated) {
-                changed |= each.evaluate(now, hasOwnVote(each), mustRelease(phase, each));
+                changed |= each.evaluate(now, hasOwnVote(each), mustRelease(now, phase, each));
             }
         }
         evaluated.forEach(each -> each.scheduleEvaluation(now, hasOwnVote(each)));
@@ -86,11 +87,12 @@ public final class Election {
     }
 
     /** Whether this node must release the bundle regardless of votes. */
-    private boolean mustRelease(Phase phase, Candidacy candidacy) {
+    private boolean mustRelease(Moment now, Phase phase, Candidacy candidacy) {
         return phase.isLeaving()
                 || !candidacies.isConfigured(candidacy)
                 || voting.watchdog().unarmedReason().isPresent()
                 || electorate.memberChange().mustReleaseAllGroups()
+                || voting.eligibility().isBarred(now, electorate.self(), candidacy.claim())
                 || voting.adminRules().mustReleaseForStandby(candidacy.claim());
     }
 
@@ -108,6 +110,10 @@ public final class Election {
             if (resources.isInitialProbeDone() && electorate.onlyPeer().isEmpty()) {
                 candidacies.all().forEach(each -> each.stopIfPeerOwnsAtStartup(now));
             }
+            resources.groupNames(Holdings.ALL).stream()
+                    .filter(voting.adminRules()::mustStopForRequiredCheck)
+                    .filter(resources::isRunning)
+                    .forEach(resources::requestGroupStop);
             return;
         }
         // A node that shuts down stops everything that runs here, whichever node owned it.

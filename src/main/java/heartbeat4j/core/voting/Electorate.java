@@ -282,16 +282,25 @@ public final class Electorate {
 
     /** The node's health penalty for the bundle: the highest of its groups. */
     public int healthPenaltyOf(NodeName node, ClaimState claim) {
-        HealthPenalty penalty =
-                node.equals(self())
-                        ? local.penalty()
-                        : peersByName.get(node).peer().healthReport().penalty();
+        HealthPenalty penalty = penaltyOf(node);
         return penalty.isNone()
                 ? 0
                 : claim.bundle().groupNames().stream()
                         .mapToInt(penalty::penaltyFor)
                         .max()
                         .orElse(0);
+    }
+
+    HealthPenalty penaltyOf(NodeName node) {
+        return node.equals(self())
+                ? local.penalty()
+                : peersByName.get(node).peer().healthReport().penalty();
+    }
+
+    /** Whether a required check of one of the bundle's groups fails on the node. */
+    public boolean failsRequiredCheck(NodeName node, ClaimState claim) {
+        HealthPenalty penalty = penaltyOf(node);
+        return !penalty.isNone() && claim.bundle().anyGroupMatches(penalty::isBarredFrom);
     }
 
     public MemberChange memberChange() {

@@ -9,6 +9,9 @@ import java.util.Optional;
 
 /** Decides which nodes are allowed and able to take a bundle now, without ranking them. */
 public record Eligibility(Electorate electorate, AdminRules admin, WatchdogGuard watchdog) {
+    /** Follows the name of a node. */
+    public static final String FAILS_REQUIRED_CHECK = "fails a required health check";
+
     /** Whether the node is allowed and able to take the group now. */
     public boolean isEligible(Moment now, NodeName node, ClaimState claim) {
         return claim.mayBeOwnedBy(node) && ineligibilityReason(now, node, claim).isEmpty();
@@ -32,34 +35,69 @@ public record Eligibility(Electorate electorate, AdminRules admin, WatchdogGuard
         }
         return electorate.stanceOf(now, node, claim) == Stance.UNFIT
                 ? Optional.of("recently failed to start it")
-                : exclusionReason(node, claim);
+                : exclusionReason(now, node, claim);
     }
 
     /**
-     * Why a member change or an operator's setting forbids the node to take the bundle, as a phrase
-     * such as "is in standby".
+     * Why a member change, a required check or an operator's setting forbids the node to take the
+     * bundle, as a phrase such as "is in standby".
      */
-    public Optional<String> exclusionReason(NodeName node, ClaimState claim) {
-        return electorate.memberChange().blocksStarts()
-                ? Optional.of("waits for a change of the cluster settings")
+    public Optional<String> exclusionReason(Moment now, NodeName node, ClaimState claim) {
+        if (electorate.memberChange().blocksStarts()) {
+            return Optional.of("waits for a change of the cluster settings");
+        }
+        return isBarred(now, node, claim)
+                ? Optional.of(FAILS_REQUIRED_CHECK)
                 : admin.exclusionReason(node, claim);
+    }
+
+    /**
+     * Whether a failing required check puts the node in standby for the bundle. Like standby, this
+     * is postponed by maintenance, and does not apply with a peer that uses Heartbeat 3's protocol.
+     *
+     * <p>If only some groups of the bundle depend on the check, and no node can run them all, the
+     * node may own the bundle in order to run the others.
+     */
+    boolean isBarred(Moment now, NodeName node, ClaimState claim) {
+        if (!electorate.failsRequiredCheck(node, claim)
+                || electorate.hasLegacyPeer()
+                || admin.isPinnedByMaintenance(claim)) {
+            return false;
+        }
+        return claim.bundle().allGroupsMatch(electorate.penaltyOf(node)::isBarredFrom)
+                || claim.bundle().order().stream().anyMatch(it -> canRunAllGroups(now, it, claim));
+    }
+
+    private boolean canRunAllGroups(Moment now, NodeName node, ClaimState claim) {
+        boolean undecided =
+                electorate
+                        .findPeer(node)
+                        .filter(it -> it.peer().healthReport().undecided())
+                        .isPresent();
+        return !undecided
+                && !electorate.failsRequiredCheck(node, claim)
+                && isEligible(now, node, claim);
     }
 
     /**
      * The only peer if it is ready, ignoring recent start failures, which a manual move overrides.
      */
-    public Optional<NodeName> onlyPeerIfReady(ClaimState claim) {
+    public Optional<NodeName> onlyPeerIfReady(Moment now, ClaimState claim) {
         return electorate
                 .onlyPeer()
                 .filter(PeerOwnershipState::isReadyToOwnGroups)
                 .map(PeerOwnershipState::name)
-                .filter(node -> claim.mayBeOwnedBy(node) && exclusionReason(node, claim).isEmpty());
+                .filter(
+                        node ->
+                                claim.mayBeOwnedBy(node)
+                                        && exclusionReason(now, node, claim).isEmpty());
     }
 
     /** Whether the target of the handover will take the group. */
     boolean canTargetAcceptHandover(Moment now, Handover handover, ClaimState claim) {
         return isEligible(now, handover.to(), claim)
-                || (handover.manual() && onlyPeerIfReady(claim).equals(Optional.of(handover.to())));
+                || (handover.manual()
+                        && onlyPeerIfReady(now, claim).equals(Optional.of(handover.to())));
     }
 
     /** Whether a live peer is an allowed owner, even if it is not eligible yet. */
