@@ -97,7 +97,11 @@ class ImportsTest {
 
     private static List<String> lines(ImportResult.Ready ready) {
         List<String> lines = new ArrayList<>();
-        ready.remarks().forEach(remark -> lines.add(remark.toString()));
+        ready.remarks()
+                .forEach(
+                        remark ->
+                                lines.add(
+                                        (ready.notes().contains(remark) ? "note: " : "") + remark));
         ready.toDo().stream()
                 .filter(task -> task.matches(".*(\"ha check\" (refuses|will)|dataplane).*"))
                 .forEach(task -> lines.add("to do: " + task));

@@ -3,11 +3,11 @@ package heartbeat4j.migrate;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.core.Formats;
+import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.migrate.keepalived.TimeFormat;
-import heartbeat4j.migrate.keepalived.VrrpInstance;
 import heartbeat4j.migrate.syntax.Remarks;
 
 import java.util.ArrayList;
@@ -15,15 +15,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 
 /** Generates ha.cf, haresources and the list of remaining operator tasks. */
 final class ClusterFiles {
     private static final int COLUMNS_MAX = 100;
 
-    /** A group with up to this many resources is never wrapped. */
+    /** In a group with up to this many resources, the addresses are never wrapped. */
     private static final int ON_ONE_LINE_MAX = 20;
 
     private final List<KeepalivedConfig> hosts;
@@ -81,15 +81,20 @@ final class ClusterFiles {
         text.add("keepalive " + TimeFormat.forHeartbeat3(timings.keepaliveMillis()));
         text.add("deadtime " + TimeFormat.forHeartbeat3(timings.deadMillis()));
         text.add("");
-        text.addAll(failbackLines());
+        text.addAll(FailbackDirectiveWriter.of(hosts, groups, remarks));
+        text.addAll(independenceLines());
         text.add("# As in keepalived, there is no flap damping.");
         text.add("flap_damping off");
         text.add("");
         text.add("logfacility daemon");
         addSection(
                 text,
-                "# Health checks. A node is unhealthy for a group while one of them fails.",
+                "# Health checks. A group does not run on a node where a required check fails.",
                 healthLines());
+        addSection(
+                text,
+                "# Restores routes and rules that another program deletes.",
+                RouteResources.monitorLines(groups, remarks));
         addSection(
                 text,
                 "# Commands to run when a group is acquired, is released or cannot run here.",
@@ -105,69 +110,23 @@ final class ClusterFiles {
         }
     }
 
-    private List<VrrpInstance> allVrrpInstances() {
-        return hosts.stream().flatMap(host -> host.instances.stream()).toList();
-    }
-
-    private List<String> failbackLines() {
-        allVrrpInstances()
-                .forEach(instance -> IneffectiveSettings.checkNopreempt(remarks, instance));
-        List<VrrpInstance> nopreemptInstances =
-                allVrrpInstances().stream().filter(i -> i.nopreempt.isPresent()).toList();
-        if (!nopreemptInstances.isEmpty()) {
-            groups.stream()
-                    .filter(group -> hosts.stream().noneMatch(host -> hasNopreempt(group, host)))
-                    .forEach(
-                            group ->
-                                    remarks.reportDifferent(
-                                            group.firstInstance().place,
-                                            "%s has no nopreempt, but other instances do;"
-                                                    + " auto_failback is global, so it no longer"
-                                                    + " fails back",
-                                            group.keepalivedName()));
-            allVrrpInstances()
-                    .forEach(
-                            i ->
-                                    reportPreemptDelay(
-                                            i,
-                                            "has no effect, because nopreempt disables failback"));
-            return List.of("# No automatic failback, as with nopreempt.", "auto_failback off");
+    private List<String> independenceLines() {
+        if (groups.size() > OwnershipReport.ENTRIES_MAX) {
+            remarks.reportDifferent(
+                    groups.get(OwnershipReport.ENTRIES_MAX).firstInstance().place,
+                    "at most %d groups can move independently; combine lines of haresources, and then set \"groups_move alone\" in ha.cf",
+                    OwnershipReport.ENTRIES_MAX);
+            return List.of();
         }
-        List<String> lines = new ArrayList<>();
-        lines.add("# A group fails back to its preferred node.");
-        lines.add("auto_failback on");
-        long delay =
-                allVrrpInstances().stream()
-                        .flatMap(instance -> instance.preemptDelayMillis.stream())
-                        .max(Long::compare)
-                        .orElse(0L);
-        if (delay > 0) {
-            lines.add("preempt_delay " + TimeFormat.withUnit(delay));
-        }
-        allVrrpInstances().stream()
-                .filter(instance -> !instance.preemptDelayMillis.equals(Optional.of(delay)))
-                .forEach(
-                        i ->
-                                reportPreemptDelay(
-                                        i,
-                                        "all groups use the longest delay, "
-                                                + Formats.secondsWithoutUnit(delay)));
-        return lines;
-    }
-
-    private void reportPreemptDelay(VrrpInstance instance, String reason) {
-        instance.delayPlace.ifPresent(
-                place -> remarks.reportDifferent(place, "preempt_delay: %s", reason));
-    }
-
-    private static boolean hasNopreempt(ImportedGroup group, KeepalivedConfig host) {
-        return group.members().stream()
-                .map(member -> ImportedGroups.sameInstanceOn(member, host))
-                .flatMap(Optional::stream)
-                .anyMatch(instance -> instance.nopreempt.isPresent());
+        return groups.size() == 1
+                ? List.of()
+                : List.of(
+                        "# As in keepalived, each group fails over on its own.",
+                        "groups_move alone");
     }
 
     private List<String> healthLines() {
+        groups.forEach(group -> IneffectiveSettings.checkCombinedWeights(remarks, group, hosts));
         return reconcileHostLines(
                 hosts.stream()
                         .map(host -> HealthDirectiveWriter.of(host, groups, remarks))
@@ -181,26 +140,28 @@ final class ClusterFiles {
                         .toList());
     }
 
-    /**
-     * Returns the first host's lines and reports where the other hosts differ. The operator can
-     * keep those differences, because ha.cf need not be identical on all nodes.
-     */
+    /** Returns the lines of all hosts; a line that only some of them have names its nodes. */
     private List<String> reconcileHostLines(List<List<OutputLine>> all) {
-        List<String> written = all.getFirst().stream().map(OutputLine::text).toList();
-        all.getFirst().forEach(line -> places.putIfAbsent(line.text(), line.place()));
-        for (int i = 1; i < all.size(); i++) {
-            String node = hosts.get(i).node;
-            List<String> hostLines = all.get(i).stream().map(OutputLine::text).toList();
-            all.get(i).stream()
-                    .filter(line -> !written.contains(line.text()))
-                    .forEach(line -> reportOnlyOnNode(line, node));
-            all.getFirst().stream()
-                    .filter(line -> !hostLines.contains(line.text()))
-                    // Differing interface names have been reported already.
-                    .filter(line -> !line.text().startsWith("track_interface"))
-                    .forEach(line -> reportMissingOnNode(line, node));
+        List<String> written = new ArrayList<>();
+        for (PerNode<OutputLine> line : PerNode.merge(nodes, all, OutputLine::text)) {
+            String text = withNodesOption(line);
+            places.putIfAbsent(text, line.setting().place());
+            if (!refused.contains(text)) {
+                written.add(text);
+            }
         }
-        return written.stream().filter(line -> !refused.contains(line)).toList();
+        return written;
+    }
+
+    /** Options follow the name of a check, or the keyword of a notification. */
+    private static String withNodesOption(PerNode<OutputLine> line) {
+        String text = line.setting().text();
+        // Each host lists the interfaces that it tracks, so this line suits all of them.
+        return text.equals(HealthDirectiveWriter.TRACKING_OFF)
+                ? text
+                : text.replaceFirst(
+                        "track_\\S+ \\S+|notify\\S*",
+                        "$0" + Matcher.quoteReplacement(line.option(" ")));
     }
 
     /**
@@ -228,23 +189,6 @@ final class ClusterFiles {
         return changed;
     }
 
-    private void reportOnlyOnNode(OutputLine line, String node) {
-        remarks.reportOmitted(
-                line.place(),
-                "only %s has this setting; if it is needed, add it to ha.cf on that node: %s",
-                node,
-                ConfigText.printable(line.text()));
-    }
-
-    private void reportMissingOnNode(OutputLine line, String node) {
-        remarks.reportDifferent(
-                line.place(),
-                "%s did not have this setting; if it is not wanted, remove it from ha.cf on that"
-                        + " node: %s",
-                node,
-                ConfigText.printable(line.text()));
-    }
-
     String renderHaresources() {
         List<String> text = new ArrayList<>();
         text.add(
@@ -268,7 +212,7 @@ final class ClusterFiles {
         int lineLength = text.length();
         for (String resource : resources) {
             if (lineLength + resource.length() > COLUMNS_MAX
-                    && resources.size() > ON_ONE_LINE_MAX) {
+                    && (resources.size() > ON_ONE_LINE_MAX || resource.startsWith("IProute"))) {
                 text.append(" \\\n   ");
                 lineLength = 0;
             }

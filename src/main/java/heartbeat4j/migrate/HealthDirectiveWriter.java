@@ -6,6 +6,7 @@ import heartbeat4j.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.migrate.keepalived.ShellText;
 import heartbeat4j.migrate.keepalived.TrackReference;
 import heartbeat4j.migrate.keepalived.TrackedItem;
+import heartbeat4j.migrate.keepalived.VirtualAddress;
 import heartbeat4j.migrate.keepalived.VrrpInstance;
 import heartbeat4j.migrate.syntax.Remarks;
 import heartbeat4j.migrate.syntax.Statement;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
 
 /** Writes the health check directives of ha.cf: scripts, processes, files and interfaces. */
 final class HealthDirectiveWriter {
+    static final String TRACKING_OFF = "track_interface off";
+
     private final KeepalivedConfig host;
     private final List<ImportedGroup> importedGroups;
     private final Remarks remarks;
@@ -47,7 +50,7 @@ final class HealthDirectiveWriter {
         }
 
         private String render(String name, String groups) {
-            String weightOption = weight == 0 ? "" : " weight=-" + weight;
+            String weightOption = weight == 0 ? " required=yes" : " weight=-" + weight;
             String settings = tracked.settings() + weightOption + groups;
             return tracked.kind() == TrackedItem.Kind.SCRIPT
                     ? "track_script " + name + settings + " " + tracked.target()
@@ -75,13 +78,12 @@ final class HealthDirectiveWriter {
                         .toList();
         if (tracks.isEmpty()) {
             markReported(tracked);
-            remarks.reportOmitted(
-                    tracked.place(), "%s: no vrrp_instance tracks it", tracked.name());
+            remarks.note(tracked.place(), "%s: no vrrp_instance tracks it", tracked.name());
         } else if (tracks.stream().allMatch(track -> track.weight().isPresent())) {
             tracked.weightPlace()
                     .ifPresent(
                             place ->
-                                    remarks.reportOmitted(
+                                    remarks.note(
                                             place,
                                             "weight %d: every reference to %s overrides this"
                                                     + " weight",
@@ -95,14 +97,27 @@ final class HealthDirectiveWriter {
     }
 
     private void addGroupChecks(ImportedGroup importedGroup) {
-        ImportedGroups.syncGroupOn(importedGroup, host)
+        ImportedGroups.syncGroupOn(importedGroup.members(), host)
                 .ifPresent(group -> addTrackedChecks(importedGroup, group));
         for (VrrpInstance member : importedGroup.members()) {
             Optional<VrrpInstance> hostInstance = ImportedGroups.sameInstanceOn(member, host);
             // A host without this instance can now run the group too, so it needs the link check.
             addOwnInterfaceCheck(importedGroup, hostInstance.orElse(member));
             hostInstance.ifPresent(instance -> addTrackedChecks(importedGroup, instance));
+            hostInstance.ifPresent(instance -> addOtherInterfaceChecks(importedGroup, instance));
         }
+    }
+
+    /** keepalived also tracks the interfaces of an instance's addresses and routes. */
+    private void addOtherInterfaceChecks(ImportedGroup importedGroup, VrrpInstance instance) {
+        Stream.concat(
+                        instance.addresses.stream()
+                                .filter(VirtualAddress::tracked)
+                                .map(VirtualAddress::device),
+                        instance.routes.stream().flatMap(route -> route.trackedDevices().stream()))
+                .filter(device -> !device.equals(instance.device) && !device.equals("lo"))
+                .map(device -> new Line(interfaceItem(instance.place, device), 0))
+                .forEach(line -> assignCheckToGroup(importedGroup, line));
     }
 
     private void addOwnInterfaceCheck(ImportedGroup importedGroup, VrrpInstance instance) {
@@ -111,7 +126,7 @@ final class HealthDirectiveWriter {
                     importedGroup, new Line(interfaceItem(instance.place, instance.device), 0));
         } else if (trackingOffLine.isEmpty()) {
             // Disable automatic tracking; every tracked interface has an explicit line.
-            trackingOffLine = Optional.of(new OutputLine(instance.place, "track_interface off"));
+            trackingOffLine = Optional.of(new OutputLine(instance.place, TRACKING_OFF));
         }
     }
 
@@ -193,7 +208,7 @@ final class HealthDirectiveWriter {
         boolean isOwnInterface =
                 instance.tracksOwnInterface && track.name().equals(instance.device);
         if (isOwnInterface && track.kind() == TrackedItem.Kind.INTERFACE && weight != 0) {
-            remarks.reportOmitted(
+            remarks.note(
                     track.place(),
                     "%s weight %d: the weight has no effect, because %s cannot run without this"
                             + " interface",
@@ -225,7 +240,7 @@ final class HealthDirectiveWriter {
     private List<OutputLine> renderLines() {
         List<OutputLine> texts = new ArrayList<>();
         Map<String, Line> named = new LinkedHashMap<>();
-        // A check without a weight, which makes the node unhealthy, keeps the plain name.
+        // A check without a weight, which is required, keeps the plain name.
         List<Line> order = new ArrayList<>(lines.keySet());
         order.sort(Comparator.comparing(line -> line.weight() != 0));
         order.forEach(line -> named.putIfAbsent(line.checkName(), line));
@@ -246,7 +261,7 @@ final class HealthDirectiveWriter {
                                                 name,
                                                 groupsOption(dependentGroups, importedGroups))));
                     } else if (remainingGroups.isEmpty()) {
-                        remarks.reportOmitted(
+                        remarks.note(
                                 place,
                                 "%s weight %d: the weight has no effect, because the group cannot"
                                         + " run at all while this check fails",

@@ -3,6 +3,7 @@ package heartbeat4j.migrate;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.migrate.syntax.Remark;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -37,6 +38,25 @@ public sealed interface ImportResult {
         public Ready {
             remarks = List.copyOf(remarks);
             toDo = List.copyOf(toDo);
+        }
+
+        /** The remarks that need no action. */
+        public List<Remark> notes() {
+            return remarks.stream().filter(remark -> remark.kind() == Remark.Kind.NOTE).toList();
+        }
+
+        /** Every setting whose behaviour is not preserved, followed by the tasks. */
+        public List<String> remainingSteps() {
+            List<String> steps = new ArrayList<>();
+            for (Remark remark : remarks) {
+                switch (remark.kind()) {
+                    case DIFFERENT -> steps.add("review what changes at " + remark);
+                    case LEFT_OUT -> steps.add("review what is left out at " + remark);
+                    case NOTE -> {}
+                }
+            }
+            steps.addAll(toDo);
+            return steps;
         }
 
         /** Shows only the file names, because authkeys contains a secret. */

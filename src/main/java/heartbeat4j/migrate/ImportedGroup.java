@@ -1,5 +1,6 @@
 package heartbeat4j.migrate;
 
+import heartbeat4j.migrate.keepalived.VirtualRoute;
 import heartbeat4j.migrate.keepalived.VrrpInstance;
 
 import java.util.ArrayList;
@@ -11,12 +12,23 @@ import java.util.Optional;
  *
  * @param syncGroup the vrrp_sync_group that binds them, if there is one
  * @param resources the group's resources; at least one
+ * @param routes the routes and rules among the resources
+ * @param nopreempt whether one of its instances does not preempt, on any host
  */
 record ImportedGroup(
         Optional<VrrpInstance> syncGroup,
         List<VrrpInstance> members,
         NodeRanking ranking,
-        List<String> resources) {
+        List<String> resources,
+        List<PerNode<VirtualRoute>> routes,
+        boolean nopreempt) {
+    /** Followed by one or more zeros, the first resource of a group without a virtual IP. */
+    static final String PLACEHOLDER = "Delay::";
+
+    boolean hasVirtualIp() {
+        return !haresourcesName().startsWith(PLACEHOLDER);
+    }
+
     VrrpInstance firstInstance() {
         return members.getFirst();
     }

@@ -3,6 +3,7 @@ package heartbeat4j.migrate;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.migrate.keepalived.VirtualAddress;
+import heartbeat4j.migrate.keepalived.VirtualRoute;
 import heartbeat4j.migrate.keepalived.VrrpInstance;
 import heartbeat4j.migrate.syntax.IpAddress;
 import heartbeat4j.migrate.syntax.Remarks;
@@ -131,7 +132,12 @@ final class ImportedGroups {
 
     private Optional<ImportedGroup> buildGroup(Draft draft) {
         List<VrrpInstance> members = draft.members();
-        List<String> resources = buildResources(draft);
+        List<PerNode<VirtualRoute>> routes = RouteResources.of(members, hosts, nodes);
+        List<String> resources = collectVirtualIps(draft);
+        if (resources.isEmpty() && (!routes.isEmpty() || hasNotifyCommands(members))) {
+            resources.add(nextPlaceholder(members.getFirst()));
+        }
+        routes.forEach(route -> resources.add(RouteResources.resourceText(route)));
         if (resources.isEmpty()) {
             members.forEach(
                     member ->
@@ -154,27 +160,50 @@ final class ImportedGroups {
                         wanted);
             }
         }
-        return Optional.of(new ImportedGroup(draft.sync(), members, rank, resources));
+        members.forEach(this::reportHostsWithoutInstance);
+        boolean nopreempt = onAllHosts(members).anyMatch(instance -> !instance.preempts());
+        return Optional.of(
+                new ImportedGroup(draft.sync(), members, rank, resources, routes, nopreempt));
     }
 
-    /** If notify commands move the virtual IP, haresources needs a placeholder resource. */
-    private List<String> buildResources(Draft draft) {
-        List<String> addresses = collectVirtualIps(draft);
-        VrrpInstance first = draft.members().getFirst();
-        boolean hasNotifyCommands =
-                Stream.concat(draft.sync().stream(), draft.members().stream())
-                        .anyMatch(i -> !i.notifications.isEmpty());
-        if (!addresses.isEmpty() || !hasNotifyCommands) {
-            return addresses;
+    private void reportHostsWithoutInstance(VrrpInstance member) {
+        for (KeepalivedConfig host : hosts) {
+            if (sameInstanceOn(member, host).isEmpty()) {
+                remarks.reportDifferent(
+                        member.place,
+                        "%s has no instance like %s, but can now take its addresses; add that node to the nodes= options of the group's checks, commands and routes",
+                        host.node,
+                        member.name);
+            }
         }
-        remarks.reportDifferent(
+    }
+
+    private Stream<VrrpInstance> onAllHosts(List<VrrpInstance> members) {
+        return hosts.stream().flatMap(host -> instancesOn(members, host).stream());
+    }
+
+    /** Returns this host's definitions of the instances. */
+    static List<VrrpInstance> instancesOn(List<VrrpInstance> members, KeepalivedConfig host) {
+        return members.stream().flatMap(member -> sameInstanceOn(member, host).stream()).toList();
+    }
+
+    private boolean hasNotifyCommands(List<VrrpInstance> members) {
+        Stream<VrrpInstance> syncGroups =
+                hosts.stream().flatMap(host -> syncGroupOn(members, host).stream());
+        return Stream.concat(syncGroups, onAllHosts(members))
+                .anyMatch(instance -> !instance.notifications.isEmpty());
+    }
+
+    /** A group without a virtual IP needs another first resource, which names it. */
+    private String nextPlaceholder(VrrpInstance first) {
+        remarks.note(
                 first.place,
                 "%s has no virtual_ipaddress: it gets a placeholder resource (Delay), and its"
                         + " notify commands run as before. For a cloud provider's floating IP,"
                         + " use the floatip resource, which also verifies the assignment",
                 first.name);
         placeholders++;
-        return List.of("Delay::0".repeat(placeholders));
+        return ImportedGroup.PLACEHOLDER + "0".repeat(placeholders);
     }
 
     /** Returns the group's virtual IPs from all hosts, without duplicates. */
@@ -228,12 +257,9 @@ final class ImportedGroups {
     }
 
     /** Returns the vrrp_sync_group that contains the group's instances on this host. */
-    static Optional<VrrpInstance> syncGroupOn(ImportedGroup group, KeepalivedConfig host) {
+    static Optional<VrrpInstance> syncGroupOn(List<VrrpInstance> members, KeepalivedConfig host) {
         List<String> names =
-                group.members().stream()
-                        .flatMap(member -> sameInstanceOn(member, host).stream())
-                        .map(member -> member.name)
-                        .toList();
+                instancesOn(members, host).stream().map(member -> member.name).toList();
         return host.syncGroups.stream()
                 .filter(sync -> sync.members.stream().anyMatch(w -> names.contains(w.text())))
                 .findFirst();
@@ -244,7 +270,7 @@ final class ImportedGroups {
         List<Candidate> known = new ArrayList<>();
         for (KeepalivedConfig host : hosts) {
             sameInstanceOn(instance, host)
-                    .map(own -> new Candidate(host.node, own.effectivePriority(), own.master))
+                    .map(own -> new Candidate(host.node, host.healthyPriorityOf(own), own.master))
                     .ifPresent(known::add);
         }
         known.sort(

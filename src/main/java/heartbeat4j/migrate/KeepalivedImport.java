@@ -140,10 +140,10 @@ public final class KeepalivedImport {
             files.put(ConfigFiles.AUTHKEYS, renderAuthkeys());
             files.put(ConfigFiles.HARESOURCES, cluster.renderHaresources());
             toDo.addAll(cluster.operatorTasks());
-            List<Problem> errors = validateGeneratedFiles(files, nodes.getFirst());
+            List<Problem> errors = validateGeneratedFiles(files, hosts);
             if (cluster.omitInvalidLines(errors, files.get(ConfigFiles.HA_CF))) {
                 files.put(ConfigFiles.HA_CF, cluster.renderHaCf());
-                errors = validateGeneratedFiles(files, nodes.getFirst());
+                errors = validateGeneratedFiles(files, hosts);
             }
             if (!errors.isEmpty()) {
                 return new ImportResult.Unusable(
@@ -153,6 +153,10 @@ public final class KeepalivedImport {
             }
         }
         addBalancerFiles(hosts, files, toDo);
+        if (files.containsKey(LdirectordImport.LDIRECTORD_CF)) {
+            toDo.addAll(OperatorTasks.startBalancer(groups, nodes.getFirst()));
+        }
+        toDo.addAll(OperatorTasks.switchOver(groups));
         if (files.isEmpty() && !problems.hasErrors()) {
             reportEmptyInput(hosts.getFirst());
         }
@@ -176,13 +180,6 @@ public final class KeepalivedImport {
         files.putAll(balancer);
         toDo.addAll(
                 0, BalancerValidation.operatorTasks(balancer.get(LdirectordImport.LDIRECTORD_CF)));
-        toDo.add(
-                balancer.containsKey(CheckScript.NAME)
-                        ? "start the load balancer: put both files in /etc/ha.d and add"
-                                + " director::ldirectord.cf after the virtual IP in"
-                                + " haresources"
-                        : "start the load balancer: add director::ldirectord.cf after the"
-                                + " virtual IP in haresources");
     }
 
     private void reportUnusedServerGroups(KeepalivedConfig host) {
@@ -192,7 +189,7 @@ public final class KeepalivedImport {
                             host.virtualServers.stream()
                                     .anyMatch(s -> s.textWithoutBlock().endsWith(" group " + name));
                     if (!used) {
-                        remarks.reportOmitted(block, "%s: no virtual_server uses it", name);
+                        remarks.note(block, "%s: no virtual_server uses it", name);
                     }
                 });
     }
@@ -281,14 +278,17 @@ public final class KeepalivedImport {
                 .formatted(key);
     }
 
-    /** Validates the generated files as {@code ha check} would. */
-    private static List<Problem> validateGeneratedFiles(Map<String, String> files, String node) {
+    /** Validates the generated files as {@code ha check} would on each host. */
+    private static List<Problem> validateGeneratedFiles(
+            Map<String, String> files, List<KeepalivedConfig> hosts) {
         ConfigFiles config =
                 new ConfigFiles(
                         Optional.of(files.get(ConfigFiles.HA_CF)),
                         Optional.of(files.get(ConfigFiles.AUTHKEYS)),
                         Optional.of(files.get(ConfigFiles.HARESOURCES)));
-        return config.check(new AssumedHostFacts(node)).problems().stream()
+        return hosts.stream()
+                .flatMap(host -> config.check(new AssumedHostFacts(host.node)).problems().stream())
+                .distinct()
                 .filter(problem -> problem.severity() == Severity.ERROR)
                 .toList();
     }

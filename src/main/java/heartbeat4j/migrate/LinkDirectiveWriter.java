@@ -41,9 +41,7 @@ final class LinkDirectiveWriter {
                 } else if (!before.device.equals(instance.device)) {
                     remarks.reportDifferent(
                             instance.place,
-                            "%s uses interface %s here but %s on another host; correct the name"
-                                    + " in ha.cf on %s, and omit the interface in haresources"
-                                    + " (192.0.2.10/24)",
+                            "%s uses interface %s here but %s on another host, and the generated files use the latter; on %s, rename the interface or give it that alternative name (AlternativeName= in a systemd.link file)",
                             instance.name,
                             instance.device,
                             before.device,

@@ -1,20 +1,16 @@
 package heartbeat4j.migrate;
 
-import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.migrate.keepalived.NotifyCommand;
 import heartbeat4j.migrate.keepalived.VrrpInstance;
 import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.Statement;
-import heartbeat4j.migrate.syntax.Word;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Writes the notify directives of ha.cf. */
 final class NotifyDirectiveWriter {
@@ -42,7 +38,7 @@ final class NotifyDirectiveWriter {
     }
 
     private void addGroupCommands(ImportedGroup importedGroup) {
-        Optional<VrrpInstance> sync = ImportedGroups.syncGroupOn(importedGroup, host);
+        Optional<VrrpInstance> sync = ImportedGroups.syncGroupOn(importedGroup.members(), host);
         sync.ifPresent(group -> addInstanceCommands(importedGroup, group, true));
         importedGroup.members().stream()
                 .flatMap(member -> ImportedGroups.sameInstanceOn(member, host).stream())
@@ -57,8 +53,6 @@ final class NotifyDirectiveWriter {
                 .sorted(Comparator.comparing(NotifyCommand::isGeneric))
                 .forEach(
                         notifyCommand -> addCommand(importedGroup, instance, group, notifyCommand));
-        addRouteCommands(importedGroup, "route", instance.routes);
-        addRouteCommands(importedGroup, "rule", instance.rules);
     }
 
     /** keepalived appends four arguments to a generic notify command. */
@@ -77,23 +71,19 @@ final class NotifyDirectiveWriter {
             return;
         }
         String kind = isSyncGroup ? "GROUP" : "INSTANCE";
+        int priority = isSyncGroup ? 0 : instance.effectivePriority();
         for (String role : ROLES) {
             String state = role.toUpperCase(Locale.ROOT);
             String arguments =
-                    "%s %s %s %d"
-                            .formatted(
-                                    kind,
-                                    quoteIfNeeded(instance.name),
-                                    state,
-                                    VrrpInstance.PRIORITY_DEFAULT);
+                    "%s %s %s %d".formatted(kind, quoteIfNeeded(instance.name), state, priority);
             String command = notifyCommand.command() + " " + arguments;
             addLine(notifyCommand.place(), importedGroup, "notify_" + role, user + " " + command);
         }
-        remarks.reportDifferent(
-                notifyCommand.place(),
-                "notify: the command gets the same four arguments as in keepalived, but the last"
-                        + " one, the priority, is always %d",
-                VrrpInstance.PRIORITY_DEFAULT);
+        if (!isSyncGroup && !host.weightsOf(instance).isEmpty()) {
+            remarks.reportDifferent(
+                    notifyCommand.place(),
+                    "notify: the last argument, the priority, is always the configured one; check that the command does not expect it to change");
+        }
     }
 
     private void addLine(
@@ -103,45 +93,6 @@ final class NotifyDirectiveWriter {
                         + HealthDirectiveWriter.groupsOption(List.of(importedGroup), importedGroups)
                         + rest;
         lines.add(new OutputLine(place, text));
-    }
-
-    private void addRouteCommands(ImportedGroup importedGroup, String kind, List<Statement> all) {
-        for (Statement line : all) {
-            String arguments =
-                    line.consumeAllWords().stream()
-                            .map(Word::text)
-                            .filter(word -> !word.equals("no_track"))
-                            .map(word -> word.equals("gw") ? "via" : word)
-                            .collect(Collectors.joining(" "));
-            if (arguments.contains(" or ")) {
-                remarks.reportOmitted(
-                        line.place(),
-                        "%s %s: \"ip route\" does not support \"or\"; use nexthop via ADDRESS for"
-                                + " each gateway",
-                        kind,
-                        ConfigText.printable(arguments));
-                continue;
-            }
-            String addVerb = kind.equals("route") ? "replace" : "add";
-            addLine(
-                    line.place(),
-                    importedGroup,
-                    "notify_master",
-                    " ip " + kind + " " + addVerb + " " + arguments);
-            for (String role : ROLES.subList(1, ROLES.size())) {
-                addLine(
-                        line.place(),
-                        importedGroup,
-                        "notify_" + role,
-                        " ip " + kind + " del " + arguments);
-            }
-            remarks.reportDifferent(
-                    line.place(),
-                    "%s %s: now added and removed by notify commands, shortly after the virtual"
-                            + " IP",
-                    kind,
-                    ConfigText.printable(arguments));
-        }
     }
 
     private void addMailCommands(ImportedGroup importedGroup, Optional<VrrpInstance> sync) {
@@ -158,7 +109,7 @@ final class NotifyDirectiveWriter {
         }
         SourcePosition place = host.globals.mailPlace.get();
         if (!wanted || !host.globals.hasSmtpServer) {
-            remarks.reportOmitted(
+            remarks.note(
                     place,
                     "notification_email: no mail is sent about %s, as in keepalived without %s",
                     importedGroup.keepalivedName(),

@@ -2,6 +2,7 @@ package heartbeat4j.migrate;
 
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.migrate.keepalived.TimeFormat;
+import heartbeat4j.migrate.syntax.Statement;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -57,12 +58,78 @@ final class OperatorTasks {
                     lease; keepalive 250ms and deadtime 2600ms allow one"""
                             .formatted(TimeFormat.forHeartbeat3(timings.deadMillis())));
         }
-        toDo.add("copy the files to /etc/ha.d on each node, and run \"ha check\" there");
-        toDo.add(
-                """
-                stop keepalived on all nodes (systemctl disable --now keepalived), and then start \
-                heartbeat on all (systemctl enable --now heartbeat)""");
+        toDo.addAll(behaviourToReview(hosts, nodes, groups));
         return toDo;
+    }
+
+    private static List<String> behaviourToReview(
+            List<KeepalivedConfig> hosts, List<String> nodes, List<ImportedGroup> groups) {
+        List<String> toDo = new ArrayList<>();
+        if (nodes.size() > 2) {
+            toDo.add(
+                    "ha.cf: groups run only while more than half of the nodes are in contact; set \"quorum off\" if the last node must continue alone, as in keepalived");
+        }
+        if (groups.stream().anyMatch(group -> !group.routes().isEmpty())) {
+            toDo.add(
+                    "haresources: a group does not start if the kernel rejects one of its IProute resources, whereas keepalived only logged \"Netlink: error\"; remove any that does not work today");
+        }
+        if (hosts.stream().anyMatch(OperatorTasks::runsCommands)) {
+            toDo.add(
+                    "if one of your scripts stops or queries keepalived, make it use the service heartbeat instead");
+            if (hosts.size() < nodes.size()) {
+                toDo.add(
+                        "ha.cf: nodes whose file was not read run the commands of %s; if theirs differ, import the files of all hosts together"
+                                .formatted(nodes.getFirst()));
+            }
+        }
+        return toDo;
+    }
+
+    private static boolean runsCommands(KeepalivedConfig host) {
+        return host.statements.stream().anyMatch(OperatorTasks::hasCommand);
+    }
+
+    private static boolean hasCommand(Statement statement) {
+        return statement.textWithoutBlock().matches("(?s)(script|notify\\w*|quorum_(up|down)) .*")
+                || statement.children().stream().anyMatch(OperatorTasks::hasCommand);
+    }
+
+    /** The steps that put the load balancer into haresources. */
+    static List<String> startBalancer(List<ImportedGroup> groups, String node) {
+        if (groups.size() == 1) {
+            return List.of(
+                    "start the load balancer: add director::ldirectord.cf after the virtual IP in haresources");
+        }
+        if (!groups.isEmpty()) {
+            return List.of(
+                    "start the load balancer: add director::ldirectord.cf to each line of haresources that has the address of a virtual service; such lines move together if they prefer the same node");
+        }
+        return List.of(
+                """
+                there is no virtual IP to fail over, so each host runs the load balancer as a \
+                cluster of one node. Create its files, here for %1$s:
+                  cd /etc/ha.d
+                  printf '%%s\\n' 'node %1$s' 'ucast lo 127.0.0.1' 'deadtime 5' 'initdead 10' \
+                'auto_failback on' 'logfacility daemon' > ha.cf
+                  echo '%1$s director::ldirectord.cf' > haresources
+                  (umask 077; printf 'auth 1\\n1 sha256 %%s\\n' "$(head -c 32 /dev/urandom | \
+                base64)" > authkeys)"""
+                        .formatted(node));
+    }
+
+    /** The last steps, which replace keepalived. */
+    static List<String> switchOver(List<ImportedGroup> groups) {
+        String stop = "(systemctl disable --now keepalived)";
+        String start = "(systemctl enable --now heartbeat)";
+        // Only a virtual IP shows heartbeat that keepalived still runs a group on another host.
+        String procedure =
+                groups.stream().allMatch(ImportedGroup::hasVirtualIp)
+                        ? "on one node at a time, ending with the active one, stop keepalived %s and start heartbeat %s"
+                                .formatted(stop, start)
+                        : "stop keepalived on all nodes %s, and only then start heartbeat on all %s; otherwise an instance without a virtual IP would have two masters"
+                                .formatted(stop, start);
+        return List.of(
+                "copy the files to /etc/ha.d on each node, and run \"ha check\" there", procedure);
     }
 
     private static String describePreferredNodes(List<ImportedGroup> groups) {

@@ -151,7 +151,7 @@ class ImportCommandTest {
 
         assertEquals(0, exit, out.toString());
         assertTrue(out.toString().contains("include conf.d/*.conf: file not found"), "" + out);
-        assertTrue(out.toString().contains("  1. copy the missing"), out.toString());
+        assertTrue(out.toString().contains("  2. copy the missing"), out.toString());
     }
 
     @Test

@@ -129,7 +129,7 @@ public final class ImportCommand implements Callable<Integer> {
                     }
                     // Only the file goes to standard output, so that it can be redirected.
                     PrintWriter err = spec.commandLine().getErr();
-                    ready.remarks().forEach(err::println);
+                    ready.notes().forEach(err::println);
                     printRemainingTasks(err, ready);
                     String text = decodeUtf8(String.join("", ready.files().values()));
                     if (!System.out.charset().newEncoder().canEncode(text)) {
@@ -237,8 +237,7 @@ public final class ImportCommand implements Callable<Integer> {
 
     private int writeFilesAndReport(
             ImportResult.Ready ready, ConfigFileWriter writer, PrintWriter out) {
-        printRemarks(out, "Different here:", ready, Remark.Kind.DIFFERENT);
-        printRemarks(out, "Left out:", ready, Remark.Kind.LEFT_OUT);
+        printNotes(out, ready.notes());
         List<String> problems = writer.write(ready.files());
         if (!problems.isEmpty()) {
             problems.forEach(out::println);
@@ -251,19 +250,18 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     private static void printRemainingTasks(PrintWriter out, ImportResult.Ready ready) {
-        if (!ready.toDo().isEmpty()) {
+        List<String> steps = ready.remainingSteps();
+        if (!steps.isEmpty()) {
             out.println("Still to do:");
         }
-        for (int i = 0; i < ready.toDo().size(); i++) {
-            out.println("  " + (i + 1) + ". " + ready.toDo().get(i));
+        for (int i = 0; i < steps.size(); i++) {
+            out.println("  " + (i + 1) + ". " + steps.get(i).replace("\n", "\n     "));
         }
     }
 
-    private static void printRemarks(
-            PrintWriter out, String title, ImportResult.Ready ready, Remark.Kind kind) {
-        List<Remark> remarks = ready.remarks().stream().filter(r -> r.kind() == kind).toList();
+    private static void printNotes(PrintWriter out, List<Remark> remarks) {
         if (!remarks.isEmpty()) {
-            out.println(title);
+            out.println("Remarks (no action needed):");
             remarks.forEach(remark -> out.println("  " + remark));
             out.println();
         }

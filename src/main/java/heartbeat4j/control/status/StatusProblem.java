@@ -136,6 +136,10 @@ public record StatusProblem(Code code, Severity severity, String subject, String
                 SubjectType.NODE,
                 "no group starts, because %s reports a difference in the cluster settings",
                 "run ha status on %s"),
+        ADDRESS_IN_USE(
+                SubjectType.GROUP,
+                "group %s waits for an address that another host uses",
+                "if that host still runs keepalived, stop keepalived there, and the group starts here; otherwise check the heartbeat links and the firewall"),
         GROUP_FAILED(
                 SubjectType.GROUP,
                 "group %s has failed on this node",

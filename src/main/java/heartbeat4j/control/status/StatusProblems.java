@@ -10,6 +10,7 @@ import heartbeat4j.control.status.StatusProblem.Code;
 import heartbeat4j.control.status.StatusProblem.Severity;
 import heartbeat4j.core.status.Finding;
 import heartbeat4j.core.status.MemberObstacle;
+import heartbeat4j.core.status.StartRefusal;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -271,8 +272,7 @@ public record StatusProblems(List<StatusProblem> list) {
             if (group.state().is(GroupStatus.BLOCKED)) {
                 add(Code.GROUP_BLOCKED, CRITICAL, name, subject + " is blocked: " + group.reason());
             } else if (group.state().is(GroupStatus.FAILED)) {
-                String text = subject + " has failed: " + group.reason();
-                add(Code.GROUP_FAILED, down ? CRITICAL : WARNING, name, text);
+                addFailedGroup(group, down ? CRITICAL : WARNING);
             } else if (owners.size() > 1 && document.settled()) {
                 String text = subject + " runs on " + String.join(" and ", owners);
                 add(Code.GROUP_MULTIPLE_OWNERS, CRITICAL, name, text);
@@ -290,6 +290,28 @@ public record StatusProblems(List<StatusProblem> list) {
                     add(Code.RESOURCE_UNKNOWN, WARNING, name, text);
                 }
             }
+        }
+
+        /** A node that has never sent a heartbeat may not have been migrated yet. */
+        private void addFailedGroup(GroupView group, Severity severity) {
+            String name = group.name();
+            List<String> unseen =
+                    document.nodes().stream()
+                            .filter(node -> isDeadMember(node) && node.silentMillis().isEmpty())
+                            .map(Node::name)
+                            .toList();
+            if (unseen.isEmpty() || !group.reason().contains(StartRefusal.UNSEEN_PEER)) {
+                add(
+                        Code.GROUP_FAILED,
+                        severity,
+                        name,
+                        "group " + name + " has failed: " + group.reason());
+                return;
+            }
+            String text =
+                    "group %s waits: its address is in use, probably on %s, which has never sent a heartbeat"
+                            .formatted(name, String.join(" or ", unseen));
+            add(Code.ADDRESS_IN_USE, severity, name, text);
         }
 
         private void addFailingCheck(HealthCheckStatus check) {

@@ -8,6 +8,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.StartRefusal;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -112,8 +113,7 @@ final class ConflictRules {
         // A peer that never sent a heartbeat may be serving clients behind a firewall.
         return context.addressPolicy.takeOnConflict()
                 ? evaluateOtherHostConflict(it)
-                : refuseWhileUsed(
-                        it.describe("used", host + ", from which no heartbeat was ever received,"));
+                : refuseWhileUsed(it.describe("used", host + StartRefusal.UNSEEN_PEER));
     }
 
     /**

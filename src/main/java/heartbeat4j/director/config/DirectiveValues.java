@@ -73,7 +73,8 @@ final class DirectiveValues {
             case TEXT -> parseText(directive, line, unquote(value));
             case SENDER -> parseText(directive, line, value.replaceFirst("^\"([^\"]*)\"$", "$1"));
             case REMARK -> Optional.of(value);
-            case HOST_HEADER -> Optional.of(value.replaceFirst("^\"", "").replaceFirst("\".*", ""));
+            case HOST_HEADER ->
+                    Optional.of(value.replaceFirst("^\"", "").replaceFirst("(?s)\".*", ""));
             case FALLBACK -> parseFallback(directive, line, value);
             case CHECKTYPE -> parseChecktype(directive, line, value);
             case DATAPLANE -> parseChoice(directive, line, value, DataPlaneChoice.VALUES);
@@ -151,7 +152,7 @@ final class DirectiveValues {
         if (known.contains(value)) {
             return Optional.of(value);
         }
-        if (known.contains(value.replaceFirst("\\s*#.*", ""))) {
+        if (known.contains(value.replaceFirst("(?s)\\s*#.*", ""))) {
             problems.at(line)
                     .error(
                             "%s: a comment after a global directive is read as part of the value;"

@@ -22,6 +22,9 @@ public final class GlobalDefs {
     int version = 2;
     int downAdverts = 3;
 
+    /** keepalived numbers the routing rules without a priority downwards from this one. */
+    int nextRulePriority = 16_384;
+
     /** Mail about real servers is on by default, unlike mail about VRRP instances. */
     public boolean isCheckerAlertEnabled() {
         return hasSmtpServer

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The content of one host's keepalived.conf; filled during parsing. */
 public final class KeepalivedConfig {
@@ -37,5 +39,47 @@ public final class KeepalivedConfig {
     /** The file name without its directory, so that the output does not depend on the path. */
     public String fileName() {
         return file.substring(file.lastIndexOf('/') + 1);
+    }
+
+    /** The weights that change the priority of one of this host's instances. */
+    public List<Integer> weightsOf(VrrpInstance instance) {
+        Optional<VrrpInstance> sync =
+                syncGroups.stream().filter(group -> hasMember(group, instance)).findFirst();
+        if (instance.effectivePriority() == VrrpInstance.PRIORITY_OWNER
+                || sync.filter(group -> !group.weighted).isPresent()) {
+            return List.of();
+        }
+        return Stream.concat(sync.stream(), Stream.of(instance))
+                .flatMap(it -> it.tracks.stream())
+                .map(this::weightOf)
+                .filter(weight -> weight != 0)
+                .toList();
+    }
+
+    private static boolean hasMember(VrrpInstance syncGroup, VrrpInstance instance) {
+        return syncGroup.members.stream().anyMatch(word -> word.text().equals(instance.name));
+    }
+
+    private int weightOf(TrackReference track) {
+        return switch (track.kind()) {
+            case SCRIPT -> weightOf(track, scripts);
+            case PROCESS -> weightOf(track, processes);
+            // A file with a positive weight is not imported.
+            case FILE -> Math.min(0, weightOf(track, files));
+            case INTERFACE -> track.reverse() ? 0 : track.weight().orElse(0);
+        };
+    }
+
+    private static int weightOf(TrackReference track, Map<String, TrackedItem> defined) {
+        return Optional.ofNullable(defined.get(track.name()))
+                .filter(item -> !item.reverse() && !track.reverse())
+                .map(item -> track.weight().orElse(item.weight()))
+                .orElse(0);
+    }
+
+    /** The priority while all checks pass, when the positive weights are added. */
+    public int healthyPriorityOf(VrrpInstance instance) {
+        return instance.effectivePriority()
+                + weightsOf(instance).stream().mapToInt(weight -> Math.max(0, weight)).sum();
     }
 }

@@ -63,7 +63,7 @@ public final class KeepalivedConfigReader {
                                     other ->
                                             other.textWithoutBlock()
                                                     .startsWith("smtp_alert_vrrp"))) {
-                        remarks.reportOmitted(
+                        remarks.note(
                                 line,
                                 "smtp_alert: smtp_alert_vrrp overrides it for VRRP instances");
                     }
@@ -93,7 +93,7 @@ public final class KeepalivedConfigReader {
 
     private void readSmtpAlertChecker(Statement line) {
         host.globals.smtpAlertChecker = Optional.of(values.parseFlag(line));
-        remarks.reportDifferent(
+        remarks.note(
                 line.place(),
                 "%s: now decides whether ldirectord.cf has an emailalert",
                 line.textWithoutBlock());

@@ -128,7 +128,7 @@ final class TrackedItemReader {
                         word -> {
                             reverse = word.text().equals("reverse");
                             if (!reverse) {
-                                remarks.reportOmitted(
+                                remarks.note(
                                         word.place(),
                                         "%s after the weight has no effect",
                                         ConfigText.quoted(word.text()));

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param explicitDevice whether the line names the interface explicitly
  * @param label name of the alias, as {@code eth0:1}; may be absent
  * @param broadcast may be absent
+ * @param tracked whether the instance fails with the interface
  */
 public record VirtualAddress(
         SourcePosition place,
@@ -28,7 +29,8 @@ public record VirtualAddress(
         String device,
         boolean explicitDevice,
         Optional<String> label,
-        Optional<String> broadcast) {
+        Optional<String> broadcast,
+        boolean tracked) {
     /** Options with a value that have no effect visible to clients. */
     private static final List<String> WITH_VALUE = List.of("scope", "peer", "preferred_lft");
 
@@ -85,7 +87,8 @@ public record VirtualAddress(
                         device.orElse(defaultDevice),
                         device.isPresent(),
                         label,
-                        broadcast));
+                        broadcast,
+                        !line.textWithoutBlock().contains(" no_track")));
     }
 
     private static int parsePrefix(String text, int prefixMax) {

@@ -2,7 +2,6 @@ package heartbeat4j.migrate.keepalived;
 
 import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.syntax.IpAddress;
-import heartbeat4j.migrate.syntax.Statement;
 import heartbeat4j.migrate.syntax.Word;
 
 import java.util.ArrayList;
@@ -27,8 +26,7 @@ public final class VrrpInstance {
     public final List<TrackReference> tracks = new ArrayList<>();
     public final List<NotifyCommand> notifications = new ArrayList<>();
     public final List<IpAddress> peers = new ArrayList<>();
-    public final List<Statement> routes = new ArrayList<>();
-    public final List<Statement> rules = new ArrayList<>();
+    public final List<VirtualRoute> routes = new ArrayList<>();
 
     /** Equal for the same instance on different hosts; see {@code InstanceMatcher}. */
     public int identity;
@@ -72,5 +70,10 @@ public final class VrrpInstance {
     /** The number of unicast peers, excluding this host's own address if it is listed. */
     public int peerCount() {
         return (int) peers.stream().filter(peer -> !source.equals(Optional.of(peer))).count();
+    }
+
+    /** Whether it takes over from a lower priority; state MASTER overrides nopreempt. */
+    public boolean preempts() {
+        return nopreempt.isEmpty() || master;
     }
 }

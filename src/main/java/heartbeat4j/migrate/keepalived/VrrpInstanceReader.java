@@ -79,7 +79,7 @@ final class VrrpInstanceReader {
                     values.parseNumber(line, 1, 100).ifPresent(n -> instance.downAdverts = n);
             case "mcast_src_ip", "unicast_src_ip" -> readSourceAddress(line);
             case "mcast_dst_ip" ->
-                    remarks.reportDifferent(
+                    remarks.note(
                             line.place(),
                             "mcast_dst_ip: heartbeats use a different multicast group");
             case "nopreempt" -> instance.nopreempt = Optional.of(line.place());
@@ -102,7 +102,7 @@ final class VrrpInstanceReader {
                 values.requireFirst(line, "an address").flatMap(values::parseAddressIgnoringPrefix);
         instance.unicast |= line.keyword().startsWith("unicast");
         if (!instance.unicast && !unicast) {
-            remarks.reportDifferent(
+            remarks.note(
                     line.place(),
                     "mcast_src_ip: multicast heartbeats are sent from the interface's own address");
         }
@@ -111,12 +111,12 @@ final class VrrpInstanceReader {
     private void readState(Statement line) {
         String word = values.requireFirst(line, "MASTER or BACKUP").map(Word::text).orElse("");
         if (word.equals("BACKUP") && instance.master) {
-            remarks.reportOmitted(
+            remarks.note(
                     line.place(), "state BACKUP: ignored after state MASTER, as in keepalived");
             return;
         }
         if (!word.matches("MASTER|BACKUP|")) {
-            remarks.reportDifferent(
+            remarks.note(
                     line.place(),
                     "state %s: treated as BACKUP, as in keepalived",
                     ConfigText.printable(word));
@@ -129,7 +129,7 @@ final class VrrpInstanceReader {
         values.requireFirst(line, "a command");
         if (instance.notifications.stream()
                 .anyMatch(notification -> notification.keyword().equals(line.keyword()))) {
-            remarks.reportOmitted(
+            remarks.note(
                     line,
                     "%s: only the first such command runs, as in keepalived",
                     line.textWithoutBlock());
@@ -157,8 +157,16 @@ final class VrrpInstanceReader {
                 lines.forEach(this::readPeer);
             }
             case "group" -> instance.members.addAll(block.listEntries());
-            case "virtual_routes" -> instance.routes.addAll(lines);
-            case "virtual_rules" -> instance.rules.addAll(lines);
+            case "virtual_routes" ->
+                    lines.forEach(
+                            line ->
+                                    VirtualRouteReader.readRoute(line, remarks)
+                                            .ifPresent(instance.routes::add));
+            case "virtual_rules" ->
+                    lines.forEach(
+                            line ->
+                                    VirtualRouteReader.readRule(line, globals, remarks)
+                                            .ifPresent(instance.routes::add));
             case "track_script" ->
                     lines.forEach(line -> readTrackReference(TrackedItem.Kind.SCRIPT, line));
             case "track_process" ->
@@ -177,7 +185,7 @@ final class VrrpInstanceReader {
             Word word = words.next();
             if (word.text().matches("min_ttl|max_ttl") && words.hasNext()) {
                 words.next();
-                remarks.reportOmitted(
+                remarks.note(
                         word.place(),
                         "%s: not needed, because heartbeats are authenticated",
                         word.text());

@@ -81,7 +81,7 @@ public final class ImportCoverage {
         definitions.forEach(
                 (name, place) -> {
                     if (!usedDefinitions.contains(name)) {
-                        remarks.reportOmitted(place, "$%s: this definition is unused", name);
+                        remarks.note(place, "$%s: this definition is unused", name);
                     }
                 });
         Set<String> linesWithRemarks = remarks.reportedFileLines();

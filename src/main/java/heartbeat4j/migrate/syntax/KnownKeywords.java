@@ -15,6 +15,9 @@ public final class KnownKeywords {
     /** The pseudo-block for top-level statements. */
     public static final String TOP = "file";
 
+    /** Begins the reason of a keyword whose omission changes no behaviour. */
+    static final String HARMLESS = "=";
+
     /**
      * Rows of {@code BLOCK: KEYWORD ... | REASON}; a keyword without a reason is imported. {@code
      * BLOCK + OTHER} inherits the keywords of another block.
@@ -29,20 +32,20 @@ public final class KnownKeywords {
             which needs no rate limit
             file: bfd_instance | BFD is not supported; use a shorter keepalive and deadtime for \
             fast failure detection
-            file: linkbeat_interfaces linkbeat_use_polling | not needed; the kernel reports \
+            file: linkbeat_interfaces linkbeat_use_polling |= not needed; the kernel reports \
             carrier loss
             file: interface_up_down_delays | not supported; use a track_script with fall= and rise=
             file: net_namespace net_namespace_ipvs namespace_with_ipsets | start heartbeat in that \
             namespace with "ip netns exec"
-            file: instance use_pid_dir child_wait_time | applies only to keepalived's processes
+            file: instance use_pid_dir child_wait_time |= applies only to keepalived's processes
             file: SSL | the imported health checks do not verify certificates
 
             global_defs: notification_email notification_email_from script_user smtp_alert
             global_defs: smtp_alert_vrrp smtp_alert_checker vrrp_version default_interface
             global_defs: vrrp_down_timer_adverts
-            global_defs: vrrp_mcast_group4 vrrp_mcast_group6 | heartbeats use a different \
+            global_defs: vrrp_mcast_group4 vrrp_mcast_group6 |= heartbeats use a different \
             multicast group
-            global_defs: router_id | nodes are identified by their host names
+            global_defs: router_id |= nodes are identified by their host names
             global_defs: smtp_server smtp_helo_name smtp_connect_timeout | mail is sent with the \
             local sendmail or mail command; configure the mail server there
             global_defs: no_email_faults no_checker_emails | not supported; mail is sent when a \
@@ -56,11 +59,13 @@ public final class KnownKeywords {
             global_defs: notify_fifo notify_fifo_script vrrp_notify_fifo vrrp_notify_fifo_script \
             lvs_notify_fifo lvs_notify_fifo_script fifo_write_vrrp_states_on_reload \
             vrrp_notify_priority_changes | notify FIFOs are not supported; use notify commands
-            global_defs: enable_script_security script_security | commands that other users can \
+            global_defs: enable_script_security script_security |= commands that other users can \
             modify are always refused
-            global_defs: vrrp_strict vrrp_check_unicast_src vrrp_skip_check_adv_addr \
-            vrrp_lower_prio_no_advert vrrp_higher_prio_send_advert log_unknown_vrids | applies \
+            global_defs: vrrp_check_unicast_src vrrp_skip_check_adv_addr \
+            vrrp_lower_prio_no_advert vrrp_higher_prio_send_advert log_unknown_vrids |= applies \
             only to VRRP, which heartbeat does not use; every packet is authenticated
+            global_defs: vrrp_strict | the owner accepts packets for its virtual IPs; use a \
+            firewall rule if it must drop them
             global_defs: vrrp_iptables vrrp_ipsets nftables nftables_priority nftables_counters \
             nftables_ifindex nftables_ipvs nftables_ipvs_priority nftables_ipvs_start_fwmark \
             disable_local_igmp vmac_prefix vmac_addr_prefix | applies to virtual MAC addresses, \
@@ -74,8 +79,8 @@ public final class KnownKeywords {
             bfd_priority vrrp_no_swap checker_no_swap bfd_no_swap vrrp_rt_priority \
             checker_rt_priority bfd_rt_priority vrrp_rlimit_rttime checker_rlimit_rttime \
             bfd_rlimit_rttime vrrp_rlimit_rtime checker_rlimit_rtime bfd_rlimit_rtime \
-            vrrp_cpu_affinity checker_cpu_affinity bfd_cpu_affinity | heartbeat runs with realtime \
-            priority by default; see realtime and rtprio
+            vrrp_cpu_affinity checker_cpu_affinity bfd_cpu_affinity |= heartbeat runs with \
+            realtime priority by default; see realtime and rtprio
             global_defs: vrrp_startup_delay | use a longer initdead
             global_defs: tmp_config_directory config_save_dir process_names process_name \
             vrrp_process_name checker_process_name bfd_process_name vrrp_netlink_cmd_rcv_bufs \
@@ -85,12 +90,13 @@ public final class KnownKeywords {
             lvs_netlink_monitor_rcv_bufs_force process_monitor_rcv_bufs \
             process_monitor_rcv_bufs_force vrrp_rx_bufs_policy vrrp_rx_bufs_multiplier umask \
             random_seed reload_check_config include_check reload_time_file reload_repeat \
-            reload_file data_use_instance dynamic_interfaces linkbeat_use_polling net_namespace \
-            net_namespace_ipvs namespace_with_ipsets instance use_pid_dir child_wait_time | \
-            applies only to keepalived's processes
+            reload_file data_use_instance dynamic_interfaces linkbeat_use_polling instance \
+            use_pid_dir child_wait_time |= applies only to keepalived's processes
+            global_defs: net_namespace net_namespace_ipvs namespace_with_ipsets | start heartbeat \
+            in that namespace with "ip netns exec"
 
             vrrp_script: script interval timeout weight rise fall user
-            vrrp_script: init_fail | a node acquires no group until every check has a result
+            vrrp_script: init_fail |= a node acquires no group until every check has a result
 
             vrrp_track_process: process weight quorum
             vrrp_track_process: param_match full_command | processes are matched by name only
@@ -102,7 +108,7 @@ public final class KnownKeywords {
 
             vrrp_sync_group: group track_interface track_script track_process track_file notify
             vrrp_sync_group: notify_master notify_backup notify_fault notify_stop smtp_alert
-            vrrp_sync_group: global_tracking | health checks always apply to the whole group
+            vrrp_sync_group: global_tracking |= health checks always apply to the whole group
             vrrp_sync_group: sync_group_tracking_weight
             vrrp_sync_group: track_bfd | BFD is not supported
             vrrp_sync_group: notify_deleted notify_priority_changes | this event is not supported
@@ -111,7 +117,7 @@ public final class KnownKeywords {
             vrrp_instance: mcast_src_ip unicast_src_ip unicast_peer mcast_dst_ip virtual_router_id
             vrrp_instance: virtual_ipaddress virtual_ipaddress_excluded nopreempt preempt
             vrrp_instance: preempt_delay dont_track_primary dont_track_interface down_timer_adverts
-            vrrp_instance: authentication | replaced by a new key in authkeys; VRRP sent its \
+            vrrp_instance: authentication |= replaced by a new key in authkeys; VRRP sent its \
             8-character password in plain text
             vrrp_instance: virtual_routes virtual_rules
             vrrp_instance: use_vmac use_vmac_addr vmac_xmit_base use_ipvlan | the virtual IP uses \
@@ -120,16 +126,19 @@ public final class KnownKeywords {
             garp_master_refresh_repeat garp_lower_prio_delay garp_lower_prio_repeat garp_extra_if \
             garp_extra_if_vmac | heartbeat announces a virtual IP 7 times in 8 seconds, and then \
             every announce_refresh
-            vrrp_instance: native_ipv6 accept no_accept strict_mode skip_check_adv_addr \
-            check_unicast_src unicast_ttl unicast_fault_no_peer old_unicast_checksum \
-            lower_prio_no_advert higher_prio_send_advert vrf track_src_ip | applies only to VRRP, \
-            which heartbeat does not use
+            vrrp_instance: native_ipv6 accept skip_check_adv_addr check_unicast_src unicast_ttl \
+            unicast_fault_no_peer old_unicast_checksum lower_prio_no_advert \
+            higher_prio_send_advert |= applies only to VRRP, which heartbeat does not use
+            vrrp_instance: no_accept strict_mode | the owner accepts packets for its virtual IPs; \
+            use a firewall rule if it must drop them
+            vrrp_instance: vrf | not supported; verify the heartbeat links with "ha status"
+            vrrp_instance: track_src_ip | not supported; use a track_script that tests the address
             vrrp_instance: notify_master_rx_lower_pri | address conflicts are detected by ARP; see \
             "ha status"
             vrrp_instance: promote_secondaries | set the sysctl of that name if addresses share a \
             subnet
             vrrp_instance: lvs_sync_daemon_interface | set it with ipvsadm
-            vrrp_instance: debug kernel_rx_buf_size linkbeat_use_polling | applies only to \
+            vrrp_instance: debug kernel_rx_buf_size linkbeat_use_polling |= applies only to \
             keepalived's processes
 
             virtual_server: lvs_sched lb_algo lvs_method lb_kind persistence_timeout protocol

@@ -4,7 +4,7 @@ import heartbeat4j.diagnostics.SourcePosition;
 
 import java.util.Comparator;
 
-/** Reports an input line that behaves differently after the import, or was not imported. */
+/** Reports what became of an input line that was not imported as written. */
 public record Remark(SourcePosition place, Kind kind, String text) implements Comparable<Remark> {
     private static final Comparator<Remark> ORDER =
             Comparator.comparing(Remark::place)
@@ -16,7 +16,9 @@ public record Remark(SourcePosition place, Kind kind, String text) implements Co
         /** Imported, with different behaviour. */
         DIFFERENT,
         /** Not imported. */
-        LEFT_OUT
+        LEFT_OUT,
+        /** Had no effect in keepalived or has an equivalent, so the operator need not act. */
+        NOTE
     }
 
     @Override

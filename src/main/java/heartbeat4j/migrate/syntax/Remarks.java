@@ -37,13 +37,26 @@ public final class Remarks {
         reportOmitted(statement.place(), format, values);
     }
 
+    /** Records a fact that changes no behaviour; all other remarks become remaining steps. */
+    @FormatMethod
+    public void note(SourcePosition place, @FormatString String format, Object... values) {
+        remarks.add(new Remark(place, Remark.Kind.NOTE, String.format(format, values)));
+    }
+
+    /** Notes that a statement, including its block, is not needed. */
+    @FormatMethod
+    public void note(Statement statement, @FormatString String format, Object... values) {
+        statement.markReported();
+        note(statement.place(), format, values);
+    }
+
     /** Reports settings that are repeated later in the block; keepalived uses the last one. */
     public void reportOverridden(List<Statement> lines, String exemptKeywords) {
         Map<String, Statement> last = new HashMap<>();
         for (Statement line : lines.reversed()) {
             Statement later = last.putIfAbsent(line.keyword(), line);
             if (later != null && !line.hasBlock() && !line.keyword().matches(exemptKeywords)) {
-                reportOmitted(
+                note(
                         line,
                         "%s: overridden by line %d",
                         line.textWithoutBlock(),
@@ -70,6 +83,9 @@ public final class Remarks {
                     "unknown keyword %s%s",
                     ConfigText.quoted(keyword),
                     KnownKeywords.suggestCorrection(block, keyword));
+        } else if (reason.get().startsWith(KnownKeywords.HARMLESS)) {
+            String text = reason.get().substring(KnownKeywords.HARMLESS.length()).strip();
+            note(statement.place(), "%s: %s", keyword, text);
         } else if (!reason.get().isEmpty()) {
             reportOmitted(statement.place(), "%s: %s", keyword, reason.get());
         } else {

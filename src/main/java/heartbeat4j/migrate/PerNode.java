@@ -1,0 +1,57 @@
+package heartbeat4j.migrate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * A setting and the nodes that have it, so that one file can serve hosts that differ.
+ *
+ * @param nodes empty if all nodes have it
+ */
+record PerNode<T>(T setting, List<String> nodes) {
+    /**
+     * Merges the settings of all hosts, and keeps the order of each. A node whose file was not
+     * given gets those of the first host.
+     *
+     * @param ofHosts the settings of the first nodes, in the order of the nodes
+     * @param key equal for the same setting on different hosts
+     */
+    static <T> List<PerNode<T>> merge(
+            List<String> nodes, List<List<T>> ofHosts, Function<T, ?> key) {
+        List<PerNode<T>> merged = new ArrayList<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            addNode(merged, nodes.get(i), ofHosts.get(i < ofHosts.size() ? i : 0), key);
+        }
+        return merged.stream()
+                .map(it -> it.nodes.equals(nodes) ? new PerNode<>(it.setting, List.of()) : it)
+                .toList();
+    }
+
+    private static <T> void addNode(
+            List<PerNode<T>> merged, String node, List<T> settings, Function<T, ?> key) {
+        List<PerNode<T>> unmatched = new ArrayList<>();
+        int next = 0;
+        for (T setting : settings) {
+            int match = next;
+            while (match < merged.size()
+                    && !key.apply(merged.get(match).setting).equals(key.apply(setting))) {
+                match++;
+            }
+            if (match == merged.size()) {
+                unmatched.add(new PerNode<>(setting, new ArrayList<>(List.of(node))));
+            } else {
+                merged.get(match).nodes.add(node);
+                merged.addAll(match, unmatched);
+                next = match + unmatched.size() + 1;
+                unmatched.clear();
+            }
+        }
+        merged.addAll(unmatched);
+    }
+
+    /** The option that selects the nodes, after a separator; empty for all nodes. */
+    String option(String separator) {
+        return nodes.isEmpty() ? "" : separator + "nodes=" + String.join(",", nodes);
+    }
+}
