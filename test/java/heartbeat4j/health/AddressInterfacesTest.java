@@ -115,6 +115,7 @@ class AddressInterfacesTest {
                         List.of(),
                         Duration.ZERO,
                         Optional.empty(),
+                        List.of(),
                         List.of());
 
         assertEquals(

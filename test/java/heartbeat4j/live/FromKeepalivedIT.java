@@ -1,14 +1,19 @@
 package heartbeat4j.live;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.control.status.StatusProblem;
 import heartbeat4j.live.WebPair.Origin;
 
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Common keepalived setups, with handwritten and with imported configuration files. The checks have
@@ -19,6 +24,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FromKeepalivedIT {
     private static final String FIRST = "198.51.100.101";
     private static final String SECOND = "198.51.100.102";
+    private static final String DATABASE = "192.0.2.101";
+    private static final String OWN_ROUTE = "default via 198.51.100.254 dev eth0";
+    private static final String VIRTUAL_ROUTE = "default via 198.51.100.253 dev eth0 proto 194";
 
     private static final String UNICAST =
             """
@@ -182,6 +190,105 @@ class FromKeepalivedIT {
     private static void awaitEachOnItsPreferredNode(WebPair pair) {
         pair.awaitPageOf(FIRST, pair.alice);
         pair.awaitPageOf(SECOND, pair.bob);
+    }
+
+    /**
+     * Two independent instances, with routes, checks and commands that differ between the hosts.
+     */
+    @Test
+    void pairMigratesOneNodeAtATimeAndBehavesAsBefore() {
+        LabCondition.need("keepalived", "keepalived");
+        try (WebPair pair = WebPair.up()) {
+            for (LabHost host : pair.lab.hosts()) {
+                host.run("sh", "-c", "ip route replace " + OWN_ROUTE).mustSucceed();
+            }
+            pair.importFrom("replicas");
+            pair.alice.runInBackground(
+                    "keepalived.log", "keepalived", "--vrrp", "-nl", "-f", "/etc/ha.d/alice.conf");
+            pair.lab.await(
+                    "keepalived has both addresses",
+                    () -> pair.alice.holds(FIRST) && pair.alice.holds(DATABASE));
+
+            theMigratedStandbyWaitsForKeepalived(pair);
+            routesMoveWithTheirGroup(pair);
+            aFailedCheckAffectsOnlyItsOwnInstance(pair);
+        }
+    }
+
+    private static void theMigratedStandbyWaitsForKeepalived(WebPair pair) {
+        pair.bob.startDaemon();
+        String code = StatusProblem.Code.ADDRESS_IN_USE.id();
+        pair.lab.await(
+                "bob waits for the addresses",
+                () -> pair.bob.command("ha", "status", "--json").text().contains(code));
+        pair.lab.await(
+                "the status names the host", () -> pair.shows(pair.bob, "probably on alice"));
+        assertFalse(pair.bob.holds(FIRST) || pair.bob.holds(DATABASE));
+        assertEquals(List.of(OWN_ROUTE), routes(pair.bob));
+
+        pair.alice.run("sh", "-c", "kill $(cat /run/keepalived.pid)").mustSucceed();
+
+        pair.awaitPageOf(FIRST, pair.bob);
+        awaitDatabaseOn(pair, pair.bob);
+    }
+
+    private static void routesMoveWithTheirGroup(WebPair pair) {
+        awaitVirtualRoutes(pair, pair.bob, pair.alice);
+
+        pair.alice.startDaemon();
+
+        awaitVirtualRoutes(pair, pair.alice, pair.bob);
+        awaitDatabaseOn(pair, pair.alice);
+        pair.lab.await(
+                "checks for single nodes are no difference in the configuration",
+                () -> pair.bob.command("ha", "status").text().startsWith("OK"));
+        pair.lab.await(
+                "bob has run only his own notify_backup",
+                () ->
+                        pair.bob
+                                .run("sh", "-c", "echo /run/follows-*")
+                                .line()
+                                .equals("/run/follows-192.0.2.5"));
+
+        pair.alice.run("sh", "-c", "ip route delete " + VIRTUAL_ROUTE).mustSucceed();
+        awaitVirtualRoutes(pair, pair.alice, pair.bob);
+    }
+
+    private static void aFailedCheckAffectsOnlyItsOwnInstance(WebPair pair) {
+        pair.alice.run("touch", "/run/alice-demoted").mustSucceed();
+        awaitDatabaseOn(pair, pair.bob);
+        pair.awaitPageOf(FIRST, pair.alice);
+
+        pair.bob.run("touch", "/run/bob-demoted").mustSucceed();
+        awaitDatabaseOn(pair);
+        pair.awaitPageOf(FIRST, pair.alice);
+    }
+
+    private static void awaitDatabaseOn(WebPair pair, LabHost... owners) {
+        List<String> names = Stream.of(owners).map(LabHost::name).toList();
+        pair.lab.await(
+                "the database's address is on " + names,
+                () ->
+                        pair.lab.hosts().stream()
+                                .allMatch(it -> it.holds(DATABASE) == names.contains(it.name())));
+    }
+
+    private static void awaitVirtualRoutes(WebPair pair, LabHost owner, LabHost standby) {
+        String viaPeer = "203.0.113.0/24 via " + standby.address() + " dev eth0 proto 194";
+        pair.lab.await(
+                "both hosts have their own route, and " + owner.name() + " the virtual ones",
+                () ->
+                        routes(owner).equals(List.of(VIRTUAL_ROUTE, OWN_ROUTE, viaPeer))
+                                && routes(standby).equals(List.of(OWN_ROUTE)));
+    }
+
+    private static List<String> routes(LabHost host) {
+        return host.run("ip", "route")
+                .text()
+                .lines()
+                .filter(line -> line.contains(" via "))
+                .map(String::strip)
+                .toList();
     }
 
     /** One address, multicast heartbeats, and a mail at each change. */

@@ -296,6 +296,16 @@ class ImportCommandTest {
     }
 
     @Test
+    void commentAfterAGlobalDirectiveIsExplainedInAnyLanguage() throws IOException {
+        // The UTF-8 form of this letter has the byte 0x85, which is a line end in Latin-1.
+        String text = "quiescent=no # \u00c5rhus\nvirtual=192.0.2.9:80\n";
+
+        assertEquals(5, run(Files.writeString(directory.resolve("ldirectord.cf"), text)));
+
+        assertTrue(out.toString().contains("move it to a line of its own"), out.toString());
+    }
+
+    @Test
     void filesWithoutNodeNamesAreAUsageError() {
         Path web = CASES.resolve("web/alice.conf");
 

@@ -42,6 +42,24 @@ class HealthDirectiveParserTest {
     }
 
     @Test
+    void linesForOtherNodesAreSkippedAlthoughTheirProgramsAreMissing() {
+        HealthConfig config =
+                healthConfig(
+                        """
+                        track_process nginx nodes=secondary quorum=3
+                        track_process nginx nodes=secondary, PRIMARY quorum=2
+                        track_script db nodes=secondary user=absent /opt/absent
+                        track_interface absent0 nodes=secondary
+                        track_file /run/bad nodes=secondary
+                        notify_backup nodes=secondary /opt/absent
+                        """);
+
+        assertEquals(healthConfig("track_process nginx quorum=2\n").watches(), config.watches());
+        assertEquals(List.of(new CheckName("nginx")), config.nodeSpecificChecks());
+        assertEquals(List.of(), config.notifies());
+    }
+
+    @Test
     void monitorDirectiveAcceptsAGroupOrAResource() {
         Monitor group = new Monitor(WEB, Optional.empty(), seconds(5), seconds(3), 2, 1, 1);
         Monitor resource =

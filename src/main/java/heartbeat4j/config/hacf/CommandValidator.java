@@ -62,8 +62,18 @@ final class CommandValidator {
     }
 
     private Optional<String> validate(CommandText command) {
+        // Version 4.1.0 accepts this as an argument of the command, so it cannot be an error.
+        String nodes = DirectiveOptions.NODES + "=";
+        if (options.isOption(nodes)
+                && command.arguments().stream().anyMatch(it -> it.startsWith(nodes))) {
+            options.warn(
+                    "nodes= is passed to the command; to limit the line to these nodes, put it before the command");
+        }
         Optional<String> misplaced =
-                command.arguments().stream().filter(options::isOption).findFirst();
+                command.arguments().stream()
+                        .filter(it -> !it.startsWith(nodes))
+                        .filter(options::isOption)
+                        .findFirst();
         if (misplaced.isPresent()) {
             options.error(
                     "option %s must precede the command; to pass it as an argument, quote the"

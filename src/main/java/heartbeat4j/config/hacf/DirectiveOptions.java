@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The {@code KEY=VALUE} options of a directive, and its remaining arguments. Errors are reported as
@@ -32,6 +33,9 @@ final class DirectiveOptions {
 
     /** {@code group=} is accepted as a synonym, because the two are easily confused. */
     private static final String GROUPS = "groups";
+
+    /** Every directive that can be limited to groups can also be limited to nodes. */
+    static final String NODES = "nodes";
 
     private static final String WITHOUT_SPACES = "write %s without spaces";
     private static final List<String> DURATION_KEYS =
@@ -49,7 +53,10 @@ final class DirectiveOptions {
         this.place = place;
         this.subject = subject;
         this.rest = text;
-        this.keys = keys;
+        this.keys =
+                keys.contains(GROUPS)
+                        ? Stream.concat(keys.stream(), Stream.of(NODES)).toList()
+                        : keys;
     }
 
     /**
@@ -79,7 +86,8 @@ final class DirectiveOptions {
         Matcher key = KEY.matcher(rest);
         while (key.lookingAt()) {
             rest = rest.substring(key.end());
-            addOption(key.group(1), consumeValue(isListOption(key.group(1))));
+            String name = key.group(1);
+            addOption(name, consumeValue(isListOption(name) || name.equals(NODES)));
             rest = ConfigText.withoutLeading(SEPARATORS, rest);
             key = KEY.matcher(rest);
         }
@@ -271,6 +279,11 @@ final class DirectiveOptions {
 
     String valueOrDefault(String key, String fallback) {
         return values.getOrDefault(key, fallback);
+    }
+
+    /** In lower case; empty if the line applies to all nodes. */
+    List<String> nodes() {
+        return ConfigText.splitValues(ConfigText.lowerCase(values.getOrDefault(NODES, "")));
     }
 
     List<String> groups() {

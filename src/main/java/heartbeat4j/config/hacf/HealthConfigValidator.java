@@ -7,6 +7,7 @@ import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.FileKind;
 import heartbeat4j.config.model.Probe;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.Group;
@@ -36,7 +37,21 @@ final class HealthConfigValidator {
         HealthConfigValidator checks = new HealthConfigValidator(draft);
         draft.health.monitored.forEach(checks::checkMonitor);
         draft.health.tracked.forEach(checks::checkTrackDirective);
+        draft.health.nodeLimits.forEach(checks::checkNodeNames);
         checks.checkPreemptDelay();
+    }
+
+    /** A misspelt name would disable the line on all nodes. */
+    private void checkNodeNames(HealthDraft.NodeLimit line) {
+        List<String> known = draft.nodes.stream().map(NodeName::text).toList();
+        for (String name : line.nodes()) {
+            if (!known.isEmpty() && !known.contains(name)) {
+                line.place()
+                        .error(
+                                "nodes=: %s is not a node of this cluster; write one of %s",
+                                ConfigText.quoted(name), String.join(", ", known));
+            }
+        }
     }
 
     private void checkMonitor(Monitored line) {

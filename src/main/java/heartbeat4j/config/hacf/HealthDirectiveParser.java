@@ -132,6 +132,9 @@ final class HealthDirectiveParser {
                             + " nginx\"");
             return;
         }
+        if (!appliesHere(place, options)) {
+            return;
+        }
         if (CommandValidator.isInSearchPath(draft.hostFacts, name)
                 && options.remainingText().matches("[\\w-].*")
                 && !CommandValidator.isInSearchPath(
@@ -157,6 +160,16 @@ final class HealthDirectiveParser {
         }
     }
 
+    /** A line for other nodes is validated there, because its programs and users may differ. */
+    private boolean appliesHere(Place place, DirectiveOptions options) {
+        List<String> nodes = options.nodes();
+        if (nodes.isEmpty()) {
+            return true;
+        }
+        draft.health.nodeLimits.add(new HealthDraft.NodeLimit(place, nodes));
+        return nodes.contains(draft.self.text());
+    }
+
     private void addTrackedCheck(
             Place place, DirectiveOptions options, String name, Probe probe, int defaultFall) {
         int fall = parseRiseOrFall(options, "fall", defaultFall);
@@ -175,6 +188,9 @@ final class HealthDirectiveParser {
                     ConfigText.quoted(name));
         }
         if (options.isValid()) {
+            if (!options.nodes().isEmpty()) {
+                draft.health.nodeSpecificChecks.add(new CheckName(name));
+            }
             draft.health.tracked.add(
                     new Tracked(
                             place,
@@ -200,6 +216,9 @@ final class HealthDirectiveParser {
             parseTrackingOff(place, rest);
             return;
         }
+        if (!appliesHere(place, options)) {
+            return;
+        }
         for (String name : names) {
             if (InterfaceValidator.validateName(place, Directive.TRACK_INTERFACE, name)) {
                 addTrackedCheck(place, options, name, new Probe.Interface(name), 1);
@@ -221,6 +240,9 @@ final class HealthDirectiveParser {
         List<String> keys =
                 List.of("quorum", "interval", "fall", "rise", "weight", "groups", "required");
         DirectiveOptions options = DirectiveOptions.parse(place, "track_process", rest, keys);
+        if (!appliesHere(place, options)) {
+            return;
+        }
         Optional<String> argument =
                 requireSingleOperand(options, "a program, as \"track_process nginx\"");
         String name = argument.map(w -> w.substring(w.lastIndexOf('/') + 1)).orElse("");
@@ -239,6 +261,9 @@ final class HealthDirectiveParser {
     private void parseTrackFile(Place place, String rest) {
         List<String> keys = List.of("interval", "weight", "groups", "required");
         DirectiveOptions options = DirectiveOptions.parse(place, "track_file", rest, keys);
+        if (!appliesHere(place, options)) {
+            return;
+        }
         String path =
                 requireSingleOperand(options, "a file, as \"track_file /run/unhealthy\"")
                         .orElse("");
@@ -255,6 +280,9 @@ final class HealthDirectiveParser {
         DirectiveOptions options =
                 DirectiveOptions.parseBeforeCommand(
                         place, directive.keyword(), rest, List.of("groups", "user", "timeout"));
+        if (!appliesHere(place, options)) {
+            return;
+        }
         Duration timeout = options.parseDuration("timeout", NOTIFY_TIMEOUT, TIMEOUT_MIN, TIME_MAX);
         String user = options.valueOrDefault("user", "root");
         Optional<String> command = CommandValidator.parse(draft.hostFacts, options, user);

@@ -8,15 +8,21 @@ import heartbeat4j.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /** The health check directives parsed so far, with their group names still unresolved. */
 final class HealthDraft {
     final List<Tracked> tracked = new ArrayList<>();
     final List<Monitored> monitored = new ArrayList<>();
     final List<NotifyLine> notifies = new ArrayList<>();
+    final List<NodeLimit> nodeLimits = new ArrayList<>();
+
+    /** The checks of this node whose lines have the option {@code nodes}. */
+    final Set<CheckName> nodeSpecificChecks = new HashSet<>();
 
     /** Whether the interfaces of virtual IPs are tracked implicitly. */
     boolean trackAddressInterfaces = true;
@@ -57,4 +63,7 @@ final class HealthDraft {
             String command,
             String user,
             Duration timeout) {}
+
+    /** A line with the option {@code nodes}, whether or not it applies to this node. */
+    record NodeLimit(Place place, List<String> nodes) {}
 }

@@ -73,7 +73,8 @@ public final class HealthTargets {
                 resolveMonitors(),
                 healthDraft.failbackAfter.or(() -> healthDraft.preemptDelay).orElse(Duration.ZERO),
                 healthDraft.failbackWindow,
-                resolveNotifyCommands());
+                resolveNotifyCommands(),
+                healthDraft.nodeSpecificChecks.stream().sorted().toList());
     }
 
     /** A group, or one resource of it. */

@@ -1,5 +1,6 @@
 package heartbeat4j.config.model;
 
+import heartbeat4j.core.CheckName;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.HealthRules;
 import heartbeat4j.core.policy.Monitor;
@@ -16,6 +17,7 @@ import java.util.Optional;
  *
  * @param trackAddressInterfaces whether the interface of each virtual IP is tracked too
  * @param failbackWindow the hours of the day to which automatic failback is restricted
+ * @param nodeSpecificChecks the checks that other nodes need not have
  */
 public record HealthConfig(
         List<Watch> watches,
@@ -23,16 +25,24 @@ public record HealthConfig(
         List<Monitor> monitors,
         Duration preemptDelay,
         Optional<Window> failbackWindow,
-        List<Notify> notifies) {
+        List<Notify> notifies,
+        List<CheckName> nodeSpecificChecks) {
     /** The settings of an ha.cf without health directives. */
     public static final HealthConfig NONE =
             new HealthConfig(
-                    List.of(), true, List.of(), Duration.ZERO, Optional.empty(), List.of());
+                    List.of(),
+                    true,
+                    List.of(),
+                    Duration.ZERO,
+                    Optional.empty(),
+                    List.of(),
+                    List.of());
 
     public HealthConfig {
         watches = List.copyOf(watches);
         monitors = List.copyOf(monitors);
         notifies = List.copyOf(notifies);
+        nodeSpecificChecks = List.copyOf(nodeSpecificChecks);
     }
 
     /** A health check: its probe, and how the results are evaluated. */
@@ -73,6 +83,7 @@ public record HealthConfig(
                 watches.stream().map(Watch::check).toList(),
                 monitors,
                 preemptDelay,
-                failbackWindow.map(Window::description));
+                failbackWindow.map(Window::description),
+                nodeSpecificChecks);
     }
 }

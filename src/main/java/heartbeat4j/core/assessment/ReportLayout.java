@@ -37,7 +37,7 @@ record ReportLayout(List<Group> groups, String linesChecksum, String checksCheck
                         .toList();
         Stream<String> checks =
                 Stream.concat(
-                        policy.health().checks().stream().map(ReportLayout::canonicalText),
+                        policy.health().commonChecks().stream().map(ReportLayout::canonicalText),
                         policy.health().monitors().stream().map(ReportLayout::canonicalText));
         return new ReportLayout(sorted, checksum(texts.values().stream()), checksum(checks));
     }
