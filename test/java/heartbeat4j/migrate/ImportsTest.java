@@ -1,11 +1,15 @@
 package heartbeat4j.migrate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.ConfigResult;
 import heartbeat4j.migrate.KeepalivedImport.Input;
 import heartbeat4j.migrate.syntax.IncludeResolver;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -15,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +52,27 @@ class ImportsTest {
         } else {
             assertEquals(expected, actual, name);
         }
+    }
+
+    @Test
+    void stepsForALoadBalancerWithoutAnInstanceCreateValidFiles(@TempDir Path directory)
+            throws Exception {
+        String step = OperatorTasks.startBalancer(List.of(), "alice").getFirst();
+        String commands = step.split("cd /etc/ha.d\n", 2)[1];
+
+        assertEquals(
+                0,
+                new ProcessBuilder("sh", "-ec", commands)
+                        .directory(directory.toFile())
+                        .start()
+                        .waitFor());
+
+        ConfigFiles files =
+                new ConfigFiles(
+                        Optional.of(Files.readString(directory.resolve(ConfigFiles.HA_CF))),
+                        Optional.of(Files.readString(directory.resolve(ConfigFiles.AUTHKEYS))),
+                        Optional.of(Files.readString(directory.resolve(ConfigFiles.HARESOURCES))));
+        assertInstanceOf(ConfigResult.Accepted.class, files.check(new AssumedHostFacts("alice")));
     }
 
     private static String runCases(String text) {

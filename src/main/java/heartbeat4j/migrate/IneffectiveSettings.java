@@ -28,7 +28,7 @@ final class IneffectiveSettings {
         Optional<Integer> priorityGap = group.ranking().priorityGap();
         String ignored = "this never caused a failover in keepalived, because ";
         String newBehaviour =
-                "; now any healthier node takes over. Remove the check from ha.cf if it should not";
+                "; now any healthier node takes over. To prevent that, remove the check from ha.cf";
         if (group.syncGroup().filter(sync -> !sync.weighted).isPresent()) {
             remarks.reportDifferent(
                     track.place(),
