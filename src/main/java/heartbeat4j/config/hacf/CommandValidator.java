@@ -62,17 +62,22 @@ final class CommandValidator {
     }
 
     private Optional<String> validate(CommandText command) {
-        // Version 4.1.0 accepts this as an argument of the command, so it cannot be an error.
+        List<String> optionArguments =
+                command.arguments().stream().filter(options::isOption).toList();
+        // Version 4.1.0 accepts these two as arguments of the command, so they cannot be errors.
         String nodes = DirectiveOptions.NODES + "=";
-        if (options.isOption(nodes)
-                && command.arguments().stream().anyMatch(it -> it.startsWith(nodes))) {
+        String required = "required=";
+        if (optionArguments.stream().anyMatch(it -> it.startsWith(nodes))) {
             options.warn(
                     "nodes= is passed to the command; to limit the line to these nodes, put it before the command");
         }
+        if (optionArguments.stream().anyMatch(it -> it.startsWith(required))) {
+            options.warn(
+                    "required= is passed to the command; to make the check required, put it before the command");
+        }
         Optional<String> misplaced =
-                command.arguments().stream()
-                        .filter(it -> !it.startsWith(nodes))
-                        .filter(options::isOption)
+                optionArguments.stream()
+                        .filter(it -> !it.startsWith(nodes) && !it.startsWith(required))
                         .findFirst();
         if (misplaced.isPresent()) {
             options.error(
