@@ -3,6 +3,8 @@ package heartbeat4j.migrate;
 import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.migrate.keepalived.NotifyCommand;
+import heartbeat4j.migrate.keepalived.TrackReference;
+import heartbeat4j.migrate.keepalived.TrackedItem;
 import heartbeat4j.migrate.keepalived.VrrpInstance;
 import heartbeat4j.migrate.syntax.Remarks;
 
@@ -44,6 +46,31 @@ final class NotifyDirectiveWriter {
                 .flatMap(member -> ImportedGroups.sameInstanceOn(member, host).stream())
                 .forEach(instance -> addInstanceCommands(importedGroup, instance, false));
         addMailCommands(importedGroup, sync);
+        reportFaultAtStartup(ImportedGroups.instancesOn(importedGroup.members(), host));
+    }
+
+    /** If a script fails from the start, keepalived notifies only the members that track it. */
+    private void reportFaultAtStartup(List<VrrpInstance> members) {
+        List<String> all = members.stream().flatMap(it -> requiredScripts(it).stream()).toList();
+        members.stream()
+                .filter(member -> !requiredScripts(member).containsAll(all))
+                .flatMap(member -> member.notifications.stream())
+                .filter(it -> it.isGeneric() || it.keyword().equals("notify_fault"))
+                .forEach(
+                        it ->
+                                remarks.reportDifferent(
+                                        it.place(),
+                                        "%s: the command now also runs for FAULT at startup if a script of another instance in the sync group fails",
+                                        it.keyword()));
+    }
+
+    private List<String> requiredScripts(VrrpInstance instance) {
+        return instance.tracks.stream()
+                .filter(it -> it.kind() == TrackedItem.Kind.SCRIPT)
+                .filter(it -> host.scripts.containsKey(it.name()))
+                .filter(it -> it.weight().orElse(host.scripts.get(it.name()).weight()) == 0)
+                .map(TrackReference::name)
+                .toList();
     }
 
     private void addInstanceCommands(
