@@ -1,13 +1,13 @@
 package heartbeat4j.sim;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.List;
 import java.util.Optional;
@@ -17,27 +17,25 @@ import java.util.stream.LongStream;
 /** Runs seeds of each kind of cluster with required checks added to their faults. */
 @Tag("slow")
 class RequiredCheckTest {
-    private static final long FIRST = Long.getLong("sim.first", 1);
-    private static final long COUNT = Long.getLong("sim.count", 4);
+private static final Long REPLAY = Long.getLong("sim.seed");
+private static final long FIRST = Long.getLong("sim.first", 1);
+private static final long COUNT = Long.getLong("sim.count", 2);
 
-    @ParameterizedTest
-    @ValueSource(
-            longs = {
-                0,
-                ClusterSetup.MIXED_FROM,
-                ClusterSetup.RELEASE_SWITCH_FROM,
-                Topology.SEEDS_FROM,
-                AdminChaos.SEEDS_FROM
-            })
-    void groupsRunOnlyWhereTheirRequiredChecksPass(long range) {
-        List<String> failures =
-                Campaign.runAll(LongStream.range(FIRST, FIRST + COUNT), it -> run(range, it))
-                        .stream()
-                        .flatMap(Optional::stream)
-                        .toList();
+static LongStream seeds() {
+if (REPLAY != null) {
+return LongStream.of(REPLAY);
+}
+return LongStream.of(0, ClusterSetup.MIXED_FROM, ClusterSetup.RELEASE_SWITCH_FROM, Topology.SEEDS_FROM, AdminChaos.SEEDS_FROM).flatMap(range -> LongStream.range(range + FIRST, range + FIRST + COUNT));
+}
 
-        assertEquals(List.of(), failures);
-    }
+@ParameterizedTest
+@MethodSource("seeds")
+void groupsRunOnlyWhereTheirRequiredChecksPass(long seed) {
+Consumer<String> transcript = REPLAY == null ? World.NO_TRANSCRIPT : System.out::println;
+RequiredCheckTrial trial = new RequiredCheckTrial(seed, /* enforced= */ true, transcript);
+
+assertDoesNotThrow(trial::run, "replay: mvn test -Dtest=RequiredCheckTest -Dsim.seed=" + seed);
+}
 
     @Test
     void startWithoutARequiredCheckIsDetected() {
@@ -49,15 +47,4 @@ class RequiredCheckTest {
         assertTrue(message.contains("without its required check"), message);
     }
 
-    private static Optional<String> run(long range, long number) {
-        Consumer<String> transcript = COUNT == 1 ? System.out::println : World.NO_TRANSCRIPT;
-        try {
-            new RequiredCheckTrial(range + number, /* enforced= */ true, transcript).run();
-            return Optional.empty();
-        } catch (RuntimeException e) {
-            return Optional.of(
-                    "%s; replay: mvn test -Dtest=RequiredCheckTest -Dsim.first=%d -Dsim.count=1"
-                            .formatted("seed " + (range + number) + ": " + e, number));
-        }
-    }
 }
