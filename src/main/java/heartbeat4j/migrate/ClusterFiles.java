@@ -114,7 +114,8 @@ final class ClusterFiles {
         if (groups.size() > OwnershipReport.ENTRIES_MAX) {
             remarks.reportDifferent(
                     groups.get(OwnershipReport.ENTRIES_MAX).firstInstance().place,
-                    "at most %d groups can move independently; combine lines of haresources, and then set \"groups_move alone\" in ha.cf",
+                    "at most %d groups can move independently; combine lines of"
+                            + " haresources, and then set \"groups_move alone\" in ha.cf",
                     OwnershipReport.ENTRIES_MAX);
             return List.of();
         }

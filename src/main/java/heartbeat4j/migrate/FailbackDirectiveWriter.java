@@ -68,7 +68,8 @@ final class FailbackDirectiveWriter {
             if (instance.preempts()) {
                 remarks.reportDifferent(
                         instance.place,
-                        "%s has no nopreempt, but other instances do; auto_failback is global, so it no longer fails back",
+                        "%s has no nopreempt, but other instances do; auto_failback"
+                                + " is global, so it no longer fails back",
                         instance.name);
                 instance.delayPlace.ifPresent(
                         place ->
@@ -85,7 +86,9 @@ final class FailbackDirectiveWriter {
             if (group.ranking().priorityGap().equals(Optional.of(0))) {
                 remarks.reportDifferent(
                         group.firstInstance().place,
-                        "%s has equal priorities, so keepalived did not fail it back; it now prefers %s. Set auto_failback off if no group should fail back",
+                        "%s has equal priorities, so keepalived did not fail it back;"
+                                + " it now prefers %s. Set auto_failback off if no group should"
+                                + " fail back",
                         group.keepalivedName(),
                         group.ranking().nodes().getFirst());
             }

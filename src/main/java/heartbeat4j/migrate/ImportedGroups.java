@@ -171,7 +171,9 @@ final class ImportedGroups {
             if (sameInstanceOn(member, host).isEmpty()) {
                 remarks.reportDifferent(
                         member.place,
-                        "%s has no instance like %s, but can now take its addresses; add that node to the nodes= options of the group's checks, commands and routes",
+                        "%s has no instance like %s, but can now take its addresses;"
+                                + " add that node to the nodes= options of the group's checks,"
+                                + " commands and routes",
                         host.node,
                         member.name);
             }

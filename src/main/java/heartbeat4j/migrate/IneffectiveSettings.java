@@ -86,7 +86,10 @@ final class IneffectiveSettings {
             if (priorities.stream().skip(i + 1L).anyMatch(preferred::canRankDifferently)) {
                 remarks.reportDifferent(
                         group.firstInstance().place,
-                        "%s: the node whose failing checks have the lowest total weight now runs the group; for some combinations, keepalived's priorities chose another node. Review the weights in ha.cf",
+                        "%s: the node whose failing checks have the lowest total"
+                                + " weight now runs the group; for some combinations,"
+                                + " keepalived's priorities chose another node. Review the"
+                                + " weights in ha.cf",
                         group.keepalivedName());
             }
         }

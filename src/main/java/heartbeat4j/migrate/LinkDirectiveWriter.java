@@ -41,7 +41,10 @@ final class LinkDirectiveWriter {
                 } else if (!before.device.equals(instance.device)) {
                     remarks.reportDifferent(
                             instance.place,
-                            "%s uses interface %s here but %s on another host, and the generated files use the latter; on %s, rename the interface or give it that alternative name (AlternativeName= in a systemd.link file)",
+                            "%s uses interface %s here but %s on another host, and"
+                                    + " the generated files use the latter; on %s, rename the"
+                                    + " interface or give it that alternative name"
+                                    + " (AlternativeName= in a systemd.link file)",
                             instance.name,
                             instance.device,
                             before.device,

@@ -82,7 +82,9 @@ final class NotifyDirectiveWriter {
         if (!isSyncGroup && !host.weightsOf(instance).isEmpty()) {
             remarks.reportDifferent(
                     notifyCommand.place(),
-                    "notify: the last argument, the priority, is always the configured one; check that the command does not expect it to change");
+                    "notify: the last argument, the priority, is always the"
+                            + " configured one; check that the command does not expect it to"
+                            + " change");
         }
     }
 

@@ -67,18 +67,24 @@ final class OperatorTasks {
         List<String> toDo = new ArrayList<>();
         if (nodes.size() > 2) {
             toDo.add(
-                    "ha.cf: groups run only while more than half of the nodes are in contact; set \"quorum off\" if the last node must continue alone, as in keepalived");
+                    "ha.cf: groups run only while more than half of the nodes are in"
+                            + " contact; set \"quorum off\" if the last node must continue"
+                            + " alone, as in keepalived");
         }
         if (groups.stream().anyMatch(group -> !group.routes().isEmpty())) {
             toDo.add(
-                    "haresources: a group does not start if the kernel rejects one of its IProute resources, whereas keepalived only logged \"Netlink: error\"; remove any that does not work today");
+                    "haresources: a group does not start if the kernel rejects one of"
+                            + " its IProute resources, whereas keepalived only logged"
+                            + " \"Netlink: error\"; remove any that does not work today");
         }
         if (hosts.stream().anyMatch(OperatorTasks::runsCommands)) {
             toDo.add(
-                    "if one of your scripts stops or queries keepalived, make it use the service heartbeat instead");
+                    "if one of your scripts stops or queries keepalived, make it use"
+                            + " the service heartbeat instead");
             if (hosts.size() < nodes.size()) {
                 toDo.add(
-                        "ha.cf: nodes whose file was not read run the commands of %s; if theirs differ, import the files of all hosts together"
+                        ("ha.cf: nodes whose file was not read run the commands of %s;"
+                                        + " if theirs differ, import the files of all hosts together")
                                 .formatted(nodes.getFirst()));
             }
         }
@@ -98,11 +104,14 @@ final class OperatorTasks {
     static List<String> startBalancer(List<ImportedGroup> groups, String node) {
         if (groups.size() == 1) {
             return List.of(
-                    "start the load balancer: add director::ldirectord.cf after the virtual IP in haresources");
+                    "start the load balancer: add director::ldirectord.cf after the"
+                            + " virtual IP in haresources");
         }
         if (!groups.isEmpty()) {
             return List.of(
-                    "start the load balancer: add director::ldirectord.cf to each line of haresources that has the address of a virtual service; such lines move together if they prefer the same node");
+                    "start the load balancer: add director::ldirectord.cf to each"
+                            + " line of haresources that has the address of a virtual service;"
+                            + " such lines move together if they prefer the same node");
         }
         return List.of(
                 """
@@ -124,9 +133,12 @@ final class OperatorTasks {
         // Only a virtual IP shows heartbeat that keepalived still runs a group on another host.
         String procedure =
                 groups.stream().allMatch(ImportedGroup::hasVirtualIp)
-                        ? "on one node at a time, ending with the active one, stop keepalived %s and start heartbeat %s"
+                        ? ("on one node at a time, ending with the active one, stop"
+                                        + " keepalived %s and start heartbeat %s")
                                 .formatted(stop, start)
-                        : "stop keepalived on all nodes %s, and only then start heartbeat on all %s; otherwise an instance without a virtual IP would have two masters"
+                        : ("stop keepalived on all nodes %s, and only then start"
+                                        + " heartbeat on all %s; otherwise an instance without a"
+                                        + " virtual IP would have two masters")
                                 .formatted(stop, start);
         return List.of(
                 "copy the files to /etc/ha.d on each node, and run \"ha check\" there", procedure);

@@ -52,14 +52,17 @@ final class RouteResources {
             if (resources.indexOf(resource) != resources.lastIndexOf(resource)) {
                 remarks.reportDifferent(
                         route.setting().place(),
-                        "%s is in several groups, so it is not monitored, and those with the same preferred node move together; give each route its own metric",
+                        "%s is in several groups, so it is not monitored, and those"
+                                + " with the same preferred node move together; give each route"
+                                + " its own metric",
                         resource);
             } else if (route.setting().restored() && lines.size() < MONITORS_MAX) {
                 lines.add("monitor " + resource + " timeout=10s");
             } else if (route.setting().restored()) {
                 remarks.reportDifferent(
                         route.setting().place(),
-                        "%s is not restored if another program deletes it; add a monitor line to ha.cf if that is needed",
+                        "%s is not restored if another program deletes it; add a"
+                                + " monitor line to ha.cf if that is needed",
                         resource);
             }
         }

@@ -76,7 +76,7 @@ class ResourceScriptsTest {
         try (Stream<Path> files = Files.list(ScriptCall.RESOURCES)) {
             List<Path> scripts =
                     files.filter(f -> !f.toString().matches(".*\\.(conf|sh)")).sorted().toList();
-            assertEquals(8, scripts.size());
+            assertEquals(9, scripts.size());
             return scripts.stream();
         }
     }

@@ -23,7 +23,8 @@ class RouteScriptIT extends ScriptNetwork {
     void addOwnRoutes() throws Exception {
         environment = Map.of("HA_CURHOST", "alice", "HA_RSCTMP", directory.toString());
         shell(
-                "ip route add default via 198.51.100.1; ip -6 route add default via 2001:db8::1; ip rule add from 192.0.2.5 table 7 priority 9");
+                "ip route add default via 198.51.100.1; ip -6 route add default via"
+                        + " 2001:db8::1; ip rule add from 192.0.2.5 table 7 priority 9");
     }
 
     @ParameterizedTest

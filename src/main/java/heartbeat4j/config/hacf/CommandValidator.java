@@ -67,7 +67,8 @@ final class CommandValidator {
         if (options.isOption(nodes)
                 && command.arguments().stream().anyMatch(it -> it.startsWith(nodes))) {
             options.warn(
-                    "nodes= is passed to the command; to limit the line to these nodes, put it before the command");
+                    "nodes= is passed to the command; to limit the line to these"
+                            + " nodes, put it before the command");
         }
         Optional<String> misplaced =
                 command.arguments().stream()

@@ -139,7 +139,9 @@ public record StatusProblem(Code code, Severity severity, String subject, String
         ADDRESS_IN_USE(
                 SubjectType.GROUP,
                 "group %s waits for an address that another host uses",
-                "if that host still runs keepalived, stop keepalived there, and the group starts here; otherwise check the heartbeat links and the firewall"),
+                "if that host still runs keepalived, stop keepalived there, and the"
+                        + " group starts here; otherwise check the heartbeat links and the"
+                        + " firewall"),
         GROUP_FAILED(
                 SubjectType.GROUP,
                 "group %s has failed on this node",

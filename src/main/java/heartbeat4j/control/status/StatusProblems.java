@@ -8,9 +8,9 @@ import heartbeat4j.control.status.StatusDocument.Helper;
 import heartbeat4j.control.status.StatusDocument.Node;
 import heartbeat4j.control.status.StatusProblem.Code;
 import heartbeat4j.control.status.StatusProblem.Severity;
+import heartbeat4j.core.status.AddressRefusal;
 import heartbeat4j.core.status.Finding;
 import heartbeat4j.core.status.MemberObstacle;
-import heartbeat4j.core.status.StartRefusal;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -300,7 +300,7 @@ public record StatusProblems(List<StatusProblem> list) {
                             .filter(node -> isDeadMember(node) && node.silentMillis().isEmpty())
                             .map(Node::name)
                             .toList();
-            if (unseen.isEmpty() || !group.reason().contains(StartRefusal.UNSEEN_PEER)) {
+            if (unseen.isEmpty() || !group.reason().contains(AddressRefusal.UNSEEN_PEER)) {
                 add(
                         Code.GROUP_FAILED,
                         severity,
@@ -309,7 +309,8 @@ public record StatusProblems(List<StatusProblem> list) {
                 return;
             }
             String text =
-                    "group %s waits: its address is in use, probably on %s, which has never sent a heartbeat"
+                    ("group %s waits: its address is in use, probably on %s, which has"
+                                    + " never sent a heartbeat")
                             .formatted(name, String.join(" or ", unseen));
             add(Code.ADDRESS_IN_USE, severity, name, text);
         }

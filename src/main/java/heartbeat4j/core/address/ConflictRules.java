@@ -8,7 +8,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.StartRefusal;
+import heartbeat4j.core.status.AddressRefusal;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -113,7 +113,7 @@ final class ConflictRules {
         // A peer that never sent a heartbeat may be serving clients behind a firewall.
         return context.addressPolicy.takeOnConflict()
                 ? evaluateOtherHostConflict(it)
-                : refuseWhileUsed(it.describe("used", host + StartRefusal.UNSEEN_PEER));
+                : refuseWhileUsed(it.describe("used", host + AddressRefusal.UNSEEN_PEER));
     }
 
     /**

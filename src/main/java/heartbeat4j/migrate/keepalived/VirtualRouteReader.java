@@ -140,7 +140,8 @@ final class VirtualRouteReader {
         words.poll();
         remarks.reportDifferent(
                 line.place(),
-                "%s: the protocol is now 194, by which IProute recognises its entries; adjust any routing daemon that filters on it",
+                "%s: the protocol is now 194, by which IProute recognises its"
+                        + " entries; adjust any routing daemon that filters on it",
                 ConfigText.printable(line.textWithoutBlock()));
     }
 
