@@ -123,7 +123,7 @@ class ArchitectureTest {
             control     java.io java.net java.nio jdk.net com.google.gson
             daemon      java.io java.net java.nio javax.xml.stream jdk.net com.google.gson
             director    java.io java.net java.nio java.sql javax.naming javax.net org.aaa4j.radius \
-                        javax.security.auth.x500 \
+                        javax.security.auth.x500 org.bouncycastle \
                         org.apache.commons.net org.apache.hc.core5 org.xbill.DNS redis.clients.jedis
             engine      java.net
             fencing     java.io java.nio org.apache.commons.exec

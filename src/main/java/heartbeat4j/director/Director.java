@@ -14,6 +14,7 @@ import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.RealServer;
 import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.director.model.ServiceAddress;
 import heartbeat4j.director.model.TrafficDistribution;
 import heartbeat4j.director.model.VirtualService;
 import heartbeat4j.director.nft.NftDataPlane;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -111,6 +113,9 @@ public final class Director implements AutoCloseable {
 
     /** Names the servers whose results are overdue; read on other threads. */
     private volatile Optional<String> staleResultWarning = Optional.empty();
+
+    /** See {@link #failedServices}; read on other threads. */
+    private volatile Map<String, ServiceAddress> failedServices = Map.of();
 
     /** The weight overrides last passed to the health tracker, by server. */
     private Map<String, WeightOverride> appliedOverrides = Map.of();
@@ -228,7 +233,9 @@ public final class Director implements AutoCloseable {
             fileWorker.startPollIfIdle(
                     files, servers -> events.add(() -> onMaintenanceScan(servers)));
             emailAlerts.sendDueAlerts(now, healthTracker);
-            commands.startPendingFallbackCommands(healthTracker.downServices());
+            List<VirtualService> down = healthTracker.downServices();
+            commands.startPendingFallbackCommands(down);
+            updateFailedServices(down);
             updateStaleResultWarning(schedule.staleChecks(now));
         }
         hasUncheckedServers = healthTracker.hasUncheckedServers();
@@ -239,6 +246,28 @@ public final class Director implements AutoCloseable {
             dataPlaneWorker.requestApply(files, healthTracker.distributions());
         }
         publishedDistributions = healthTracker.distributions();
+        runNotifyCommands();
+    }
+
+    private void runNotifyCommands() {
+        healthTracker.notifications().takeDue().forEach(commands::runNotifyCommand);
+    }
+
+    private void updateFailedServices(List<VirtualService> down) {
+        Set<ServiceAddress> failed =
+                down.stream()
+                        .filter(VirtualService::failover)
+                        .map(VirtualService::virtual)
+                        .collect(Collectors.toSet());
+        Map<String, ServiceAddress> byFile = new TreeMap<>();
+        for (var file : files.entrySet()) {
+            file.getValue().services().stream()
+                    .map(VirtualService::virtual)
+                    .filter(failed::contains)
+                    .findFirst()
+                    .ifPresent(service -> byFile.put(file.getKey(), service));
+        }
+        failedServices = byFile;
     }
 
     private void startCheck(ServerCheck check) {
@@ -535,6 +564,11 @@ public final class Director implements AutoCloseable {
                 });
     }
 
+    /** By file name, the first service with {@code failover} that is down; for any thread. */
+    public Map<String, ServiceAddress> failedServices() {
+        return failedServices;
+    }
+
     /** Does not block; may be called on any thread. */
     public Summary summary() {
         List<TrafficDistribution> distributions = publishedDistributions;
@@ -650,6 +684,8 @@ public final class Director implements AutoCloseable {
                     if (keepForwarding) {
                         ended.complete(null);
                     } else {
+                        healthTracker.notifications().onShutdown(healthTracker.file().services());
+                        runNotifyCommands();
                         commands.runShutdownCommands(healthTracker.upServices());
                         var _ =
                                 dataPlaneWorker

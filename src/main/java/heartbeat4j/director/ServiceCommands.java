@@ -1,5 +1,6 @@
 package heartbeat4j.director;
 
+import heartbeat4j.director.health.ServerNotifications.Notification;
 import heartbeat4j.director.health.ServiceEvent;
 import heartbeat4j.director.model.ServiceAddress;
 import heartbeat4j.director.model.VirtualService;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs the configured fallback, quorum and callback commands of virtual services. */
+/** Runs the configured fallback, quorum, notify and callback commands of virtual services. */
 final class ServiceCommands implements AutoCloseable {
     /** A command that runs longer is killed. */
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(1);
@@ -22,7 +23,7 @@ final class ServiceCommands implements AutoCloseable {
     /** How long shutdown waits for each running command. */
     private static final Duration SHUTDOWN_WAIT_MAX = Duration.ofSeconds(5);
 
-    /** How long a fallback command waits for the previous one, which may stay in the foreground. */
+    /** How long a command waits for the previous one, which may stay in the foreground. */
     private static final Duration PREDECESSOR_WAIT_MAX = Duration.ofSeconds(2);
 
     private final ProgramRunner programs;
@@ -33,6 +34,9 @@ final class ServiceCommands implements AutoCloseable {
 
     /** The last fallback command of each service: "stop" must not overtake "start". */
     private final Map<ServiceAddress, Thread> lastFallbackThreads = new HashMap<>();
+
+    /** The last notify command of each real server, by its arguments. */
+    private final Map<List<String>, Thread> lastNotifyThreads = new HashMap<>();
 
     private final List<Thread> running = new ArrayList<>();
 
@@ -84,6 +88,16 @@ final class ServiceCommands implements AutoCloseable {
         Optional<Thread> previous = Optional.ofNullable(lastFallbackThreads.get(service.virtual()));
         lastFallbackThreads.put(
                 service.virtual(), startAfterPrevious(previous, command, arguments));
+    }
+
+    /** Runs a notify command after the previous one for the same real server. */
+    void runNotifyCommand(Notification notification) {
+        List<String> arguments = notification.arguments();
+        log.info("running " + notification.command() + " " + String.join(" ", arguments));
+        lastNotifyThreads.values().removeIf(thread -> !thread.isAlive());
+        Optional<Thread> previous = Optional.ofNullable(lastNotifyThreads.get(arguments));
+        lastNotifyThreads.put(
+                arguments, startAfterPrevious(previous, notification.command(), arguments));
     }
 
     /** Runs a command in the background. */

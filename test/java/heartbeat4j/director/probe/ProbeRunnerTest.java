@@ -313,7 +313,7 @@ class ProbeRunnerTest {
         List<String> words = List.of("530-Not you\r\nBcc: all@example.org\r\n530 Never");
 
         CheckResult refused =
-                probe(new ServerCheck.Program("bad", words, false, Duration.ofMinutes(1)));
+                probe(new ServerCheck.Program("bad", words, false, false, Duration.ofMinutes(1)));
 
         assertEquals("530-Not you  Bcc: all@example.org  530 Never", refused.text());
     }

@@ -3,6 +3,7 @@ package heartbeat4j.daemon.config;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.syntax.PlainText;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.diagnostics.Problem;
@@ -89,11 +90,15 @@ public final class DirectorFiles {
                                             locate(directory, resource),
                                             !installed || resource.script().equals("director")));
         }
+        Optional<Configuration> cluster =
+                checked instanceof ConfigResult.Accepted accepted
+                        ? Optional.of(accepted.configuration())
+                        : Optional.empty();
         List<Verdict> verdicts = new ArrayList<>();
-        used.forEach((file, builtIn) -> verdicts.add(validate(file, true, builtIn, live)));
+        used.forEach((file, builtIn) -> verdicts.add(validate(file, cluster, true, builtIn, live)));
         Path defaultFile = directory.resolve(DEFAULT_NAME);
         if (!used.containsKey(defaultFile) && Files.isRegularFile(defaultFile)) {
-            verdicts.add(validate(defaultFile, false, !installed, false));
+            verdicts.add(validate(defaultFile, cluster, false, !installed, false));
         }
         return verdicts;
     }
@@ -113,7 +118,8 @@ public final class DirectorFiles {
     }
 
     /** Parses the file; blocks on DNS if it contains host names. */
-    public static DirectorFile.Read parse(Path file, ServiceCache cache) throws IOException {
+    public static DirectorFile.Read parse(
+            Path file, ServiceCache cache, Optional<Configuration> cluster) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
             if (bytes.length > BYTES_MAX) {
@@ -121,18 +127,23 @@ public final class DirectorFiles {
             }
             String text = ConfigFiles.decode(bytes);
             return DirectorFileParser.parse(
-                    PlainText.normalize(text), new LocalHostResolver(), cache);
+                    PlainText.normalize(text), new LocalHostResolver(cluster), cache);
         }
     }
 
     /**
      * @param builtIn whether the built-in load balancer reads the file, rather than ldirectord
      */
-    private static Verdict validate(Path file, boolean used, boolean builtIn, boolean live) {
+    private static Verdict validate(
+            Path file,
+            Optional<Configuration> cluster,
+            boolean used,
+            boolean builtIn,
+            boolean live) {
         String name = file.getFileName().toString();
         DirectorFile.Read read;
         try {
-            read = parse(file, new ServiceCache());
+            read = parse(file, new ServiceCache(), cluster);
         } catch (IOException e) {
             Problem problem =
                     LocalHostFacts.needsRootToRead(file.toString())

@@ -1,6 +1,8 @@
 package heartbeat4j.daemon.config;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.director.config.HostResolver;
 
 import java.io.IOException;
@@ -11,11 +13,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Resolves host and port names on this host for the ldirectord.cf parser. */
 final class LocalHostResolver implements HostResolver {
+    /** Empty if ha.cf is missing or invalid. */
+    private final Optional<Configuration> cluster;
+
+    LocalHostResolver(Optional<Configuration> cluster) {
+        this.cluster = cluster;
+    }
+
+    @Override
+    public String nodeName() {
+        return cluster.map(it -> it.self().text()).orElseGet(HostResolver.super::nodeName);
+    }
+
+    @Override
+    public List<String> clusterNodes() {
+        return cluster.stream().flatMap(it -> it.nodes().stream()).map(NodeName::text).toList();
+    }
+
     @Override
     public String localHostName() {
         return HostName.read();

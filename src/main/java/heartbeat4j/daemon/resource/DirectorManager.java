@@ -25,12 +25,11 @@ import heartbeat4j.director.DirectorView;
 import heartbeat4j.director.config.ServiceCache;
 import heartbeat4j.director.health.WeightOverride;
 import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.ServiceAddress;
 import heartbeat4j.director.runtime.DirectorContext;
-import heartbeat4j.director.runtime.ProgramRunner;
 import heartbeat4j.engine.Engine;
 import heartbeat4j.host.address.ScriptLocator;
 import heartbeat4j.host.process.OperatorCommands;
-import heartbeat4j.host.process.OperatorCommands.Command;
 import heartbeat4j.runtime.DaemonContext;
 
 import java.io.IOException;
@@ -38,6 +37,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -106,6 +106,7 @@ public final class DirectorManager implements AutoCloseable {
                     new ThreadPoolExecutor.DiscardPolicy());
 
     private final DataPlaneCheck dataPlaneCheck = new DataPlaneCheck();
+    private final ServiceFailoverCheck serviceCheck = new ServiceFailoverCheck();
 
     private volatile Optional<Director> running = Optional.empty();
     private Optional<OperatorCommands> commands = Optional.empty();
@@ -130,6 +131,9 @@ public final class DirectorManager implements AutoCloseable {
     /** The peers that run heartbeat4j and so understand weight overrides. */
     private final Set<String> capablePeers = ConcurrentHashMap.newKeySet();
 
+    /** The groups that use each file; only for the event loop. */
+    private final Map<Path, List<GroupName>> groupsByFile = new LinkedHashMap<>();
+
     private boolean initialized;
 
     public DirectorManager(
@@ -147,7 +151,13 @@ public final class DirectorManager implements AutoCloseable {
 
     /** Applies the configuration, at startup and after a reload; on the event loop's thread. */
     public void applyConfiguration() {
-        List<Path> wanted = configFilesOf(context.configuration().groups());
+        groupsByFile.clear();
+        for (Group group : context.configuration().groups()) {
+            for (Path file : configFilesOf(List.of(group))) {
+                groupsByFile.computeIfAbsent(file, _ -> new ArrayList<>()).add(group.name());
+            }
+        }
+        List<Path> wanted = List.copyOf(groupsByFile.keySet());
         // A previous daemon left these load balancers active.
         List<Path> leftActive =
                 initialized
@@ -301,7 +311,9 @@ public final class DirectorManager implements AutoCloseable {
     private DirectorFile.Read parseFile(Path file) {
         try {
             return DirectorFiles.parse(
-                    file, serviceCaches.computeIfAbsent(file, _ -> new ServiceCache()));
+                    file,
+                    serviceCaches.computeIfAbsent(file, _ -> new ServiceCache()),
+                    Optional.of(context.configuration()));
         } catch (IOException e) {
             return new DirectorFile.Read.Refused(
                     List.of(
@@ -334,7 +346,7 @@ public final class DirectorManager implements AutoCloseable {
                             new OperatorCommands(stateDirectory, runDirectory.resolve("director")));
             var _ =
                     timer.scheduleWithFixedDelay(
-                            () -> context.eventLoop().post(this::checkDataPlane),
+                            () -> context.eventLoop().post(this::runBuiltInChecks),
                             1,
                             1,
                             TimeUnit.SECONDS);
@@ -345,26 +357,14 @@ public final class DirectorManager implements AutoCloseable {
                 new DirectorContext(
                         context.configuration().self().text(),
                         context::now,
-                        programRunner(commands.get()),
+                        new DirectorPrograms(
+                                commands.get(), () -> context.scriptEnvironment().forResources()),
                         this::log,
                         runDirectory.resolve("director.settings"),
                         stateDirectory.resolve("director.orders"),
                         this::sendWeightOverrides,
                         this::reloadIfModified,
                         new HostNetfilter(line -> log(Notice.Level.WARN, line))));
-    }
-
-    private ProgramRunner programRunner(OperatorCommands runner) {
-        return (line, arguments, limit) -> {
-            ScriptResult result =
-                    runner.run(
-                            new Command(line, "root"),
-                            arguments,
-                            context.scriptEnvironment().forResources(),
-                            limit);
-            return new ProgramRunner.ProgramResult(
-                    result.succeeded(), OperatorCommands.describeResult(result));
-        };
     }
 
     /** Reloads a file whose modification time has changed ({@code autoreload}). */
@@ -390,6 +390,23 @@ public final class DirectorManager implements AutoCloseable {
     }
 
     /** On the event loop. */
+    private void runBuiltInChecks(Engine engine) {
+        checkDataPlane(engine);
+        Map<String, ServiceAddress> failed = running.map(Director::failedServices).orElse(Map.of());
+        List<GroupName> groups =
+                failed.keySet().stream()
+                        .flatMap(
+                                file ->
+                                        groupsByFile
+                                                .getOrDefault(Path.of(file), List.of())
+                                                .stream())
+                        .distinct()
+                        .toList();
+        serviceCheck
+                .recordSample(failed.values(), groups)
+                .ifPresent(it -> engine.onBuiltInCheck(context.now(), it));
+    }
+
     private void checkDataPlane(Engine engine) {
         Optional<String> error = running.flatMap(it -> it.summary().error());
         List<GroupName> groups =

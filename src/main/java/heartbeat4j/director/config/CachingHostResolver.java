@@ -3,6 +3,7 @@ package heartbeat4j.director.config;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -31,6 +32,16 @@ final class CachingHostResolver implements HostResolver {
             name = Optional.of(delegate.localHostName());
         }
         return name.get();
+    }
+
+    @Override
+    public String nodeName() {
+        return delegate.nodeName();
+    }
+
+    @Override
+    public List<String> clusterNodes() {
+        return delegate.clusterNodes();
     }
 
     @Override

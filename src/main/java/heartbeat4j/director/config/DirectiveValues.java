@@ -1,5 +1,6 @@
 package heartbeat4j.director.config;
 
+import heartbeat4j.core.NodeName;
 import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.ForwardingMethod;
@@ -77,6 +78,8 @@ final class DirectiveValues {
             case FALLBACK -> parseFallback(directive, line, value);
             case CHECKTYPE -> parseChecktype(directive, line, value);
             case DATAPLANE -> parseChoice(directive, line, value, DataPlaneChoice.VALUES);
+            case DIGEST -> parseDigest(directive, line, unquote(value));
+            case NODES -> parseNodes(directive, line, unquote(value));
             case SYNC_INTERFACE ->
                     parseMatching(
                             directive,
@@ -254,6 +257,19 @@ final class DirectiveValues {
         return dottedQuad
                 ? Optional.of(value)
                 : reportInvalid(directive, line, "a mask like 255.255.255.0", value);
+    }
+
+    private Optional<String> parseDigest(DirectorDirective directive, int line, String value) {
+        return value.matches("\\p{XDigit}{32}")
+                ? Optional.of(value.toLowerCase(Locale.ROOT))
+                : reportInvalid(directive, line, "the 32 digits that md5sum prints", value);
+    }
+
+    private Optional<String> parseNodes(DirectorDirective directive, int line, String value) {
+        List<String> nodes = List.of(value.toLowerCase(Locale.ROOT).split("[\\s,]+", -1));
+        return nodes.stream().allMatch(NodeName::isValid)
+                ? Optional.of(String.join(",", nodes))
+                : reportInvalid(directive, line, "node names like alice,bob", value);
     }
 
     private Optional<String> parseAlertStates(DirectorDirective directive, int line, String value) {

@@ -39,6 +39,9 @@ public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
         FALLBACK,
         CHECKTYPE,
         DATAPLANE,
+        DIGEST,
+        /** Node names, separated by commas or spaces. */
+        NODES,
         /** An interface name, yes or no. */
         SYNC_INTERFACE,
         SYNC_ID,
@@ -58,6 +61,7 @@ public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
     private static final String TABLE =
             """
             agentport SE PORT
+            alpha SE TRUTH
             autoreload G TRUTH
             cafile S QUOTED
             callback G QUOTED
@@ -71,11 +75,14 @@ public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
             comment S REMARK
             database S QUOTED
             dataplane G DATAPLANE
+            digest SE DIGEST
+            dynamicweight SE TRUTH
             emailalert GS TEXT
             emailalertfreq GS NUMBER
             emailalertfrom G SENDER
             emailalertstatus GS STATES
             execute G REMARK
+            failover S TRUTH
             failurecount GSE POSITIVE
             fallback GS FALLBACK
             fallback6 GS FALLBACK
@@ -92,6 +99,9 @@ public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
             monitorfile S TEXT
             negotiatetimeout GS POSITIVE
             netmask S NETMASK
+            nodes S NODES
+            notify_down S TEXT
+            notify_up S TEXT
             omega S TRUTH
             ops S TRUTH
             passive GS TRUTH
@@ -122,10 +132,17 @@ public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
     /** heartbeat4j extensions, which ldirectord rejects. */
     private static final List<String> EXTENSIONS =
             List.of(
+                    "alpha",
                     "dataplane",
+                    "digest",
+                    "dynamicweight",
+                    "failover",
                     "hysteresis",
                     "ipvs_sync",
                     "ipvs_syncid",
+                    "nodes",
+                    "notify_down",
+                    "notify_up",
                     "omega",
                     "passive",
                     "quorum",

@@ -46,6 +46,18 @@ public final class DirectorExplanation {
             if (!service.alerts().to().isEmpty()) {
                 lines.add("  email alerts go to " + String.join(", ", service.alerts().to()));
             }
+            service.notifyCommands()
+                    .down()
+                    .ifPresent(
+                            it -> lines.add("  when a real server fails: \"" + it + "\" is run"));
+            service.notifyCommands()
+                    .up()
+                    .ifPresent(
+                            it ->
+                                    lines.add(
+                                            "  when a real server recovers: \""
+                                                    + it
+                                                    + "\" is run"));
             lines.add("  when " + describeBriefly(service) + ": " + describeFallback(service));
         }
         lines.addAll(realServerRequirements(file));
@@ -208,6 +220,9 @@ public final class DirectorExplanation {
             case ServerCheck.Connect c ->
                     "port %d accepts a connection within %s"
                             .formatted(c.server().port(), Formats.seconds(c.timeout()));
+            case ServerCheck.Program p when p.dynamicWeight() ->
+                    "\"%s\" exits within %s with status 0, or with the new weight plus 2"
+                            .formatted(p.command(), Formats.seconds(p.timeout()));
             case ServerCheck.Program p ->
                     "\"%s\" exits with status 0 within %s"
                             .formatted(p.command(), Formats.seconds(p.timeout()));
@@ -239,7 +254,11 @@ public final class DirectorExplanation {
                         httpCheck.server().port(),
                         httpCheck.healthyCodes(),
                         Formats.seconds(httpCheck.timeout()),
-                        describeReceivePattern(httpCheck.receive()));
+                        describeReceivePattern(httpCheck.receive())
+                                + httpCheck
+                                        .digest()
+                                        .map(it -> ", with the digest " + it)
+                                        .orElse(""));
     }
 
     private static String describeReceivePattern(Optional<String> receive) {
@@ -262,6 +281,8 @@ public final class DirectorExplanation {
                 service.quorum() == 1
                         ? "connections are refused"
                         : "the remaining servers stay in service";
-        return service.fallback().map(f -> "connections go to " + f).orElse(refused) + hook;
+        return service.fallback().map(f -> "connections go to " + f).orElse(refused)
+                + hook
+                + (service.failover() ? "; the group moves to a node where the service is up" : "");
     }
 }

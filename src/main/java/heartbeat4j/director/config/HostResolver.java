@@ -2,6 +2,8 @@ package heartbeat4j.director.config;
 
 import java.net.InetAddress;
 import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -9,6 +11,16 @@ import java.util.OptionalInt;
 public interface HostResolver {
     /** This host's own name. */
     String localHostName();
+
+    /** This host's name in the cluster. */
+    default String nodeName() {
+        return localHostName().toLowerCase(Locale.ROOT);
+    }
+
+    /** The nodes of ha.cf; empty if they are not known. */
+    default List<String> clusterNodes() {
+        return List.of();
+    }
 
     /** Resolves a host name. */
     Optional<InetAddress> resolve(String host, boolean v6);

@@ -61,6 +61,19 @@ final class Section {
         return get(directive).map(Setting::text);
     }
 
+    /** The nodes to which a service is limited; empty if it applies to all. */
+    List<String> nodes() {
+        return directiveValue("nodes").map(names -> List.of(names.split(","))).orElse(List.of());
+    }
+
+    boolean appliesTo(String node) {
+        return nodes().isEmpty() || nodes().contains(node);
+    }
+
+    boolean sharesNodeWith(Section other) {
+        return nodes().isEmpty() || nodes().stream().anyMatch(other::appliesTo);
+    }
+
     /** Returns the IPVS synchronisation settings; only for the global section. */
     SyncSettings syncSettings() {
         return new SyncSettings(

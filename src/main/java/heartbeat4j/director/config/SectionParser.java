@@ -32,8 +32,8 @@ final class SectionParser {
     private final HostResolver host;
     private final DirectiveValues values;
 
-    /** The line of each service, by address and protocol or by firewall mark. */
-    private final Map<String, Integer> serviceLines = new HashMap<>();
+    /** The sections of each service, by address and protocol or by firewall mark. */
+    private final Map<String, List<Section>> definitions = new HashMap<>();
 
     /** Comments that belong to what follows them. */
     private final List<Entry> comments = new ArrayList<>();
@@ -100,15 +100,30 @@ final class SectionParser {
 
     private void addService(Section service) {
         services.add(service);
-        String name =
-                service.isFirewallMark()
-                        ? "mark " + service.title + (service.v6 ? " (IPv6)" : "")
-                        : service.title + " " + protocolOrDefault(service);
-        Integer before = serviceLines.putIfAbsent(name, service.line);
-        if (before != null) {
+        String name = serviceName(service);
+        List<Section> earlier = definitions.computeIfAbsent(name, _ -> new ArrayList<>());
+        Optional<Section> before = earlier.stream().filter(service::sharesNodeWith).findFirst();
+        if (before.isPresent()) {
+            boolean limited = !service.nodes().isEmpty() || !before.get().nodes().isEmpty();
             problems.at(service.line)
-                    .error("service %s is already defined on line %d", name, before);
+                    .error(
+                            "service %s is already defined on line %d%s",
+                            name,
+                            before.get().line,
+                            limited ? "; give each definition its own nodes" : "");
         }
+        earlier.add(service);
+    }
+
+    /** Whether this section, or another one for the same service, applies to the node. */
+    boolean isDefinedFor(Section service, String node) {
+        return definitions.get(serviceName(service)).stream().anyMatch(it -> it.appliesTo(node));
+    }
+
+    private static String serviceName(Section service) {
+        return service.isFirewallMark()
+                ? "mark " + service.title + (service.v6 ? " (IPv6)" : "")
+                : service.title + " " + protocolOrDefault(service);
     }
 
     /** Returns the service's protocol; the default is UDP for DNS and TCP otherwise. */

@@ -15,7 +15,6 @@ import heartbeat4j.director.model.TlsTrust;
 
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.PatternSyntaxException;
@@ -49,6 +48,27 @@ final class ServerCheckBuilder {
     }
 
     ServerCheck build(ServerLine line, Endpoint server) {
+        ServerCheck check = checkOfType(line, server);
+        ServerCheck full =
+                check instanceof ServerCheck.Alternating it ? it.negotiateCheck() : check;
+        if (directiveValue(line, "digest").isPresent() && !(full instanceof ServerCheck.Http)) {
+            problems.at(line.line())
+                    .warn(
+                            "digest has no effect on this server; it needs checktype = negotiate and service = http or https");
+        }
+        if (hasDynamicWeight(line) && !(check instanceof ServerCheck.Program)) {
+            problems.at(line.line())
+                    .warn(
+                            "dynamicweight has no effect on this server; it needs checktype = external");
+        }
+        return check;
+    }
+
+    private boolean hasDynamicWeight(ServerLine line) {
+        return directiveValue(line, "dynamicweight").equals(Optional.of("yes"));
+    }
+
+    private ServerCheck checkOfType(ServerLine line, Endpoint server) {
         String type = directiveValue(line, "checktype").orElse("negotiate");
         return switch (type) {
             case "on" -> new ServerCheck.Fixed(true);
@@ -113,21 +133,12 @@ final class ServerCheckBuilder {
 
     private ServerCheck programCheck(ServerLine line, Endpoint server, boolean perl) {
         String command = section.directiveValue("checkcommand").orElse("/bin/true");
-        List<String> service =
-                switch (virtual) {
-                    case ServiceAddress.Address a ->
-                            List.of(
-                                    Endpoint.formatAddress(a.endpoint().address()),
-                                    "" + a.endpoint().port());
-                    case ServiceAddress.Mark m -> List.of("" + m.number(), "0");
-                };
-        List<String> arguments =
-                List.of(
-                        service.get(0),
-                        service.get(1),
-                        Endpoint.formatAddress(server.address()),
-                        "" + server.port());
-        return new ServerCheck.Program(command, arguments, perl, checkTimeout(line));
+        return new ServerCheck.Program(
+                command,
+                virtual.commandArguments(server),
+                perl,
+                hasDynamicWeight(line),
+                checkTimeout(line));
     }
 
     private ServerCheck connectCheck(ServerLine line, Endpoint server) {
@@ -204,7 +215,7 @@ final class ServerCheckBuilder {
                     new ServerCheck.Exchange(
                             endpoint,
                             kind,
-                            usesUdp(kind),
+                            kind == ServiceKind.DNS_NOERROR || usesUdp(kind),
                             decodeIfClientUsesUtf8(kind, normaliseRequest(kind, request)),
                             receive.filter(_ -> usesReceivePattern(kind)),
                             credentials(kind),
@@ -277,6 +288,11 @@ final class ServerCheckBuilder {
             problems.at(line.line())
                     .error("a proxy health check needs a full URL; set request = \"http://...\"");
         }
+        String method = section.directiveValue("httpmethod").orElse("GET");
+        Optional<String> digest = directiveValue(line, "digest");
+        if (digest.isPresent() && method.equals("HEAD")) {
+            problems.at(line.line()).error("digest needs the page; remove httpmethod = HEAD");
+        }
         int defaultPort = scheme == Scheme.HTTPS ? 443 : 80;
         String name = (endpoint.port() == defaultPort ? endpoint.withPort(0) : endpoint).toString();
         String host =
@@ -284,10 +300,11 @@ final class ServerCheckBuilder {
         return new ServerCheck.Http(
                 endpoint,
                 scheme,
-                section.directiveValue("httpmethod").orElse("GET"),
+                method,
                 request,
                 host,
                 receive,
+                digest,
                 directiveValue(line, "status")
                         .flatMap(StatusCodes::parse)
                         .orElse(StatusCodes.SUCCESS),

@@ -12,6 +12,7 @@ import heartbeat4j.director.model.ServiceAddress;
 import heartbeat4j.director.model.ServiceAddress.Protocol;
 import heartbeat4j.director.model.VirtualService;
 import heartbeat4j.director.model.VirtualService.Fallback;
+import heartbeat4j.director.model.VirtualService.NotifyCommands;
 import heartbeat4j.director.model.VirtualService.QuorumCommands;
 
 import java.net.InetAddress;
@@ -81,13 +82,20 @@ final class ServiceAssembler {
                         serverCount += service.servers().size();
                     }
                 });
+        String node = host.nodeName();
         for (Section section : sections.services) {
+            validateNodes(section, node);
+            if (!section.appliesTo(node)) {
+                continue;
+            }
             int lookups = host.lookupCount();
             int problemCount = features.problemCount();
             Optional<VirtualService> service =
                     parseServiceAddress(section).flatMap(v -> buildService(section, v));
             service.ifPresent(it -> services.put(section.line, it));
-            if (host.lookupCount() == lookups && features.problemCount() == problemCount) {
+            if (host.lookupCount() == lookups
+                    && features.problemCount() == problemCount
+                    && section.nodes().isEmpty()) {
                 service.ifPresent(it -> cacheable.put(section.line, it));
             }
         }
@@ -101,6 +109,29 @@ final class ServiceAssembler {
                 globals.syncSettings(),
                 List.copyOf(services.values()),
                 features.finishValidation(globals));
+    }
+
+    /** An unknown name is only a warning, so that the file stays valid when a node is removed. */
+    private void validateNodes(Section section, String self) {
+        if (section.nodes().isEmpty()) {
+            return;
+        }
+        int line = section.get("nodes").orElseThrow().line();
+        List<String> known = host.clusterNodes();
+        for (String node : section.nodes()) {
+            if (!known.isEmpty() && !known.contains(node)) {
+                problems.at(line)
+                        .warn(
+                                "nodes: %s is not a node in ha.cf%s",
+                                node, host.didYouMean(node, known));
+            }
+        }
+        if (!sections.isDefinedFor(section, self)) {
+            problems.at(line)
+                    .note(
+                            "%s is not balanced on %s; add that node here if it can hold the virtual IP",
+                            section.title, self);
+        }
     }
 
     /** Returns the services that can be cached, by line number. */
@@ -147,7 +178,7 @@ final class ServiceAssembler {
         }
         int port = virtual instanceof ServiceAddress.Address a ? a.endpoint().port() : 0;
         List<RealServer> real = buildServers(section, virtual, port);
-        int weight = real.stream().mapToInt(RealServer::weight).sum();
+        int weight = real.stream().mapToInt(RealServer::weightMax).sum();
         reportExtensionDirectives(section);
         int quorum = cappedQuorumSetting(section, "quorum", 1, Math.max(weight, 1));
         int hysteresis =
@@ -172,6 +203,11 @@ final class ServiceAssembler {
                                 section.directiveValue("quorum_up"),
                                 section.directiveValue("quorum_down"),
                                 booleanSetting(section, "omega", false)),
+                        new NotifyCommands(
+                                section.directiveValue("notify_up"),
+                                section.directiveValue("notify_down"),
+                                booleanSetting(section, "omega", false)),
+                        booleanSetting(section, "failover", false),
                         booleanSetting(section, "cleanstop", true),
                         buildAlertSettings(section),
                         section.directiveValue("monitorfile"));
@@ -323,7 +359,6 @@ final class ServiceAssembler {
 
     private RealServer buildServer(
             ServerLine line, Endpoint endpoint, Section section, ServerCheckBuilder checks) {
-        Optional<Setting> quiescent = line.options().get("quiescent");
         return new RealServer(
                 endpoint,
                 line.forward(),
@@ -335,9 +370,15 @@ final class ServiceAssembler {
                 Duration.ofSeconds(intSetting(line, section, "checkinterval", INTERVAL_SECONDS)),
                 intSetting(line, section, "failurecount", 1),
                 intSetting(line, section, "risecount", 1),
-                quiescent
-                        .map(Setting::isYes)
-                        .orElseGet(() -> booleanSetting(section, "quiescent", false)));
+                isEnabled(line, section, "quiescent"),
+                isEnabled(line, section, "alpha"));
+    }
+
+    private boolean isEnabled(ServerLine line, Section section, String directive) {
+        return line.options()
+                .get(directive)
+                .map(Setting::isYes)
+                .orElseGet(() -> booleanSetting(section, directive, false));
     }
 
     private Optional<Fallback> parseFallback(Setting setting, boolean v6, int port) {

@@ -89,6 +89,8 @@ final class UnsupportedFeatures {
         service.fallbackCommand().ifPresent(it -> validateCommand(line, "fallbackcommand", it));
         service.quorumCommands().up().ifPresent(it -> validateCommand(line, "quorum_up", it));
         service.quorumCommands().down().ifPresent(it -> validateCommand(line, "quorum_down", it));
+        service.notifyCommands().up().ifPresent(it -> validateCommand(line, "notify_up", it));
+        service.notifyCommands().down().ifPresent(it -> validateCommand(line, "notify_down", it));
     }
 
     /**

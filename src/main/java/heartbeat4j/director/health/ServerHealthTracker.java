@@ -44,6 +44,11 @@ public final class ServerHealthTracker {
     /** Keyed by check, because identical checks run only once. */
     private final Map<ServerCheck, Streak> streaks = new HashMap<>();
 
+    /** The weight that each check command has last chosen. */
+    private final Map<ServerCheck, Integer> dynamicWeights = new HashMap<>();
+
+    private final ServerNotifications notifications = new ServerNotifications();
+
     /** By agent. */
     private final Map<ServerCheck, AgentReport> agents = new HashMap<>();
 
@@ -100,17 +105,28 @@ public final class ServerHealthTracker {
     private List<ServiceEvent> updateServersOfCheck(ServerCheck check, Streak streak) {
         List<ServiceEvent> events = new ArrayList<>();
         Map<ServiceAddress, VirtualService> changed = new LinkedHashMap<>();
+        boolean reweighted = recordDynamicWeight(check, streak.last());
         for (ServiceServer serviceServer : serversByCheck.getOrDefault(check, List.of())) {
             boolean confirmed = confirmInitialState(serviceServer, streak);
             Optional<ServiceEvent> event =
                     updateServerState(serviceServer.service(), serviceServer.server(), streak);
             event.ifPresent(events::add);
-            if (confirmed || event.isPresent()) {
+            if (confirmed || reweighted || event.isPresent()) {
                 changed.put(serviceServer.service().virtual(), serviceServer.service());
             }
         }
         events.addAll(updateQuorums(List.copyOf(changed.values())));
         return events;
+    }
+
+    /** Returns whether the result changes the weight. */
+    private boolean recordDynamicWeight(ServerCheck check, CheckResult result) {
+        if (result.weight().isEmpty()) {
+            return false;
+        }
+        int weight = result.weight().getAsInt();
+        Integer before = dynamicWeights.put(check, weight);
+        return before == null || before != weight;
     }
 
     /** Returns whether the state of an {@link #unconfirmed} server is now certain. */
@@ -241,8 +257,10 @@ public final class ServerHealthTracker {
         unconfirmed.removeAll(removedKeys);
         streaks.keySet().retainAll(serversByCheck.keySet());
         agents.keySet().retainAll(serversByCheck.keySet());
+        dynamicWeights.keySet().retainAll(serversByCheck.keySet());
         addedOrChanged.forEach(service -> obsolete.remove(service.virtual()));
         up.keySet().removeAll(obsolete.keySet());
+        notifications.forget(obsolete.keySet());
         distributions.keySet().removeAll(obsolete.keySet());
         return updateQuorums(addedOrChanged);
     }
@@ -294,6 +312,7 @@ public final class ServerHealthTracker {
     private List<ServiceEvent> updateQuorums(List<VirtualService> changed) {
         List<ServiceEvent> events = new ArrayList<>();
         for (VirtualService service : changed) {
+            notifications.update(service, server -> confirmedState(service, server));
             List<TrafficDistribution.Member> members = distributionMembers(service);
             int weight = members.stream().mapToInt(TrafficDistribution.Member::weight).sum();
             boolean before = up.getOrDefault(service.virtual(), false);
@@ -376,10 +395,7 @@ public final class ServerHealthTracker {
         for (RealServer server : service.servers()) {
             ServerState serverState = serverState(service, server);
             // An undecided server keeps the connections that it got from an earlier daemon.
-            boolean undecided =
-                    serverState == ServerState.UNKNOWN
-                            || unconfirmed.contains(
-                                    new ServerKey(service.virtual(), server.endpoint()));
+            boolean undecided = confirmedState(service, server) == ServerState.UNKNOWN;
             if (serverState == ServerState.IN || undecided || server.quiescent()) {
                 int weight = serverState == ServerState.IN ? effectiveWeight(server) : 0;
                 members.put(
@@ -391,13 +407,21 @@ public final class ServerHealthTracker {
         return List.copyOf(members.values());
     }
 
+    private ServerState confirmedState(VirtualService service, RealServer server) {
+        return unconfirmed.contains(new ServerKey(service.virtual(), server.endpoint()))
+                ? ServerState.UNKNOWN
+                : serverState(service, server);
+    }
+
     private int effectiveWeight(RealServer server) {
         if (inMaintenance.contains(server.endpoint())) {
             return 0;
         }
         WeightOverride override = overrides.get(server.endpoint());
         return override == null
-                ? agentReport(server).scaleWeight(server.weight())
+                ? agentReport(server)
+                        .scaleWeight(
+                                dynamicWeights.getOrDefault(server.healthCheck(), server.weight()))
                 : override.weight();
     }
 
@@ -442,6 +466,10 @@ public final class ServerHealthTracker {
 
     public Optional<Streak> resultStreak(RealServer server) {
         return Optional.ofNullable(streaks.get(server.healthCheck()));
+    }
+
+    public ServerNotifications notifications() {
+        return notifications;
     }
 
     public DirectorFile file() {

@@ -1,6 +1,7 @@
 package heartbeat4j.director.model;
 
 import java.time.Duration;
+import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /**
@@ -8,8 +9,9 @@ import java.util.regex.Pattern;
  *
  * @param text the observed outcome, such as "HTTP 500" or "connection refused"
  * @param duration the check's duration; zero for a passive check of client connections
+ * @param weight the weight that a check command has chosen for the server
  */
-public record CheckResult(boolean healthy, String text, Duration duration) {
+public record CheckResult(boolean healthy, String text, Duration duration, OptionalInt weight) {
     /** Longer text is truncated: the daemon keeps one for each of thousands of servers. */
     private static final int TEXT_CHARS_MAX = 500;
 
@@ -18,6 +20,10 @@ public record CheckResult(boolean healthy, String text, Duration duration) {
 
     public CheckResult {
         text = sanitize(text);
+    }
+
+    public CheckResult(boolean healthy, String text, Duration duration) {
+        this(healthy, text, duration, OptionalInt.empty());
     }
 
     /**

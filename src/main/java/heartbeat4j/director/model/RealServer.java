@@ -20,6 +20,7 @@ import java.util.OptionalInt;
  * @param rise the number of consecutive successful checks that restore it
  * @param quiescent whether a failed server stays with weight 0, keeping its persistent clients'
  *     connections
+ * @param initiallyDown whether the notify commands assume that it was down before its first check
  */
 public record RealServer(
         Endpoint endpoint,
@@ -32,11 +33,19 @@ public record RealServer(
         Duration interval,
         int fall,
         int rise,
-        boolean quiescent) {
+        boolean quiescent,
+        boolean initiallyDown) {
     public static final int WEIGHT_MAX = 65_535;
 
     public RealServer {
         check(weight >= 0 && weight <= WEIGHT_MAX, "weight %d", weight);
         check(fall > 0 && rise > 0, "fall %d, rise %d", fall, rise);
+    }
+
+    /** The highest weight that the file or the health check can give this server. */
+    public int weightMax() {
+        return healthCheck instanceof ServerCheck.Program program && program.dynamicWeight()
+                ? Math.max(weight, ServerCheck.Program.DYNAMIC_WEIGHT_MAX)
+                : weight;
     }
 }

@@ -50,11 +50,24 @@ public sealed interface ServerCheck {
      * Succeeds if an external command exits with status 0.
      *
      * @param perl whether to run it with Perl, so that it need not be executable
+     * @param dynamicWeight whether the exit codes from 2 also succeed, and set the weight
      */
-    record Program(String command, List<String> arguments, boolean perl, Duration timeout)
+    record Program(
+            String command,
+            List<String> arguments,
+            boolean perl,
+            boolean dynamicWeight,
+            Duration timeout)
             implements ServerCheck {
         /** Runs the scripts of {@code external-perl}. */
         public static final String PERL = "/usr/bin/perl";
+
+        /**
+         * With a dynamic weight, this exit code means weight 0, the next one weight 1, and so on.
+         */
+        public static final int FIRST_WEIGHT_CODE = 2;
+
+        public static final int DYNAMIC_WEIGHT_MAX = 255 - FIRST_WEIGHT_CODE;
 
         public Program {
             arguments = List.copyOf(arguments);
@@ -67,6 +80,7 @@ public sealed interface ServerCheck {
      * @param request a path; a full URL for a proxy, or if the server's own line gives one
      * @param host the Host header
      * @param receive what the page must contain, as a regular expression
+     * @param digest the MD5 digest that the page must have, in lower-case hexadecimal
      */
     record Http(
             Endpoint server,
@@ -75,6 +89,7 @@ public sealed interface ServerCheck {
             String request,
             String host,
             Optional<String> receive,
+            Optional<String> digest,
             StatusCodes healthyCodes,
             TlsTrust trust,
             Duration timeout)

@@ -2,10 +2,26 @@ package heartbeat4j.director.model;
 
 import static heartbeat4j.core.Invariants.check;
 
+import java.util.List;
 import java.util.Locale;
 
 /** The address that clients connect to, which identifies a virtual service. */
 public sealed interface ServiceAddress {
+    /** The arguments of a check or notify command for one real server of this service. */
+    default List<String> commandArguments(Endpoint server) {
+        String address = Endpoint.formatAddress(server.address());
+        String port = "" + server.port();
+        return switch (this) {
+            case Address a ->
+                    List.of(
+                            Endpoint.formatAddress(a.endpoint().address()),
+                            "" + a.endpoint().port(),
+                            address,
+                            port);
+            case Mark m -> List.of("" + m.number(), "0", address, port);
+        };
+    }
+
     boolean v6();
 
     /** False for a firewall mark, which can cover any protocol. */

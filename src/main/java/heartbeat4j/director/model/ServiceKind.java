@@ -8,6 +8,8 @@ import java.util.Optional;
 /** The protocols that health checks speak, with their default ports. */
 public enum ServiceKind {
     DNS(53),
+    /** DNS over UDP, where any response without an error code is healthy. */
+    DNS_NOERROR(53),
     FTP(21),
     HTTP(80),
     HTTPS(443),

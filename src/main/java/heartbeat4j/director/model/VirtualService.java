@@ -17,6 +17,7 @@ import java.util.OptionalInt;
  * @param passive whether failed client connections also count against a server's health
  * @param quorum the total weight of healthy servers that the service needs to be up
  * @param hysteresis the margin around the quorum that must be crossed to change state
+ * @param failover whether this node is unhealthy while the service is down
  */
 public record VirtualService(
         ServiceAddress virtual,
@@ -32,6 +33,8 @@ public record VirtualService(
         int quorum,
         int hysteresis,
         QuorumCommands quorumCommands,
+        NotifyCommands notifyCommands,
+        boolean failover,
         boolean cleanStop,
         AlertSettings alerts,
         Optional<String> monitorFile) {
@@ -53,6 +56,18 @@ public record VirtualService(
      */
     public record QuorumCommands(
             Optional<String> up, Optional<String> down, boolean downOnShutdown) {}
+
+    /**
+     * The commands that run when a real server recovers or fails.
+     *
+     * @param downOnShutdown whether stopping the daemon counts as a failure (omega)
+     */
+    public record NotifyCommands(
+            Optional<String> up, Optional<String> down, boolean downOnShutdown) {
+        public boolean isEmpty() {
+            return up.isEmpty() && down.isEmpty();
+        }
+    }
 
     /** The server of last resort. */
     public record Fallback(Endpoint endpoint, ForwardingMethod forward) {

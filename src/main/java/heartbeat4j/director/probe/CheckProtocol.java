@@ -58,9 +58,14 @@ final class CheckProtocol {
             case ServerCheck.Connect it -> writeHeader(out, 'c', it.server(), it.timeout());
             case ServerCheck.Agent it -> writeHeader(out, 'a', it.server(), it.timeout());
             case ServerCheck.Http it -> {
-                writeHeader(out, 'p', it.server(), it.timeout());
+                // A kind of its own keeps the format that a 4.1.0 daemon sends valid.
+                writeHeader(out, it.digest().isPresent() ? 'd' : 'p', it.server(), it.timeout());
                 writeStrings(out, it.scheme().name(), it.method(), it.request(), it.host());
-                writeStrings(out, it.receive().orElse(""), it.healthyCodes().toString());
+                writeStrings(out, it.receive().orElse(""));
+                if (it.digest().isPresent()) {
+                    writeStrings(out, it.digest().get());
+                }
+                writeStrings(out, it.healthyCodes().toString());
                 writeStrings(out, it.trust().name(), it.trust().caFile().orElse(""));
             }
             case ServerCheck.Exchange it -> {
@@ -110,7 +115,7 @@ final class CheckProtocol {
             case 'i' -> new ServerCheck.Ping(server.address(), in.readInt(), timeout);
             case 'c' -> new ServerCheck.Connect(server, timeout);
             case 'a' -> new ServerCheck.Agent(server, timeout);
-            case 'p' ->
+            case 'p', 'd' ->
                     new ServerCheck.Http(
                             server,
                             Scheme.valueOf(readString(in)),
@@ -118,6 +123,7 @@ final class CheckProtocol {
                             readString(in),
                             readString(in),
                             readOptionalString(in),
+                            kind == 'd' ? readOptionalString(in) : Optional.empty(),
                             StatusCodes.parse(readString(in)).orElseThrow(),
                             new TlsTrust(readString(in), readOptionalString(in)),
                             timeout);

@@ -3,6 +3,7 @@ package heartbeat4j.director.probe;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.ReceivePattern;
 import heartbeat4j.director.model.ServerCheck.Exchange;
+import heartbeat4j.director.model.ServiceKind;
 import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import org.xbill.DNS.AAAARecord;
@@ -10,6 +11,7 @@ import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.ReverseMap;
@@ -40,6 +42,9 @@ final class DnsProbe {
             Message answer = query(check, question, deadlineNanos);
             if (answer.getRcode() != Rcode.NOERROR) {
                 return ProbeOutcome.failure("answer " + Rcode.string(answer.getRcode()));
+            }
+            if (check.kind() == ServiceKind.DNS_NOERROR) {
+                return ProbeOutcome.success("answer NOERROR");
             }
             List<String> records =
                     answer.getSection(Section.ANSWER).stream()
@@ -82,6 +87,11 @@ final class DnsProbe {
         SimpleResolver resolver =
                 new SimpleResolver(new InetSocketAddress(server.address(), server.port()));
         resolver.setTCP(!check.udp());
+        if (check.kind() == ServiceKind.DNS_NOERROR) {
+            // Only the response code counts, so the server need support neither TCP nor EDNS.
+            resolver.setIgnoreTruncation(true);
+            resolver.setEDNS((OPTRecord) null);
+        }
         while (true) {
             Duration left = Duration.ofNanos(deadlineNanos - System.nanoTime());
             if (!left.isPositive()) {

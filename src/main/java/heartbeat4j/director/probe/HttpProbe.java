@@ -86,7 +86,9 @@ final class HttpProbe {
                 ClassicHttpResponse response = sendRequest(socket, uri);
                 int code = response.getCode();
                 if (httpCheck.healthyCodes().contains(code)) {
-                    return matchBody(code, response);
+                    return httpCheck.digest().isPresent()
+                            ? matchDigestAndBody(code, body(response))
+                            : matchBody(code, body(response));
                 }
                 Optional<URI> next = redirectTarget(uri, response);
                 if (next.isEmpty()) {
@@ -178,12 +180,27 @@ final class HttpProbe {
         return uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery();
     }
 
-    private ProbeOutcome matchBody(int code, ClassicHttpResponse response) throws IOException {
+    private ProbeOutcome matchDigestAndBody(int code, InputStream body) throws IOException {
+        PageDigest page = new PageDigest(body);
+        ProbeOutcome matched = matchBody(code, page);
+        if (!matched.healthy()) {
+            return matched;
+        }
+        String found = page.readToEnd(sockets.budget());
+        String wanted = httpCheck.digest().orElseThrow();
+        return found.equals(wanted)
+                ? ProbeOutcome.success("HTTP " + code + ", the digest matches")
+                : ProbeOutcome.failure(
+                        "HTTP %d, but the page has the digest %s instead of %s"
+                                .formatted(code, found, wanted));
+    }
+
+    private ProbeOutcome matchBody(int code, InputStream body) throws IOException {
         if (httpCheck.receive().isEmpty() || httpCheck.method().equals("HEAD")) {
             return ProbeOutcome.success("HTTP " + code);
         }
         String wanted = httpCheck.receive().get();
-        return ReceiveSearch.containsMatch(wanted, body(response), sockets)
+        return ReceiveSearch.containsMatch(wanted, body, sockets)
                 ? ProbeOutcome.success("HTTP " + code + ", the page matches")
                 : ProbeOutcome.failure(
                         "HTTP %d, but the page does not match \"%s\""

@@ -17,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -82,7 +83,11 @@ public final class ProbeRunner implements AutoCloseable {
     }
 
     /** The result of a check, with the server's text unmodified. */
-    record ProbeOutcome(boolean healthy, String text) {
+    record ProbeOutcome(boolean healthy, String text, OptionalInt weight) {
+        ProbeOutcome(boolean healthy, String text) {
+            this(healthy, text, OptionalInt.empty());
+        }
+
         static ProbeOutcome success(String text) {
             return new ProbeOutcome(true, text);
         }
@@ -215,7 +220,10 @@ public final class ProbeRunner implements AutoCloseable {
                 Duration took = Duration.ofNanos(System.nanoTime() - start);
                 callback.accept(
                         new CheckResult(
-                                outcome.healthy(), maskSecrets(check, outcome.text()), took));
+                                outcome.healthy(),
+                                maskSecrets(check, outcome.text()),
+                                took,
+                                outcome.weight()));
                 sockets.close();
             }
         }
@@ -306,7 +314,10 @@ public final class ProbeRunner implements AutoCloseable {
                 check.perl() ? ServerCheck.Program.PERL + " " + check.command() : check.command();
         ProgramRunner.ProgramResult result = programs.run(line, check.arguments(), check.timeout());
         String description = result.description().isEmpty() ? "exit code 0" : result.description();
-        return new ProbeOutcome(result.succeeded(), description);
+        int weight = result.exitCode().orElse(0) - ServerCheck.Program.FIRST_WEIGHT_CODE;
+        return check.dynamicWeight() && weight >= 0
+                ? new ProbeOutcome(true, description, OptionalInt.of(weight))
+                : new ProbeOutcome(result.succeeded(), description);
     }
 
     @Override

@@ -39,7 +39,7 @@ final class ProtocolProbe {
                             ? MailProbe.checkImap(check, sockets)
                             : checkGreeting(check, sockets, "* OK");
             case SIMPLETCP -> SimpleTcpProbe.run(check, sockets);
-            case DNS -> DnsProbe.run(check);
+            case DNS, DNS_NOERROR -> DnsProbe.run(check);
             case FTP -> FtpProbe.run(check, sockets);
             case LDAP, LDAPS -> LdapProbe.run(check, sockets);
             case MYSQL, ORACLE, PGSQL -> SqlProbe.run(check, sockets);

@@ -2,6 +2,7 @@ package heartbeat4j.director.runtime;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 
 /** Runs a command that ldirectord.cf names. */
 @FunctionalInterface
@@ -19,6 +20,11 @@ public interface ProgramRunner {
      * The result of a command.
      *
      * @param description a description for operators; may be empty
+     * @param exitCode empty if the command could not be run, crashed or timed out
      */
-    record ProgramResult(boolean succeeded, String description) {}
+    record ProgramResult(boolean succeeded, String description, OptionalInt exitCode) {
+        public ProgramResult(boolean succeeded, String description) {
+            this(succeeded, description, OptionalInt.empty());
+        }
+    }
 }
