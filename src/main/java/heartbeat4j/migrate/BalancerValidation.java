@@ -4,11 +4,15 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.PlainText;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.Severity;
+import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.director.config.DirectorFileParser;
+import heartbeat4j.director.config.FileLayout;
 import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.migrate.TargetHost.Lacks;
+import heartbeat4j.migrate.syntax.Remarks;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,14 +59,47 @@ final class BalancerValidation {
         return toDo;
     }
 
+    /** Reports the settings that the load balancer adjusts, or treats differently than IPVS. */
+    static void reportWarnings(String text, Remarks remarks) {
+        for (Problem it : findings(text, new TargetHost(Lacks.NOTHING), Severity.WARNING)) {
+            if (it.line() > 0) {
+                remarks.reportDifferent(
+                        new SourcePosition(LdirectordImport.LDIRECTORD_CF, it.line(), 1),
+                        "%s",
+                        ConfigText.printable(it.text()));
+            }
+        }
+    }
+
     private static List<Problem> errorsOnHost(String text, TargetHost host) {
-        DirectorFile.Read read = DirectorFileParser.parse(PlainText.normalize(text), host);
-        List<Problem> findings =
-                switch (read) {
-                    case DirectorFile.Read.Accepted accepted -> accepted.file().limits();
-                    case DirectorFile.Read.Refused refused -> refused.problems();
-                };
-        return findings.stream().filter(it -> it.severity() == Severity.ERROR).toList();
+        return findings(text, host, Severity.ERROR);
+    }
+
+    private static List<Problem> findings(String text, TargetHost host, Severity severity) {
+        String plain = PlainText.normalize(text);
+        List<Problem> findings = new ArrayList<>();
+        for (String node : nodesToValidate(plain, host)) {
+            host.setNodeName(node);
+            DirectorFile.Read read = DirectorFileParser.parse(plain, host);
+            findings.addAll(read.problems());
+            if (read instanceof DirectorFile.Read.Accepted accepted) {
+                findings.addAll(accepted.file().limits());
+            }
+        }
+        return findings.stream().filter(it -> it.severity() == severity).distinct().toList();
+    }
+
+    /** The nodes that the file names, after an empty name that stands for any other node. */
+    private static List<String> nodesToValidate(String text, TargetHost host) {
+        if (!text.contains("nodes")) {
+            return List.of("");
+        }
+        Stream<String> named =
+                FileLayout.parse(text, host).layout().services().stream()
+                        .flatMap(service -> service.entries().stream())
+                        .filter(entry -> entry.name().equals("nodes"))
+                        .flatMap(entry -> Arrays.stream(entry.value().split(",")));
+        return Stream.concat(Stream.of(""), named).distinct().toList();
     }
 
     /** Returns one task per cause, listing all affected lines. */

@@ -17,50 +17,35 @@ import java.util.Optional;
 
 /** Translates the virtual servers of one host into ldirectord.cf directives. */
 final class BalancerWriter {
-    /** Without a receive pattern, ldirectord fails every DNS health check. */
-    private static final String ANY_ADDRESS = ".";
-
     private final KeepalivedConfig host;
-    private final CheckScript script;
+
     private final Problems problems;
     private final Remarks remarks;
     private final List<GeneratedService> generated = new ArrayList<>();
 
-    private BalancerWriter(
-            KeepalivedConfig host, CheckScript script, Problems problems, Remarks remarks) {
+    private BalancerWriter(KeepalivedConfig host, Problems problems, Remarks remarks) {
         this.host = host;
-        this.script = script;
+
         this.problems = problems;
         this.remarks = remarks;
     }
 
-    /** A generated virtual service and the server pool that it came from. */
-    record GeneratedService(Service service, ServerPool pool) {
-        /** Identifies the service by address and protocol. */
-        String addressAndProtocol() {
-            return service.title().getLast().value() + " " + pool.protocol.orElse("");
-        }
-    }
-
-    /**
-     * Translates the virtual servers in file order.
-     *
-     * @param script collects the MISC_CHECK commands
-     */
+    /** Translates the virtual servers in file order. */
     static List<GeneratedService> generate(
-            KeepalivedConfig host, CheckScript script, Problems problems, Remarks remarks) {
-        BalancerWriter writer = new BalancerWriter(host, script, problems, remarks);
+            KeepalivedConfig host, Problems problems, Remarks remarks) {
+        BalancerWriter writer = new BalancerWriter(host, problems, remarks);
         host.virtualServers.forEach(writer::addVirtualServer);
         return writer.generated;
     }
 
     private void addVirtualServer(Statement block) {
-        ServerPool pool = new ServerPoolReader(block, problems, remarks).read();
+        ServerPool pool = new ServerPoolReader(block, host.globals, problems, remarks).read();
         List<VirtualServer> addresses = VirtualServer.of(block, host, problems, remarks);
         if (pool.protocol.isEmpty() || addresses.isEmpty()) {
             return;
         }
         SharedChecks checks = new SharedChecks(pool, remarks);
+        int countBefore = generated.size();
         for (VirtualServer address : addresses) {
             // A firewall mark service has the address family of its real servers.
             boolean v6 =
@@ -76,17 +61,21 @@ final class BalancerWriter {
                 continue;
             }
             String familySuffix = v6 ? "6" : "";
-            Service service =
-                    new Service(
-                            List.of(Entry.of("virtual" + familySuffix, address.title())),
-                            serviceDirectives(pool, checks, familySuffix, address.mark()));
+            // keepalived runs a command once for all addresses of a virtual_server_group.
+            boolean first = generated.size() == countBefore;
+            List<Entry> entries = serviceDirectives(pool, checks, familySuffix, address.mark());
+            entries.removeIf(entry -> !first && entry.name().startsWith("quorum_"));
+            Entry title = Entry.of("virtual" + familySuffix, address.title());
+            GeneratedService service =
+                    new GeneratedService(
+                            host.node,
+                            address,
+                            pool,
+                            new Service(List.of(title), entries),
+                            CheckScript.casesOf(address, pool, first));
             if (generated.stream()
-                    .anyMatch(
-                            other ->
-                                    other.addressAndProtocol()
-                                            .equals(
-                                                    new GeneratedService(service, pool)
-                                                            .addressAndProtocol()))) {
+                    .map(GeneratedService::addressAndProtocol)
+                    .anyMatch(service.addressAndProtocol()::equals)) {
                 remarks.reportOmitted(
                         address.place(),
                         "%s: duplicate virtual_server; the first definition is used",
@@ -94,8 +83,7 @@ final class BalancerWriter {
                 block.markReported();
                 continue;
             }
-            generated.add(new GeneratedService(service, pool));
-            script.addChecksOf(address.scriptArgument(), pool);
+            generated.add(service);
         }
     }
 
@@ -122,19 +110,16 @@ final class BalancerWriter {
         addSharedSetting("checktype", checks, entries);
         addSharedSetting("service", checks, entries);
         checks.request.ifPresent(text -> entries.add(Entry.of("request", quoted(text))));
-        if ("dns".equals(checks.serviceSettings.get("service"))) {
-            entries.add(Entry.of("receive", quoted(ANY_ADDRESS)));
-        }
+        addSharedSetting("digest", checks, entries);
         Optional.ofNullable(checks.serviceSettings.get("virtualhost"))
                 .ifPresent(name -> entries.add(Entry.of("virtualhost", quoted(name))));
-        if (pool.servers.stream().anyMatch(server -> server.check.isPresent())) {
-            entries.add(Entry.of("checkcommand", quoted(CheckScript.PATH)));
-        }
+        addSharedSetting("dynamicweight", checks, entries);
         addSharedSetting("checkport", checks, entries);
         addSharedSetting("checktimeout", checks, entries);
         addSharedSetting("checkinterval", checks, entries);
         addSharedSetting("failurecount", checks, entries);
         addSharedSetting("status", checks, entries);
+        addSharedSetting("alpha", checks, entries);
         pool.quorum.forEach((directive, value) -> entries.add(Entry.of(directive, value)));
         return entries;
     }
@@ -143,10 +128,7 @@ final class BalancerWriter {
         String requestOverride =
                 server.request.isEmpty() || server.request.equals(checks.request)
                         ? ""
-                        : " "
-                                + quoted(server.request.get())
-                                + ", "
-                                + quoted(receivePattern(server));
+                        : " " + quoted(server.request.get()) + ", \"\"";
         return server.address()
                 + " "
                 + server.forward
@@ -155,11 +137,6 @@ final class BalancerWriter {
                 + server.weight
                 + requestOverride
                 + server.limits;
-    }
-
-    private static String receivePattern(ServerPool.Server server) {
-        ServerPool.Setting service = server.settings.get("service");
-        return service != null && service.value().equals("dns") ? ANY_ADDRESS : "";
     }
 
     private static void addSharedSetting(

@@ -28,16 +28,26 @@ final class SharedChecks {
     /** keepalived's defaults; ldirectord's default timeout is six times as long. */
     private static final Map<String, String> DEFAULTS =
             Map.of(
-                    "checktype", "on",
-                    "checktimeout", "5",
-                    "checkinterval", "60",
-                    "failurecount", "1",
-                    "status", "200-299",
-                    "quiescent", "no");
+                    "alpha",
+                    "no",
+                    "dynamicweight",
+                    "no",
+                    "checktype",
+                    "on",
+                    "checktimeout",
+                    "5",
+                    "checkinterval",
+                    ServerPool.INTERVAL_SECONDS,
+                    "failurecount",
+                    "1",
+                    "status",
+                    "200-299",
+                    "quiescent",
+                    "no");
 
     /** Defaults of ldirectord.cf, which need not be written. */
     private static final Map<String, String> IMPLIED =
-            Map.of("failurecount", "1", "status", "200-299");
+            Map.of("alpha", "no", "dynamicweight", "no", "failurecount", "1", "status", "200-299");
 
     private static final Comparator<String> NUMBERS = Comparator.comparing(Integer::valueOf);
 
@@ -60,13 +70,15 @@ final class SharedChecks {
             return;
         }
         selectServiceLevelCheck();
-        reportUdpChecks();
+
         setServiceLevelValue("checkport", _ -> Optional.empty());
         setServiceLevelValue("checktimeout", this::highestServerValue);
         setServiceLevelValue("checkinterval", this::lowestServerValue);
         setServiceLevelValue("failurecount", this::highestServerValue);
         setServiceLevelValue("quiescent", _ -> Optional.of("yes"));
-        setServiceLevelValue("status", _ -> Optional.empty());
+        for (String directive : List.of("status", "digest", "dynamicweight", "alpha")) {
+            setServiceLevelValue(directive, _ -> Optional.empty());
+        }
         IMPLIED.forEach(serviceSettings::remove);
     }
 
@@ -90,7 +102,7 @@ final class SharedChecks {
                 .flatMap(server -> Optional.ofNullable(server.settings.get("virtualhost")).stream())
                 .forEach(
                         name ->
-                                remarks.reportOmitted(
+                                remarks.note(
                                         name.place(),
                                         "%s: has no effect, because the health check"
                                                 + " requests no URL",
@@ -119,24 +131,6 @@ final class SharedChecks {
         boolean ping =
                 pool.servers.stream().anyMatch(s -> settingOrDefault(s, "checktype").equals(PING));
         serviceSettings.put("checktype", ping ? "ping" : "connect");
-    }
-
-    private void reportUdpChecks() {
-        if (!pool.protocol.equals(Optional.of("udp"))
-                || !"connect".equals(serviceSettings.get("checktype"))) {
-            return;
-        }
-        for (Server server : pool.servers) {
-            Setting setting = server.settings.get("checktype");
-            if (setting != null && setting.value().equals("connect")) {
-                remarks.reportDifferent(
-                        setting.place(),
-                        "%s of %s: the real servers of a UDP service are checked by ping and must"
-                                + " answer it",
-                        setting.original(),
-                        server.address());
-            }
-        }
     }
 
     /** Sets the value that all servers share, or else the one that {@code otherwise} gives. */

@@ -43,6 +43,8 @@ final class TargetHost implements HostResolver {
     private final Map<String, Integer> hosts = new LinkedHashMap<>();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
 
+    private String node = "";
+
     /** What is not installed on the node. */
     enum Lacks {
         NOTHING,
@@ -52,6 +54,16 @@ final class TargetHost implements HostResolver {
 
     TargetHost(Lacks lacks) {
         this.lacks = lacks;
+    }
+
+    /** Selects the node whose services the parser builds. */
+    void setNodeName(String name) {
+        node = name;
+    }
+
+    @Override
+    public String nodeName() {
+        return node;
     }
 
     Set<String> hostNames() {

@@ -214,7 +214,7 @@ class ImportCommandTest {
         assertEquals(0, run(file, "--node", "alice", "-o", directory), out.toString());
 
         assertEquals(0, runCheckScript("192.0.2.10", "198.51.100.21"));
-        assertEquals(0, runCheckScript("192.0.2.10", "198.51.100.22"));
+        assertEquals(7, runCheckScript("192.0.2.10", "198.51.100.22"));
         assertEquals(7, runCheckScript("192.0.2.10", "198.51.100.23"));
         assertEquals(6, runCheckScript("[2001:db8::10]", "[2001:db8::1]"));
         assertEquals(0, runCheckScript("192.0.2.10", "198.51.100.24"));

@@ -1,6 +1,7 @@
 package heartbeat4j.migrate.keepalived;
 
 import heartbeat4j.migrate.keepalived.ServerPool.Setting;
+import heartbeat4j.migrate.syntax.IpAddress;
 import heartbeat4j.migrate.syntax.Remarks;
 import heartbeat4j.migrate.syntax.Statement;
 import heartbeat4j.migrate.syntax.StatementValues;
@@ -8,6 +9,7 @@ import heartbeat4j.migrate.syntax.Word;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -23,20 +25,32 @@ final class CheckReader {
                     new Kind("HTTP_GET", "negotiate", "http", 1),
                     new Kind("SSL_GET", "negotiate", "https", 1),
                     new Kind("SMTP_CHECK", "negotiate", "smtp", 1),
-                    new Kind("DNS_CHECK", "negotiate", "dns", 3),
+                    new Kind("DNS_CHECK", "negotiate", "dns_noerror", 3),
                     new Kind("TCP_CHECK", "connect", "", 1),
                     new Kind("UDP_CHECK", "connect", "", 1),
                     new Kind("PING_CHECK", "ping", "", 1));
 
+    private static final List<String> DNS_TYPES =
+            List.of("A", "NS", "CNAME", "SOA", "MX", "TXT", "AAAA", "RRSIG", "DNSKEY");
+
     private final ServerPool.Server server;
+    private final ServerCommandReader commands;
     private final StatementValues values;
     private final Remarks remarks;
 
     /** The checker's virtualhost statement, which applies to all its URLs. */
     private Optional<Statement> virtualHost = Optional.empty();
 
-    CheckReader(ServerPool.Server server, StatementValues values, Remarks remarks) {
+    private String dnsName = ".";
+    private String dnsType = "SOA";
+
+    CheckReader(
+            ServerPool.Server server,
+            ServerCommandReader commands,
+            StatementValues values,
+            Remarks remarks) {
         this.server = server;
+        this.commands = commands;
         this.values = values;
         this.remarks = remarks;
     }
@@ -62,7 +76,7 @@ final class CheckReader {
                 remarks.reportOmitted(
                         check,
                         "%s: only one health check per real server is supported; %s on line %d is"
-                                + " used",
+                                + " used. To run them all, write a checkcommand",
                         check.keyword(),
                         best.get().keyword(),
                         best.get().place().line());
@@ -76,18 +90,21 @@ final class CheckReader {
         if (!kind.service().isEmpty()) {
             putSetting("service", kind.service(), check);
         }
-        if (kind.keyword().equals("MISC_CHECK")) {
-            readMiscCheck(check);
-        }
         check.children().forEach(this::readSetting);
         applyRetryDefaults(check, kind);
-        if (kind.keyword().equals("DNS_CHECK")
-                && check.children().stream().noneMatch(line -> line.keyword().equals("type"))) {
-            fallBackToConnect(check, "keepalived queries SOA records, ldirectord only A records");
+        if (kind.keyword().equals("MISC_CHECK")) {
+            readMiscCheck(check);
+        } else if (kind.keyword().equals("DNS_CHECK")) {
+            server.request = Optional.of(dnsName + " " + dnsType);
         }
-        if (!kind.checktype().equals(server.settings.get("checktype").value())) {
-            check.markReported();
+        // Only the notify commands depend on alpha: no server gets traffic before its first check.
+        if (server.alpha && !server.notifyCommands.isEmpty()) {
+            putSetting("alpha", "yes", check);
         }
+    }
+
+    static boolean readAlpha(Statement line) {
+        return line.value(0).filter(word -> word.text().matches("off|false|no")).isEmpty();
     }
 
     private void applyRetryDefaults(Statement check, Kind kind) {
@@ -147,15 +164,23 @@ final class CheckReader {
     }
 
     private void readMiscCheck(Statement check) {
-        boolean dynamic =
-                check.children().stream().anyMatch(line -> line.keyword().equals("misc_dynamic"));
-        check.children().stream()
-                .filter(line -> line.keyword().equals("misc_path"))
-                .findFirst()
-                .flatMap(line -> CommandConverter.convertForScript(line, remarks))
-                .ifPresent(
-                        command ->
-                                server.check = Optional.of(new ServerPool.Check(command, dynamic)));
+        boolean dynamic = hasKeyword(check, "misc_dynamic");
+        server.check = commands.readCheck(check).map(it -> new ServerPool.Check(it, dynamic));
+        if (dynamic) {
+            putSetting("dynamicweight", "yes", check);
+        }
+        if (!hasKeyword(check, "misc_timeout")) {
+            // keepalived then gives the command a whole delay_loop, whatever connect_timeout is.
+            Setting interval = server.settings.get("checkinterval");
+            putSetting(
+                    "checktimeout",
+                    interval == null ? ServerPool.INTERVAL_SECONDS : interval.value(),
+                    check);
+        }
+    }
+
+    private static boolean hasKeyword(Statement block, String keyword) {
+        return block.children().stream().anyMatch(line -> line.keyword().equals(keyword));
     }
 
     private void readSetting(Statement line) {
@@ -166,15 +191,13 @@ final class CheckReader {
                     values.parseNumber(line, 1, 65_535)
                             .filter(port -> !server.port.equals(Optional.of("" + port)))
                             .ifPresent(port -> putSetting("checkport", "" + port, line));
-            case "misc_path" -> {}
-            case "alpha" -> line.consumeAllWords();
-            case "type" -> readDnsType(line);
-            case "misc_dynamic" ->
-                    remarks.reportDifferent(
-                            line.place(),
-                            "misc_dynamic: exit codes 0, and 2 or higher, count as healthy, but"
-                                    + " no longer change the weight");
-            case "name" -> server.request = values.requireFirst(line, "a name").map(Word::text);
+            case "misc_path", "misc_dynamic", "user" -> {}
+            // The virtualhost is always sent as the TLS server name.
+            case "enable_sni" -> {}
+            case "connect_ip" -> readConnectAddress(line);
+            case "alpha" -> server.alpha = readAlpha(line);
+            case "type" -> values.requireFirst(line, "a type").ifPresent(this::readDnsType);
+            case "name" -> values.requireFirst(line, "a name").ifPresent(it -> dnsName = it.text());
             default -> {
                 virtualHost =
                         line.keyword().equals("virtualhost") ? Optional.of(line) : virtualHost;
@@ -185,29 +208,45 @@ final class CheckReader {
         }
     }
 
-    /** ldirectord can query only A records. */
-    private void readDnsType(Statement line) {
-        if (!values.requireFirst(line, "a type").map(Word::text).equals(Optional.of("A"))) {
-            fallBackToConnect(line, "ldirectord queries only A records");
+    private void readConnectAddress(Statement line) {
+        if (line.value(0)
+                .flatMap(it -> IpAddress.parse(it.text()))
+                .filter(server.host::equals)
+                .isEmpty()) {
+            remarks.reportUnhandled("checker", line);
         }
     }
 
-    /** Falls back to a connect check, because a different query could fail healthy servers. */
-    private void fallBackToConnect(Statement line, String reason) {
-        remarks.reportDifferent(
-                line.place(),
-                "%s: %s; a connect check is used instead",
-                line.textWithoutBlock(),
-                reason);
-        putSetting("checktype", "connect", line);
-        server.settings.remove("service");
-        server.request = Optional.empty();
+    private void readDnsType(Word type) {
+        String name = type.text().toUpperCase(Locale.ROOT);
+        if (DNS_TYPES.contains(name)) {
+            dnsType = name;
+        } else {
+            remarks.reportOmitted(
+                    type.place(),
+                    "type %s: keepalived does not know this type, so %s is queried; correct request in ldirectord.cf if necessary",
+                    type.text(),
+                    dnsType);
+        }
+    }
+
+    private void readDigest(Statement line) {
+        String digest = line.value(0).map(Word::text).orElse("").toLowerCase(Locale.ROOT);
+        if (digest.matches("[0-9a-f]{32}")) {
+            putSetting("digest", digest, line);
+        } else {
+            remarks.reportOmitted(
+                    line,
+                    "%s: not an MD5 digest, so the page is not compared; set digest in ldirectord.cf to the md5sum of the page",
+                    line.textWithoutBlock());
+        }
     }
 
     private void readUrl(Statement block) {
         if (server.request.isPresent()) {
             remarks.reportOmitted(
-                    block, "url: only one URL per health check is supported; the first is used");
+                    block,
+                    "url: only one URL per health check is supported; the first is used. To check them all, write a checkcommand");
             return;
         }
         server.request = Optional.of("/");
@@ -217,12 +256,13 @@ final class CheckReader {
                 case "virtualhost" -> {
                     virtualHost.ifPresent(
                             other ->
-                                    remarks.reportOmitted(
+                                    remarks.note(
                                             other.place(),
                                             "%s: overridden by the virtualhost in the url block",
                                             other.textWithoutBlock()));
                     readCommonSetting(line, server.settings, values);
                 }
+                case "digest" -> readDigest(line);
                 case "status_code" ->
                         putSetting(
                                 "status",

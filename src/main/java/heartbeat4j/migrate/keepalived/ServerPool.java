@@ -11,6 +11,9 @@ import java.util.Optional;
 
 /** The settings of a virtual_server, as ldirectord.cf directives; filled during parsing. */
 public final class ServerPool {
+    /** keepalived's default health check interval (delay_loop). */
+    public static final String INTERVAL_SECONDS = "60";
+
     /**
      * A health check setting, as an ldirectord.cf value.
      *
@@ -40,6 +43,12 @@ public final class ServerPool {
         public Optional<String> request = Optional.empty();
         public Optional<Check> check = Optional.empty();
 
+        /** The shell commands of notify_up and notify_down, by keyword. */
+        public final Map<String, Setting> notifyCommands = new LinkedHashMap<>();
+
+        /** Whether keepalived starts with this server down. */
+        boolean alpha;
+
         /** The health check, if keepalived retries it without waiting for the next interval. */
         public Optional<SourcePosition> quickRetry = Optional.empty();
 
@@ -49,6 +58,7 @@ public final class ServerPool {
             this.port = port;
             this.forward = pool.forward;
             this.weight = pool.weight;
+            this.alpha = pool.alpha;
             this.settings = new LinkedHashMap<>(pool.settings);
         }
 
@@ -74,12 +84,18 @@ public final class ServerPool {
     public Optional<Integer> persistent = Optional.empty();
     public Optional<String> netmask = Optional.empty();
     public boolean onePacket;
+    boolean alpha;
 
     /** The quorum settings, which have the same names in ldirectord.cf. */
     public final Map<String, String> quorum = new LinkedHashMap<>();
 
     ServerPool(SourcePosition place) {
         this.place = place;
+    }
+
+    /** Whether a command names the keepalived service, as "systemctl stop keepalived" does. */
+    public static boolean controlsKeepalived(String command) {
+        return command.matches("(?s).*(\\s|init\\.d/)keepalived(\\.service)?([\\s;'\")].*)?");
     }
 
     static String formatHost(IpAddress address) {

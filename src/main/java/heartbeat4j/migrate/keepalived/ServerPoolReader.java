@@ -30,8 +30,11 @@ public final class ServerPoolReader {
     private final StatementValues values;
     private final Problems problems;
     private final Remarks remarks;
+    private final ServerCommandReader commands;
 
-    public ServerPoolReader(Statement block, Problems problems, Remarks remarks) {
+    public ServerPoolReader(
+            Statement block, GlobalDefs globals, Problems problems, Remarks remarks) {
+        this.commands = new ServerCommandReader(globals, remarks);
         this.pool = new ServerPool(block.place());
         this.block = block;
         this.values = new StatementValues(problems);
@@ -50,7 +53,7 @@ public final class ServerPoolReader {
                             || pool.servers.stream()
                                     .anyMatch(s -> s.settings.containsValue(setting));
             if (!effective) {
-                remarks.reportOmitted(
+                remarks.note(
                         setting.place(), "%s: every real server overrides it", setting.original());
             }
         }
@@ -77,11 +80,9 @@ public final class ServerPoolReader {
             case "quorum" -> readQuorum(line, 1);
             case "hysteresis" -> readQuorum(line, 0);
             case "omega" -> pool.quorum.put("omega", "yes");
-            // alpha needs no setting: a server never gets traffic before its first successful
-            // check.
-            case "alpha" -> line.consumeAllWords();
+            case "alpha" -> pool.alpha = CheckReader.readAlpha(line);
             case "quorum_up", "quorum_down" ->
-                    CommandConverter.convertAllValues(line, remarks)
+                    commands.readQuorum(line)
                             .ifPresent(command -> pool.quorum.put(line.keyword(), command));
             case "sh-port", "sh-fallback", "mh-port", "mh-fallback", "flag-1", "flag-2", "flag-3" ->
                     pool.flags.add(line.keyword());
@@ -129,7 +130,7 @@ public final class ServerPoolReader {
         if (line.valueCount() == 0) {
             pool.persistent = Optional.of(PERSISTENT_DEFAULT);
         } else if (line.value(0).orElseThrow().text().matches("0+")) {
-            remarks.reportOmitted(
+            remarks.note(
                     line.place(), "persistence_timeout 0: persistence stays off, as in keepalived");
         } else {
             pool.persistent = values.parseNumber(line, 1, PERSISTENT_MAX);
@@ -183,7 +184,7 @@ public final class ServerPoolReader {
         line.children().stream()
                 .filter(l -> !isCheck(l))
                 .forEach(l -> readServerSetting(server, l));
-        new CheckReader(server, values, remarks)
+        new CheckReader(server, commands, values, remarks)
                 .read(line.children().stream().filter(ServerPoolReader::isCheck).toList());
         pool.servers.add(server);
     }
@@ -197,7 +198,8 @@ public final class ServerPoolReader {
             case "weight" -> values.parseNumber(line, 0, 65_535).ifPresent(n -> server.weight = n);
             case "lvs_method", "lb_kind" ->
                     readForwardingMethod(line).ifPresent(word -> server.forward = word);
-            case "alpha" -> line.consumeAllWords();
+            case "alpha" -> server.alpha = CheckReader.readAlpha(line);
+            case "notify_up", "notify_down" -> readNotify(server, line);
             case "lthreshold" ->
                     readThreshold(line).ifPresent(n -> server.limits = " l:" + n + server.limits);
             case "uthreshold" -> readThreshold(line).ifPresent(n -> server.limits += " u:" + n);
@@ -207,6 +209,19 @@ public final class ServerPoolReader {
                 }
             }
         }
+    }
+
+    private void readNotify(ServerPool.Server server, Statement line) {
+        if (server.notifyCommands.containsKey(line.keyword())) {
+            remarks.reportOmitted(
+                    line,
+                    "%s: a real server has only one such command; the first is used",
+                    line.textWithoutBlock());
+            return;
+        }
+        commands.readNotify(line)
+                .map(command -> new Setting(command, line.place(), line.textWithoutBlock()))
+                .ifPresent(command -> server.notifyCommands.put(line.keyword(), command));
     }
 
     private Optional<Integer> readThreshold(Statement line) {

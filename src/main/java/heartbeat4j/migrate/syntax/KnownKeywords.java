@@ -136,37 +136,40 @@ public final class KnownKeywords {
             virtual_server: persistence_granularity virtualhost sorry_server delay_loop
             virtual_server: connect_timeout retry inhibit_on_failure real_server ops
             virtual_server: sorry_server_lvs_method weight
-            virtual_server: ip_family nat_mask | derived from the addresses
-            virtual_server: hashed | keepalived ignores it too
+            virtual_server: ip_family nat_mask | =derived from the addresses
+            virtual_server: hashed | =keepalived ignores it too
             virtual_server: sh-port sh-fallback mh-port mh-fallback flag-1 flag-2 flag-3
             virtual_server: quorum hysteresis quorum_up quorum_down alpha omega
             virtual_server: smtp_alert | set emailalert= in ldirectord.cf
-            virtual_server: ha_suspend | list the load balancer after its virtual IP in haresources
-            virtual_server: delay_before_retry warmup sorry_server_inhibit snmp_name \
+            virtual_server: ha_suspend | every node checks the real servers and runs the notify \
+            and quorum commands, also without the virtual IP
+            virtual_server: warmup | =all real servers are checked at the start
+            virtual_server: delay_before_retry sorry_server_inhibit snmp_name \
             persistence_engine | the load balancer has no such setting
 
             real_server: weight lvs_method lb_kind uthreshold lthreshold inhibit_on_failure
             real_server: virtualhost connect_timeout delay_loop retry HTTP_GET SSL_GET TCP_CHECK
             real_server: SMTP_CHECK DNS_CHECK MISC_CHECK PING_CHECK UDP_CHECK
             real_server: BFD_CHECK FILE_CHECK | the load balancer has no such check
-            real_server: notify_up notify_down | per-server commands are not supported
+            real_server: notify_up notify_down
             real_server: smtp_alert | set emailalert= in ldirectord.cf
             real_server: alpha
-            real_server: delay_before_retry warmup snmp_name | the load balancer has no such setting
+            real_server: warmup | =all real servers are checked at the start
+            real_server: delay_before_retry snmp_name | the load balancer has no such setting
 
             checker: connect_port connect_timeout retry nb_get_retry delay_loop url host type
             checker: name misc_path misc_timeout misc_dynamic virtualhost
             checker: connect_ip | health checks use the real server's own address
-            checker: user | the command runs as root
+            checker: user enable_sni
             checker: payload require_reply min_reply_length max_reply_length | a real server is \
             healthy if it answers a ping
             checker: alpha
-            checker: bindto bind_if bind_port fwmark delay_before_retry warmup helo_name \
-            log_all_failures http_protocol fast_recovery enable_sni | the load balancer has no \
-            such setting
-
+            checker: bindto bind_if bind_port fwmark delay_before_retry helo_name | the load \
+            balancer has no such setting
+            checker: http_protocol | health checks always use HTTP/1.1
+            checker: warmup log_all_failures fast_recovery | =the load balancer has no such setting
             url: path status_code virtualhost
-            url: digest | set receive= to a text from the page instead
+            url: digest
             url: regex regex_no_match regex_options regex_stack regex_min_offset regex_max_offset \
             | set receive= to the regular expression
             """;
