@@ -12,6 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
 import heartbeat4j.host.netlink.TrackedConnections;
+import heartbeat4j.migrate.ImportResult;
+import heartbeat4j.migrate.KeepalivedImport;
+import heartbeat4j.migrate.syntax.IncludeResolver;
 
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -184,6 +187,7 @@ class DirectorIT {
 
             clientsFindADeadServerBeforeTheNextCheck(lab);
             serve(lab.host("web1"), "200 ok");
+            groupMovesToTheNodeWhoseOwnServerWorks(lab);
             keepalivedConfigurationServesUnchanged(lab);
         }
     }
@@ -201,6 +205,67 @@ class DirectorIT {
                 FIRST
                         + " of 198.51.100.100:80 tcp is down: "
                         + "3 consecutive client connections were refused");
+    }
+
+    /** The file of a host that has one real server of its own. The digest is that of "ok". */
+    private static KeepalivedImport.Input withOwnServer(String node, String server) {
+        String text =
+                """
+                virtual_server 198.51.100.100 80 {
+                  delay_loop 1
+                  lvs_sched wrr
+                  real_server %s 80 {
+                    notify_down "/usr/bin/touch /run/down-%s"
+                    notify_up "/usr/bin/touch /run/up-%s"
+                    HTTP_GET {
+                      url {
+                        path /health.cgi
+                        digest 444bcb3a3fcf8389296c49467f27e1d6
+                      }
+                      connect_timeout 30
+                    }
+                  }
+                }
+                """;
+        return new KeepalivedImport.Input(node, node + ".conf", text.formatted(server, node, node));
+    }
+
+    /** Ends with the group on alice again. */
+    private static void groupMovesToTheNodeWhoseOwnServerWorks(Lab lab) {
+        LabHost alice = lab.host("alice");
+        LabHost bob = lab.host("bob");
+        var inputs =
+                List.of(withOwnServer("alice", "192.0.2.7"), withOwnServer("bob", "192.0.2.8"));
+        Map<String, String> files =
+                ((ImportResult.Ready)
+                                KeepalivedImport.run(inputs, List.of(), IncludeResolver.NONE, "00"))
+                        .files();
+        for (LabHost host : List.of(alice, bob)) {
+            host.write("ha.d/ldirectord-notify", "rwxr-xr-x", files.get("ldirectord-notify"));
+        }
+        // A server that is still out from an earlier failure would move the group at once.
+        reload(alice, SERVICES.replaceFirst(" +fallback = .*\n", ""));
+        awaitAnswers(lab, "both serve in turn", "{web1=5, web2=5}");
+        reloadBoth(lab, files.get("ldirectord.cf"), VIRTUAL + ":80 tcp wrr");
+        awaitAnswers(lab, "alice uses her own server", "{web1=10}");
+
+        serve(lab.host("web1"), "200 maintenance");
+        awaitFile(lab, alice, "/run/down-alice");
+        awaitView(lab, bob, "active here");
+        awaitAnswers(lab, "bob uses his own server", "{web2=10}");
+        assertLogged(alice, "check director.service is failing");
+
+        serve(lab.host("web1"), "200 ok");
+        awaitFile(lab, alice, "/run/up-alice");
+        serve(lab.host("web2"), "500");
+        awaitFile(lab, bob, "/run/down-bob");
+        awaitView(lab, alice, "active here");
+        serve(lab.host("web2"), "200 ok");
+        awaitFile(lab, bob, "/run/up-bob");
+    }
+
+    private static void awaitFile(Lab lab, LabHost host, String file) {
+        lab.await(host.name() + " has " + file, () -> host.run("test", "-e", file).exit() == 0);
     }
 
     private static void keepalivedConfigurationServesUnchanged(Lab lab) {

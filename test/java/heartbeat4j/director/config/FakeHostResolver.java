@@ -4,6 +4,7 @@ import heartbeat4j.config.model.ConfigText;
 
 import java.net.InetAddress;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -16,6 +17,11 @@ public record FakeHostResolver() implements HostResolver {
     @Override
     public String localHostName() {
         return "alice";
+    }
+
+    @Override
+    public List<String> clusterNodes() {
+        return List.of("alice", "bob");
     }
 
     @Override
