@@ -173,7 +173,8 @@ public final class KeepalivedImport {
         if (hosts.stream().allMatch(host -> host.virtualServers.isEmpty())) {
             return;
         }
-        Map<String, String> balancer = BalancerFiles.generate(hosts, problems, remarks);
+        Map<String, String> balancer =
+                BalancerFiles.generate(hosts, inferNodeNames(hosts), problems, remarks);
         if (balancer.isEmpty()) {
             return;
         }
