@@ -137,11 +137,15 @@ final class ServiceMerger {
         } else if (command.isPresent()) {
             remarks.reportDifferent(
                     pool.place,
-                    "%s: if notify_down stops keepalived to move the address, add \"failover = yes\" to this service in ldirectord.cf%s",
+                    "%s: if notify_down stops keepalived to move the address, add \"failover = yes\" to this service in ldirectord.cf",
+                    service.address().title());
+        }
+        if (command.isPresent() && hosts.size() == 1) {
+            remarks.reportDifferent(
+                    pool.place,
+                    "%s: all nodes get the real server of %s; if each host has its own, import the files of all hosts together",
                     service.address().title(),
-                    peers.isEmpty()
-                            ? ""
-                            : "; if each host has its own real server, import the files of all hosts");
+                    service.node());
         }
         return failover;
     }

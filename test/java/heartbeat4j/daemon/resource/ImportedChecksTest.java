@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.director.DataPlaneFixture;
 import heartbeat4j.director.health.ServerHealthTracker;
 import heartbeat4j.director.model.CheckResult;
@@ -249,7 +250,7 @@ class ImportedChecksTest {
         for (var due : tracker.notifications().takeDue()) {
             String output =
                     runProgram(due.command(), due.arguments(), Duration.ofMinutes(1)).description();
-            texts.add(CheckResult.sanitize(output).strip());
+            texts.add(ScriptText.reveal(output));
         }
         return texts;
     }

@@ -118,8 +118,10 @@ final class ServiceAssembler {
         }
         int line = section.get("nodes").orElseThrow().line();
         List<String> known = host.clusterNodes();
+        // Hosts that each form a cluster of one node can share a file too.
+        boolean alone = known.size() == 1 && sections.isDefinedFor(section, self);
         for (String node : section.nodes()) {
-            if (!known.isEmpty() && !known.contains(node)) {
+            if (!known.isEmpty() && !alone && !known.contains(node)) {
                 problems.at(line)
                         .warn(
                                 "nodes: %s is not a node in ha.cf%s",
