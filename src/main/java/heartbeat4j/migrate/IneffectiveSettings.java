@@ -32,9 +32,8 @@ final class IneffectiveSettings {
         if (group.syncGroup().filter(sync -> !sync.weighted).isPresent()) {
             remarks.reportDifferent(
                     track.place(),
-                    "%s: %sweights are ignored in a sync group%s",
+                    "%s: keepalived ignores most weights in a sync group%s",
                     subject,
-                    ignored,
                     newBehaviour);
         } else if (instance.effectivePriority() == VrrpInstance.PRIORITY_OWNER) {
             remarks.reportDifferent(

@@ -71,7 +71,8 @@ public final class KnownKeywords {
             disable_local_igmp vmac_prefix vmac_addr_prefix | applies to virtual MAC addresses, \
             which heartbeat does not use
             global_defs: lvs_sync_daemon lvs_sync_daemon_interface lvs_timeouts lvs_flush \
-            lvs_flush_on_stop rs_init_notifies checker_log_all_failures | set it with ipvsadm
+            lvs_flush_on_stop checker_log_all_failures | set it with ipvsadm
+            global_defs: rs_init_notifies | see alpha in ldirectord.cf
             global_defs: enable_snmp_vrrp enable_snmp_keepalived enable_snmp_checker \
             enable_snmp_rfc enable_snmp_rfcv2 enable_snmp_rfcv3 enable_traps snmp_socket \
             enable_dbus dbus_service_name | use "ha status --json"
