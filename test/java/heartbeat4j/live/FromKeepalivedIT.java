@@ -199,16 +199,11 @@ class FromKeepalivedIT {
     void pairMigratesOneNodeAtATimeAndBehavesAsBefore() {
         LabCondition.need("keepalived", "keepalived");
         try (WebPair pair = WebPair.up()) {
-            for (LabHost host : pair.lab.hosts()) {
-                host.run("sh", "-c", "ip route replace " + OWN_ROUTE).mustSucceed();
-            }
             // The status warns about a gateway that does not answer.
-            for (String gateway : List.of("198.51.100.253/24", "198.51.100.254/24")) {
-                pair.lab
-                        .client()
-                        .run("ip", "address", "replace", gateway, "dev", "eth0")
-                        .mustSucceed();
-            }
+            pair.lab
+                    .client()
+                    .run("ip", "address", "add", "198.51.100.253/24", "dev", "br0")
+                    .mustSucceed();
             pair.importFrom("replicas");
             pair.alice.runInBackground(
                     "keepalived.log", "keepalived", "--vrrp", "-nl", "-f", "/etc/ha.d/alice.conf");

@@ -67,7 +67,8 @@ final class OperatorTasks {
         List<String> toDo = new ArrayList<>();
         toDo.add(
                 "ha.cf: a node that starts alone waits longer for its peers than keepalived did;"
-                        + " \"ha check\" shows that time, initdead, which you can lower to deadtime");
+                        + " \"ha check\" shows that time, initdead, which you can lower"
+                        + " to deadtime");
         if (nodes.size() > 2) {
             toDo.add(
                     "ha.cf: groups run only while more than half of the nodes are in"
