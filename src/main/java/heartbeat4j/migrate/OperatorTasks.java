@@ -88,7 +88,7 @@ final class OperatorTasks {
             if (hosts.size() < nodes.size()) {
                 toDo.add(
                         ("ha.cf: nodes whose file was not read run the commands of %s;"
-                                        + " if theirs differ, import the files of all hosts together")
+                                        + " if theirs differ, import all files together")
                                 .formatted(nodes.getFirst()));
             }
         }
