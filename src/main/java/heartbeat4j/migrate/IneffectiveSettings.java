@@ -32,9 +32,8 @@ final class IneffectiveSettings {
         if (group.syncGroup().filter(sync -> !sync.weighted).isPresent()) {
             remarks.reportDifferent(
                     track.place(),
-                    "%s: %sweights are ignored in a sync group%s",
+                    "%s: keepalived ignores most weights in a sync group%s",
                     subject,
-                    ignored,
                     newBehaviour);
         } else if (instance.effectivePriority() == VrrpInstance.PRIORITY_OWNER) {
             remarks.reportDifferent(
@@ -86,7 +85,10 @@ final class IneffectiveSettings {
             if (priorities.stream().skip(i + 1L).anyMatch(preferred::canRankDifferently)) {
                 remarks.reportDifferent(
                         group.firstInstance().place,
-                        "%s: the node whose failing checks have the lowest total weight now runs the group; for some combinations, keepalived's priorities chose another node. Review the weights in ha.cf",
+                        "%s: the node whose failing checks have the lowest total"
+                                + " weight now runs the group; for some combinations,"
+                                + " keepalived's priorities chose another node. Review the"
+                                + " weights in ha.cf",
                         group.keepalivedName());
             }
         }

@@ -69,7 +69,8 @@ final class CommandValidator {
         String required = "required=";
         if (optionArguments.stream().anyMatch(it -> it.startsWith(nodes))) {
             options.warn(
-                    "nodes= is passed to the command; to limit the line to these nodes, put it before the command");
+                    "nodes= is passed to the command; to limit the line to these"
+                            + " nodes, put it before the command");
         }
         if (optionArguments.stream().anyMatch(it -> it.startsWith(required))) {
             options.warn(
