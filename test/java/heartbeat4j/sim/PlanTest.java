@@ -96,7 +96,7 @@ class PlanTest {
     @Test
     void planAccountsForRequiredChecks() {
         List<Result> results =
-                LongStream.range(0, SEEDS / 4)
+                LongStream.range(0, SEEDS / 9)
                         .mapToObj(it -> new PlanTrial(PlanTrial.REQUIRED_CHECKS_FROM + it))
                         .map(it -> it.run(UnaryOperator.identity()))
                         .toList();

@@ -9,33 +9,38 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /** Runs seeds of each kind of cluster with required checks added to their faults. */
 @Tag("slow")
 class RequiredCheckTest {
-private static final Long REPLAY = Long.getLong("sim.seed");
-private static final long FIRST = Long.getLong("sim.first", 1);
-private static final long COUNT = Long.getLong("sim.count", 2);
+    private static final Long REPLAY = Long.getLong("sim.seed");
+    private static final long FIRST = Long.getLong("sim.first", 1);
+    private static final long COUNT = Long.getLong("sim.count", 2);
 
-static LongStream seeds() {
-if (REPLAY != null) {
-return LongStream.of(REPLAY);
-}
-return LongStream.of(0, ClusterSetup.MIXED_FROM, ClusterSetup.RELEASE_SWITCH_FROM, Topology.SEEDS_FROM, AdminChaos.SEEDS_FROM).flatMap(range -> LongStream.range(range + FIRST, range + FIRST + COUNT));
-}
+    static LongStream seeds() {
+        if (REPLAY != null) {
+            return LongStream.of(REPLAY);
+        }
+        return LongStream.of(
+                        0,
+                        ClusterSetup.MIXED_FROM,
+                        ClusterSetup.RELEASE_SWITCH_FROM,
+                        Topology.SEEDS_FROM,
+                        AdminChaos.SEEDS_FROM)
+                .flatMap(range -> LongStream.range(range + FIRST, range + FIRST + COUNT));
+    }
 
-@ParameterizedTest
-@MethodSource("seeds")
-void groupsRunOnlyWhereTheirRequiredChecksPass(long seed) {
-Consumer<String> transcript = REPLAY == null ? World.NO_TRANSCRIPT : System.out::println;
-RequiredCheckTrial trial = new RequiredCheckTrial(seed, /* enforced= */ true, transcript);
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void groupsRunOnlyWhereTheirRequiredChecksPass(long seed) {
+        Consumer<String> transcript = REPLAY == null ? World.NO_TRANSCRIPT : System.out::println;
+        RequiredCheckTrial trial = new RequiredCheckTrial(seed, /* enforced= */ true, transcript);
 
-assertDoesNotThrow(trial::run, "replay: mvn test -Dtest=RequiredCheckTest -Dsim.seed=" + seed);
-}
+        assertDoesNotThrow(
+                trial::run, "replay: mvn test -Dtest=RequiredCheckTest -Dsim.seed=" + seed);
+    }
 
     @Test
     void startWithoutARequiredCheckIsDetected() {
@@ -46,5 +51,4 @@ assertDoesNotThrow(trial::run, "replay: mvn test -Dtest=RequiredCheckTest -Dsim.
 
         assertTrue(message.contains("without its required check"), message);
     }
-
 }
