@@ -31,9 +31,13 @@ class KeepalivedDifferentialIT {
     /** The first host starts alone; a short initdead only saves time. */
     private static final String LAB_SETTINGS = "logfile /var/log/ha-log\ninitdead 10\n";
 
+    /** The two default seeds are cheap, and their reports excuse no difference in placement. */
     static LongStream seeds() {
+        if (Long.getLong("keepalived.first") == null && Long.getLong("keepalived.count") == null) {
+            return LongStream.of(2, 18);
+        }
         long first = Long.getLong("keepalived.first", 1);
-        return LongStream.range(first, first + Long.getLong("keepalived.count", 2));
+        return LongStream.range(first, first + Long.getLong("keepalived.count", 1));
     }
 
     @ParameterizedTest

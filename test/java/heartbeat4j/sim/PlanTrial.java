@@ -134,28 +134,24 @@ final class PlanTrial {
         if (random.nextInt(4) == 0) {
             world.setPingNodes("192.0.2.252");
         }
-        boolean required = seed >= REQUIRED_CHECKS_FROM;
-        List<Check> checks =
-                List.of(
-                        new Check(
-                                new CheckName("disk"),
-                                1,
-                                1,
-                                OptionalInt.empty(),
-                                List.of(),
-                                required),
-                        new Check(new CheckName("load"), 1, 1, OptionalInt.of(200), List.of()),
-                        new Check(
-                                new CheckName("app"),
-                                1,
-                                1,
-                                required ? OptionalInt.empty() : OptionalInt.of(100),
-                                List.of(groups.getFirst().name()),
-                                required));
         world.setHealthChecks(
-                new HealthRules(checks, List.of(), Duration.ZERO, Optional.empty()),
+                new HealthRules(checks(seed, groups), List.of(), Duration.ZERO, Optional.empty()),
                 CHECK_INTERVAL);
         transcript.add("%s %s %s".formatted(topology, clusterSetup, groups));
+    }
+
+    private static List<Check> checks(long seed, List<Group> groups) {
+        boolean required = seed >= REQUIRED_CHECKS_FROM;
+        return List.of(
+                new Check(new CheckName("disk"), 1, 1, OptionalInt.empty(), List.of(), required),
+                new Check(new CheckName("load"), 1, 1, OptionalInt.of(200), List.of()),
+                new Check(
+                        new CheckName("app"),
+                        1,
+                        1,
+                        required ? OptionalInt.empty() : OptionalInt.of(100),
+                        List.of(groups.getFirst().name()),
+                        required));
     }
 
     List<String> transcript() {

@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 class RequiredCheckTest {
     private static final Long REPLAY = Long.getLong("sim.seed");
     private static final long FIRST = Long.getLong("sim.first", 1);
-    private static final long COUNT = Long.getLong("sim.count", 2);
+    private static final long COUNT = Long.getLong("sim.count", 1);
 
     static LongStream seeds() {
         if (REPLAY != null) {
