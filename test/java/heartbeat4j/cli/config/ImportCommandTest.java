@@ -151,7 +151,7 @@ class ImportCommandTest {
 
         assertEquals(0, exit, out.toString());
         assertTrue(out.toString().contains("include conf.d/*.conf: file not found"), "" + out);
-        assertTrue(out.toString().contains("  1. copy the missing"), out.toString());
+        assertTrue(out.toString().contains("  2. copy the missing"), out.toString());
     }
 
     @Test
@@ -214,7 +214,7 @@ class ImportCommandTest {
         assertEquals(0, run(file, "--node", "alice", "-o", directory), out.toString());
 
         assertEquals(0, runCheckScript("192.0.2.10", "198.51.100.21"));
-        assertEquals(0, runCheckScript("192.0.2.10", "198.51.100.22"));
+        assertEquals(7, runCheckScript("192.0.2.10", "198.51.100.22"));
         assertEquals(7, runCheckScript("192.0.2.10", "198.51.100.23"));
         assertEquals(6, runCheckScript("[2001:db8::10]", "[2001:db8::1]"));
         assertEquals(0, runCheckScript("192.0.2.10", "198.51.100.24"));
@@ -293,6 +293,16 @@ class ImportCommandTest {
         assertEquals(0, exit, err.toString());
         assertEquals(text, out.toString());
         assertTrue(err.toString().contains("\"ha check\" refuses: scheduler best"), err.toString());
+    }
+
+    @Test
+    void commentAfterAGlobalDirectiveIsExplainedInAnyLanguage() throws IOException {
+        // The UTF-8 form of this letter has the byte 0x85, which is a line end in Latin-1.
+        String text = "quiescent=no # \u00c5rhus\nvirtual=192.0.2.9:80\n";
+
+        assertEquals(5, run(Files.writeString(directory.resolve("ldirectord.cf"), text)));
+
+        assertTrue(out.toString().contains("move it to a line of its own"), out.toString());
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The {@code KEY=VALUE} options of a directive, and its remaining arguments. Errors are reported as
@@ -32,6 +33,9 @@ final class DirectiveOptions {
 
     /** {@code group=} is accepted as a synonym, because the two are easily confused. */
     private static final String GROUPS = "groups";
+
+    /** Every directive that can be limited to groups can also be limited to nodes. */
+    static final String NODES = "nodes";
 
     private static final String WITHOUT_SPACES = "write %s without spaces";
     private static final List<String> DURATION_KEYS =
@@ -49,7 +53,10 @@ final class DirectiveOptions {
         this.place = place;
         this.subject = subject;
         this.rest = text;
-        this.keys = keys;
+        this.keys =
+                keys.contains(GROUPS)
+                        ? Stream.concat(keys.stream(), Stream.of(NODES)).toList()
+                        : keys;
     }
 
     /**
@@ -79,7 +86,8 @@ final class DirectiveOptions {
         Matcher key = KEY.matcher(rest);
         while (key.lookingAt()) {
             rest = rest.substring(key.end());
-            addOption(key.group(1), consumeValue(isListOption(key.group(1))));
+            String name = key.group(1);
+            addOption(name, consumeValue(isListOption(name) || name.equals(NODES)));
             rest = ConfigText.withoutLeading(SEPARATORS, rest);
             key = KEY.matcher(rest);
         }
@@ -163,7 +171,10 @@ final class DirectiveOptions {
         boolean equals = next.size() > 1 && next.get(1).startsWith("=");
         // "timeout 5 COMMAND" is valid: it runs the command under the program timeout(1).
         boolean program = key.equals("timeout") && !equals;
-        if (keys.contains(key) && next.size() > 1 && !program) {
+        if (key.equals("required") && keys.contains(key) && !equals) {
+            error("write \"required=yes\"");
+            rest = "";
+        } else if (keys.contains(key) && next.size() > 1 && !program) {
             String value = next.get(1).replace("=", "");
             String shown = value.isEmpty() && next.size() > 2 ? next.get(2) : value;
             error(WITHOUT_SPACES, ConfigText.quoted(key + "=" + shown));
@@ -244,6 +255,16 @@ final class DirectiveOptions {
         return number;
     }
 
+    /** False if the line does not set the option. */
+    boolean parseFlag(String key) {
+        String text = values.getOrDefault(key, "no");
+        Optional<Boolean> flag = ValueParser.parseBoolean(text);
+        if (flag.isEmpty()) {
+            error("%s=%s: write yes or no", key, ConfigText.printable(text));
+        }
+        return flag.orElse(false);
+    }
+
     /** The penalty of a failed check; empty (weight 0, as in keepalived) means unhealthy. */
     OptionalInt parseWeight(int max) {
         int weight = parseNumber("weight", 0, -max, max);
@@ -258,6 +279,11 @@ final class DirectiveOptions {
 
     String valueOrDefault(String key, String fallback) {
         return values.getOrDefault(key, fallback);
+    }
+
+    /** In lower case; empty if the line applies to all nodes. */
+    List<String> nodes() {
+        return ConfigText.splitValues(ConfigText.lowerCase(values.getOrDefault(NODES, "")));
     }
 
     List<String> groups() {

@@ -114,7 +114,15 @@ final class HealthDirectiveParser {
         String name = DirectiveOptions.unquote(first);
         String subject = ("track_script " + ConfigText.printable(name)).strip();
         List<String> keys =
-                List.of("interval", "timeout", "fall", "rise", "weight", "user", "groups");
+                List.of(
+                        "interval",
+                        "timeout",
+                        "fall",
+                        "rise",
+                        "weight",
+                        "user",
+                        "groups",
+                        "required");
         DirectiveOptions options =
                 DirectiveOptions.parseBeforeCommand(
                         place, subject, rest.substring(first.length()), keys);
@@ -122,6 +130,9 @@ final class HealthDirectiveParser {
             options.error(
                     "write \"track_script NAME COMMAND\", as \"track_script chk_nginx pidof"
                             + " nginx\"");
+            return;
+        }
+        if (!appliesHere(place, options)) {
             return;
         }
         if (CommandValidator.isInSearchPath(draft.hostFacts, name)
@@ -149,11 +160,27 @@ final class HealthDirectiveParser {
         }
     }
 
+    /** A line for other nodes is validated there, because its programs and users may differ. */
+    private boolean appliesHere(Place place, DirectiveOptions options) {
+        List<String> nodes = options.nodes();
+        if (nodes.isEmpty()) {
+            return true;
+        }
+        draft.health.nodeLimits.add(new HealthDraft.NodeLimit(place, nodes));
+        return nodes.contains(draft.self.text());
+    }
+
     private void addTrackedCheck(
             Place place, DirectiveOptions options, String name, Probe probe, int defaultFall) {
         int fall = parseRiseOrFall(options, "fall", defaultFall);
         int rise = parseRiseOrFall(options, "rise", 1);
         var weight = options.parseWeight(Check.WEIGHT_MAX);
+        boolean required = options.parseFlag("required");
+        if (required && weight.isPresent()) {
+            options.error(
+                    "a required check stops its groups, so it cannot have a weight;"
+                            + " remove weight= or required=");
+        }
         if (!CheckName.isValid(name)) {
             options.error(
                     "%s is not a valid check name; use 1 to 64 ASCII letters, digits or"
@@ -161,6 +188,9 @@ final class HealthDirectiveParser {
                     ConfigText.quoted(name));
         }
         if (options.isValid()) {
+            if (!options.nodes().isEmpty()) {
+                draft.health.nodeSpecificChecks.add(new CheckName(name));
+            }
             draft.health.tracked.add(
                     new Tracked(
                             place,
@@ -169,19 +199,24 @@ final class HealthDirectiveParser {
                             fall,
                             rise,
                             weight,
-                            options.groups()));
+                            options.groups(),
+                            required));
         }
     }
 
     private void parseTrackInterface(Place place, String rest) {
         DirectiveOptions options =
-                DirectiveOptions.parse(place, "track_interface", rest, List.of("weight", "groups"));
+                DirectiveOptions.parse(
+                        place, "track_interface", rest, List.of("weight", "groups", "required"));
         List<String> names = ConfigText.splitValues(String.join(",", options.operands()));
         if (names.isEmpty() && options.isValid()) {
             options.error("name an interface, as \"track_interface eth1\"");
         }
         if (names.contains(OFF)) {
             parseTrackingOff(place, rest);
+            return;
+        }
+        if (!appliesHere(place, options)) {
             return;
         }
         for (String name : names) {
@@ -202,8 +237,12 @@ final class HealthDirectiveParser {
     }
 
     private void parseTrackProcess(Place place, String rest) {
-        List<String> keys = List.of("quorum", "interval", "fall", "rise", "weight", "groups");
+        List<String> keys =
+                List.of("quorum", "interval", "fall", "rise", "weight", "groups", "required");
         DirectiveOptions options = DirectiveOptions.parse(place, "track_process", rest, keys);
+        if (!appliesHere(place, options)) {
+            return;
+        }
         Optional<String> argument =
                 requireSingleOperand(options, "a program, as \"track_process nginx\"");
         String name = argument.map(w -> w.substring(w.lastIndexOf('/') + 1)).orElse("");
@@ -220,8 +259,11 @@ final class HealthDirectiveParser {
     }
 
     private void parseTrackFile(Place place, String rest) {
-        List<String> keys = List.of("interval", "weight", "groups");
+        List<String> keys = List.of("interval", "weight", "groups", "required");
         DirectiveOptions options = DirectiveOptions.parse(place, "track_file", rest, keys);
+        if (!appliesHere(place, options)) {
+            return;
+        }
         String path =
                 requireSingleOperand(options, "a file, as \"track_file /run/unhealthy\"")
                         .orElse("");
@@ -238,6 +280,9 @@ final class HealthDirectiveParser {
         DirectiveOptions options =
                 DirectiveOptions.parseBeforeCommand(
                         place, directive.keyword(), rest, List.of("groups", "user", "timeout"));
+        if (!appliesHere(place, options)) {
+            return;
+        }
         Duration timeout = options.parseDuration("timeout", NOTIFY_TIMEOUT, TIMEOUT_MIN, TIME_MAX);
         String user = options.valueOrDefault("user", "root");
         Optional<String> command = CommandValidator.parse(draft.hostFacts, options, user);

@@ -73,7 +73,8 @@ public final class HealthTargets {
                 resolveMonitors(),
                 healthDraft.failbackAfter.or(() -> healthDraft.preemptDelay).orElse(Duration.ZERO),
                 healthDraft.failbackWindow,
-                resolveNotifyCommands());
+                resolveNotifyCommands(),
+                healthDraft.nodeSpecificChecks.stream().sorted().toList());
     }
 
     /** A group, or one resource of it. */
@@ -101,7 +102,12 @@ public final class HealthTargets {
                     new Watch(
                             line.probe(),
                             new Check(
-                                    line.name(), line.fall(), line.rise(), line.weight(), names)));
+                                    line.name(),
+                                    line.fall(),
+                                    line.rise(),
+                                    line.weight(),
+                                    names,
+                                    line.required())));
         }
         return watches;
     }

@@ -37,7 +37,7 @@ record ReportLayout(List<Group> groups, String linesChecksum, String checksCheck
                         .toList();
         Stream<String> checks =
                 Stream.concat(
-                        policy.health().checks().stream().map(ReportLayout::canonicalText),
+                        policy.health().commonChecks().stream().map(ReportLayout::canonicalText),
                         policy.health().monitors().stream().map(ReportLayout::canonicalText));
         return new ReportLayout(sorted, checksum(texts.values().stream()), checksum(checks));
     }
@@ -59,7 +59,11 @@ record ReportLayout(List<Group> groups, String linesChecksum, String checksCheck
                 check.groups().stream().map(ReportLayout::canonicalText).sorted().toList();
         return "%s %d %d %d %s"
                 .formatted(
-                        check.name(), check.fall(), check.rise(), check.weight().orElse(0), groups);
+                        check.name(),
+                        check.fall(),
+                        check.rise(),
+                        check.required() ? -1 : check.weight().orElse(0),
+                        groups);
     }
 
     private static String canonicalText(Monitor monitor) {
