@@ -60,7 +60,9 @@ final class NotifyDirectiveWriter {
                         it ->
                                 remarks.reportDifferent(
                                         it.place(),
-                                        "%s: the command now also runs for FAULT at startup if a script of another instance in the sync group fails",
+                                        "%s: the command now also runs for FAULT at startup if a"
+                                                + " script of another instance in the sync group"
+                                                + " fails",
                                         it.keyword()));
     }
 

@@ -84,7 +84,8 @@ final class ServiceMerger {
             named.addAll(peers);
             remarks.reportDifferent(
                     service.pool().place,
-                    "%s: no file was read for %s, so the settings of %s apply there; correct nodes in ldirectord.cf if necessary",
+                    "%s: no file was read for %s, so the settings of %s apply there; correct"
+                            + " nodes in ldirectord.cf if necessary",
                     service.address().title(),
                     String.join(", ", peers),
                     hosts.getFirst());
@@ -132,18 +133,23 @@ final class ServiceMerger {
         if (failover) {
             remarks.reportDifferent(
                     pool.place,
-                    "%s: the command for a failed server appears to stop keepalived, so ldirectord.cf has \"failover = yes\", which moves the group instead. The node can get the group again when the server recovers. Remove that line if the group must stay",
+                    "%s: the command for a failed server appears to stop keepalived, so"
+                            + " ldirectord.cf has \"failover = yes\", which moves the group"
+                            + " instead. The node can get the group again when the server"
+                            + " recovers. Remove that line if the group must stay",
                     service.address().title());
         } else if (command.isPresent()) {
             remarks.reportDifferent(
                     pool.place,
-                    "%s: if notify_down stops keepalived to move the address, add \"failover = yes\" to this service in ldirectord.cf",
+                    "%s: if notify_down stops keepalived to move the address, add \"failover ="
+                            + " yes\" to this service in ldirectord.cf",
                     service.address().title());
         }
         if (command.isPresent() && hosts.size() == 1) {
             remarks.reportDifferent(
                     pool.place,
-                    "%s: all nodes get the real server of %s; if each host has its own, import the files of all hosts together",
+                    "%s: all nodes get the real server of %s; if each host has its own, import"
+                            + " the files of all hosts together",
                     service.address().title(),
                     service.node());
         }

@@ -74,7 +74,8 @@ final class CommandValidator {
         }
         if (optionArguments.stream().anyMatch(it -> it.startsWith(required))) {
             options.warn(
-                    "required= is passed to the command; to make the check required, put it before the command");
+                    "required= is passed to the command; to make the check required, put it"
+                            + " before the command");
         }
         Optional<String> misplaced =
                 optionArguments.stream()

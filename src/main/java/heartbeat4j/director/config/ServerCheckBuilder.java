@@ -54,12 +54,14 @@ final class ServerCheckBuilder {
         if (directiveValue(line, "digest").isPresent() && !(full instanceof ServerCheck.Http)) {
             problems.at(line.line())
                     .warn(
-                            "digest has no effect on this server; it needs checktype = negotiate and service = http or https");
+                            "digest has no effect on this server; it needs checktype = negotiate"
+                                    + " and service = http or https");
         }
         if (hasDynamicWeight(line) && !(check instanceof ServerCheck.Program)) {
             problems.at(line.line())
                     .warn(
-                            "dynamicweight has no effect on this server; it needs checktype = external");
+                            "dynamicweight has no effect on this server; it needs checktype ="
+                                    + " external");
         }
         return check;
     }

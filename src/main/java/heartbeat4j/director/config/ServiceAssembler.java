@@ -131,7 +131,8 @@ final class ServiceAssembler {
         if (!sections.isDefinedFor(section, self)) {
             problems.at(line)
                     .note(
-                            "%s is not balanced on %s; add that node here if it can hold the virtual IP",
+                            "%s is not balanced on %s; add that node here if it can hold the"
+                                    + " virtual IP",
                             section.title, self);
         }
     }

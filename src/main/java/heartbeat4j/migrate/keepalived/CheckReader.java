@@ -224,7 +224,8 @@ final class CheckReader {
         } else {
             remarks.reportOmitted(
                     type.place(),
-                    "type %s: keepalived does not know this type, so %s is queried; correct request in ldirectord.cf if necessary",
+                    "type %s: keepalived does not know this type, so %s is queried; correct"
+                            + " request in ldirectord.cf if necessary",
                     type.text(),
                     dnsType);
         }
@@ -237,7 +238,8 @@ final class CheckReader {
         } else {
             remarks.reportOmitted(
                     line,
-                    "%s: not an MD5 digest, so the page is not compared; set digest in ldirectord.cf to the md5sum of the page",
+                    "%s: not an MD5 digest, so the page is not compared; set digest in"
+                            + " ldirectord.cf to the md5sum of the page",
                     line.textWithoutBlock());
         }
     }
@@ -246,7 +248,8 @@ final class CheckReader {
         if (server.request.isPresent()) {
             remarks.reportOmitted(
                     block,
-                    "url: only one URL per health check is supported; the first is used. To check them all, write a checkcommand");
+                    "url: only one URL per health check is supported; the first is used. To"
+                            + " check them all, write a checkcommand");
             return;
         }
         server.request = Optional.of("/");

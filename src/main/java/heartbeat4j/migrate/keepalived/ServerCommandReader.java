@@ -58,7 +58,8 @@ final class ServerCommandReader {
         if (text.flatMap(ShellText::of).filter(ShellText::shellSyntax).isPresent()) {
             remarks.reportDifferent(
                     line.place(),
-                    "%s: a shell now interprets characters like | and >, which keepalived passes as arguments; check the command",
+                    "%s: a shell now interprets characters like | and >, which keepalived passes"
+                            + " as arguments; check the command",
                     line.textWithoutBlock());
         }
         return CommandConverter.convertForScript(line, remarks);
@@ -80,7 +81,8 @@ final class ServerCommandReader {
         if (account.size() > 2 || !account.stream().allMatch(it -> it.matches(ACCOUNT_NAME))) {
             remarks.reportOmitted(
                     line,
-                    "%s: the command is not imported, because \"%s\" is not a user and a group; put a command with arguments in quotation marks",
+                    "%s: the command is not imported, because \"%s\" is not a user and a group;"
+                            + " put a command with arguments in quotation marks",
                     line.textWithoutBlock(),
                     String.join(" ", account));
             return Optional.empty();
