@@ -107,6 +107,7 @@ class ArchitectureTest {
             cli.plan            core.* diagnostics config.* control.* daemon.config cli.common
             cli.decode          core.message auth wire
             cli.demo
+            cli.remote          config.model control daemon.config
             cli                 control.* daemon.* runtime cli.*
             """;
 

@@ -15,6 +15,9 @@ import heartbeat4j.cli.decode.DecodeCommand;
 import heartbeat4j.cli.demo.DemoCommand;
 import heartbeat4j.cli.history.HistoryCommand;
 import heartbeat4j.cli.plan.PlanCommand;
+import heartbeat4j.cli.remote.HaCommands;
+import heartbeat4j.cli.remote.ServeCommand;
+import heartbeat4j.cli.remote.Services;
 import heartbeat4j.cli.status.ExplainCommand;
 import heartbeat4j.cli.status.StatusCommand;
 import heartbeat4j.control.Version;
@@ -24,6 +27,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
 
 /** {@code ha}: the cluster administration command. */
@@ -37,7 +42,7 @@ import java.util.List;
             "Directories: HA_DIR (default /etc/ha.d), HA_RUN_DIR (/run/heartbeat), HA_LIB_DIR"
                     + " (/var/lib/heartbeat)."
         })
-public final class Ha implements Runnable {
+public final class Ha implements Runnable, Services.Provider {
     /** In the order of the help text. */
     private static final List<Class<?>> SUBCOMMANDS =
             List.of(
@@ -75,13 +80,36 @@ public final class Ha implements Runnable {
      * longer than most commands take to run.
      */
     static int execute(String... arguments) {
+        return commandLineFor(arguments).execute(arguments);
+    }
+
+    private static CommandLine commandLineFor(String... arguments) {
         String name = arguments.length == 0 ? "" : arguments[0];
+        // ha serve is not for people, so help, man pages and completion do not list it.
+        if (name.equals("serve")) {
+            return commandLine(List.of(ServeCommand.class));
+        }
         for (Class<?> subcommand : SUBCOMMANDS) {
             if (subcommand.getAnnotation(Command.class).name().equals(name)) {
-                return commandLine(List.of(subcommand)).execute(arguments);
+                return commandLine(List.of(subcommand));
             }
         }
-        return commandLine().execute(arguments);
+        return commandLine();
+    }
+
+    @Override
+    public Services newServices() {
+        Services services = new Services();
+        services.with(HaCommands.class, Ha::executeCaptured);
+        return services;
+    }
+
+    private static HaCommands.Output executeCaptured(List<String> arguments) {
+        String[] words = arguments.toArray(String[]::new);
+        StringWriter text = new StringWriter();
+        PrintWriter writer = new PrintWriter(text);
+        int exit = commandLineFor(words).setOut(writer).setErr(writer).execute(words);
+        return new HaCommands.Output(exit, text.toString());
     }
 
     public static CommandLine commandLine() {

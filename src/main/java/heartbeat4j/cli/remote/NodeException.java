@@ -1,0 +1,29 @@
+package heartbeat4j.cli.remote;
+
+/** A step failed on a node. The message states the cause and the remedy, for the operator. */
+public final class NodeException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** Whether the node answered. */
+    public enum Kind {
+        /** The node reported the failure. */
+        REFUSED,
+        /** There is no connection. A request that was under way may have been carried out. */
+        UNREACHABLE
+    }
+
+    private final Kind kind;
+
+    public NodeException(String message) {
+        this(Kind.REFUSED, message);
+    }
+
+    public NodeException(Kind kind, String message) {
+        super(message);
+        this.kind = kind;
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+}
