@@ -91,7 +91,7 @@ run_tool() {
     set_archive commands
     # ha plan simulates every node: 16 nodes with 500 groups need about 50 MB for each of two models.
     tool_heap=64
-    [ "${2:-}" != plan ] || tool_heap=256
+    case ${2:-} in plan | apply | node | serve) tool_heap=256 ;; esac
     terminal_out=false
     terminal_err=false
     [ -t 1 ] && terminal_out=true

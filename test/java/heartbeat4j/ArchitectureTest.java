@@ -108,6 +108,9 @@ class ArchitectureTest {
             cli.decode          core.message auth wire
             cli.demo
             cli.remote          config.model control daemon.config
+            cli.agent           core.* diagnostics config.* control.* daemon.config host \
+                                cli.common cli.remote
+            cli.cluster         core.* diagnostics config.* control.* cli.*
             cli                 control.* daemon.* runtime cli.*
             """;
 

@@ -43,11 +43,13 @@ class ManualIT {
     void everyCommandAndFileOfTheFirstPagesWorks() throws IOException {
         Path built = PackageIT.builtPackage();
         LabCondition.need("nginx", "nginx");
+        LabSsh.need();
         try (Lab lab = Lab.withProductionJvm(Pair.CC, "alice", "bob")) {
             for (LabHost host : lab.hosts()) {
                 prepare(lab, host, built);
             }
 
+            LabSsh.installForPackage(lab);
             Guide.of(Path.of("README.md"), lab).follow();
             // The last one removes the package from alice and goes on without it.
             for (String page :

@@ -25,7 +25,8 @@ final class Verdicts {
                     _ -> OptionalLong.empty(),
                     List.of(),
                     new TreeMap<>(),
-                    new TreeMap<>());
+                    new TreeMap<>(),
+                    Optional.empty());
 
     private Verdicts() {}
 

@@ -8,6 +8,14 @@ import heartbeat4j.cli.admin.FenceConfirmCommand;
 import heartbeat4j.cli.admin.MoveCommand;
 import heartbeat4j.cli.admin.ReloadCommand;
 import heartbeat4j.cli.admin.SettingCommands;
+import heartbeat4j.cli.agent.LocalNodeControl;
+import heartbeat4j.cli.agent.LocalNodeFiles;
+import heartbeat4j.cli.agent.NodeControl;
+import heartbeat4j.cli.agent.NodeFiles;
+import heartbeat4j.cli.cluster.ApplyCommand;
+import heartbeat4j.cli.cluster.InitCommand;
+import heartbeat4j.cli.cluster.KeyCommand;
+import heartbeat4j.cli.cluster.NodeCommand;
 import heartbeat4j.cli.common.Terminal;
 import heartbeat4j.cli.config.CheckCommand;
 import heartbeat4j.cli.config.ImportCommand;
@@ -20,6 +28,7 @@ import heartbeat4j.cli.remote.ServeCommand;
 import heartbeat4j.cli.remote.Services;
 import heartbeat4j.cli.status.ExplainCommand;
 import heartbeat4j.cli.status.StatusCommand;
+import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.control.Version;
 
 import picocli.CommandLine;
@@ -51,6 +60,10 @@ public final class Ha implements Runnable, Services.Provider {
                     HistoryCommand.class,
                     PlanCommand.class,
                     CheckCommand.class,
+                    InitCommand.class,
+                    ApplyCommand.class,
+                    NodeCommand.class,
+                    KeyCommand.class,
                     DecodeCommand.class,
                     DemoCommand.class,
                     DirectorCommand.class,
@@ -100,6 +113,9 @@ public final class Ha implements Runnable, Services.Provider {
     @Override
     public Services newServices() {
         Services services = new Services();
+        RuntimePaths paths = RuntimePaths.of(System.getenv());
+        services.with(NodeFiles.class, new LocalNodeFiles(paths));
+        services.with(NodeControl.class, new LocalNodeControl(paths));
         services.with(HaCommands.class, Ha::executeCaptured);
         return services;
     }

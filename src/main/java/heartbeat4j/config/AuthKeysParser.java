@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Parses authkeys. Messages never quote the file, because any token may be a misplaced secret. */
-final class AuthKeysParser {
+public final class AuthKeysParser {
     private static final int KEY_LENGTH_SHORT = 16;
     private static final String SCANF_WHITESPACE = " \t\n\r\f\u000b";
 
@@ -41,7 +41,7 @@ final class AuthKeysParser {
         this.selectedAt = problems.at(file, 0);
     }
 
-    static Optional<AuthKeys> parse(String file, String text, Problems problems) {
+    public static Optional<AuthKeys> parse(String file, String text, Problems problems) {
         AuthKeysParser parser = new AuthKeysParser(file, problems);
         ConfigText.splitLines(text).forEach(parser::parseLine);
         return parser.validateAndBuild();

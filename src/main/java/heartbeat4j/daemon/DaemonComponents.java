@@ -1,5 +1,6 @@
 package heartbeat4j.daemon;
 
+import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.control.Version;
 import heartbeat4j.control.status.GroupAges;
@@ -341,9 +342,16 @@ final class DaemonComponents implements LinkListener {
                         health.scheduler()::millisUntilNextRun,
                         health.notifyStatuses(),
                         counters.nonZeroCounts(),
-                        ignoredMessageCounts(engine));
+                        ignoredMessageCounts(engine),
+                        Optional.of(loadedKeys()));
         groupAges.update(now, recordPlacements(engine, now));
         return StatusDocument.of(status, now, daemonState, groupAges);
+    }
+
+    private StatusDocument.Keys loadedKeys() {
+        AuthKeys keys = context.configuration().keys();
+        return new StatusDocument.Keys(
+                keys.signingKeyNumber(), keys.keys().stream().map(AuthKeys.Key::number).toList());
     }
 
     List<StatusDocument.Helper> helperStatusRows(List<Status.Fence> pendingFences, Engine engine) {

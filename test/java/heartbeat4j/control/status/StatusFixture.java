@@ -87,7 +87,8 @@ public final class StatusFixture {
                         _ -> OptionalLong.empty(),
                         List.of(),
                         new TreeMap<>(),
-                        new TreeMap<>());
+                        new TreeMap<>(),
+                        Optional.empty());
         return StatusDocument.of("third", seen, NOW, daemon);
     }
 
@@ -256,6 +257,7 @@ public final class StatusFixture {
                                 false,
                                 OptionalLong.of(3000))),
                 new TreeMap<>(Map.of("wrong signature", 3L)),
-                new TreeMap<>(Map.of("duplicate", 5L)));
+                new TreeMap<>(Map.of("duplicate", 5L)),
+                Optional.empty());
     }
 }

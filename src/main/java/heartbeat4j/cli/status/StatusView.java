@@ -90,7 +90,16 @@ public record StatusView(StatusDocument document, boolean coloured) {
                 + ", pid "
                 + document.pid()
                 + ", auto_failback "
-                + document.failback();
+                + document.failback()
+                + document.keys().map(StatusView::formatKeys).orElse("");
+    }
+
+    private static String formatKeys(StatusDocument.Keys keys) {
+        List<String> numbers = keys.accepted().stream().map(String::valueOf).toList();
+        return "\nloaded keys: "
+                + String.join(", ", numbers)
+                + "; signing with key "
+                + keys.signing();
     }
 
     void addNodes(StringJoiner lines) {

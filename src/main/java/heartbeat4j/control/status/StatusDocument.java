@@ -42,6 +42,7 @@ import java.util.stream.Stream;
  * @param addresses the virtual IPs on this host
  * @param dropped counts of packets dropped since startup, by reason
  * @param ignored counts of members' messages ignored in this generation, by reason
+ * @param keys absent from an observer and from a daemon before 4.2.0
  * @param observed present in the status of an observer
  */
 public record StatusDocument(
@@ -72,6 +73,7 @@ public record StatusDocument(
         AdminView admin,
         SortedMap<String, Long> dropped,
         SortedMap<String, Long> ignored,
+        Optional<Keys> keys,
         Optional<Observed> observed) {
     public StatusDocument {
         nodes = List.copyOf(nodes);
@@ -112,6 +114,13 @@ public record StatusDocument(
 
         public boolean isPingNode() {
             return type.is(Status.Kind.PING);
+        }
+    }
+
+    /** The numbers of the keys that the daemon has loaded from authkeys. */
+    public record Keys(int signing, List<Integer> accepted) {
+        public Keys {
+            accepted = List.copyOf(accepted);
         }
     }
 
@@ -269,7 +278,8 @@ public record StatusDocument(
             Function<CheckName, OptionalLong> nextChecks,
             List<NotifyStatus> notified,
             SortedMap<String, Long> dropped,
-            SortedMap<String, Long> ignored) {}
+            SortedMap<String, Long> ignored,
+            Optional<Keys> keys) {}
 
     /** Without the ages of the groups. */
     public static StatusDocument of(Status status, Moment now, DaemonState daemon) {
@@ -310,6 +320,7 @@ public record StatusDocument(
                 AdminView.of(status.admin()),
                 daemon.dropped(),
                 daemon.ignored(),
+                daemon.keys(),
                 Optional.empty());
     }
 
@@ -348,6 +359,7 @@ public record StatusDocument(
                 AdminView.NONE,
                 daemon.dropped(),
                 daemon.ignored(),
+                daemon.keys(),
                 Optional.of(new Observed(observation.differences(), wanted)));
     }
 

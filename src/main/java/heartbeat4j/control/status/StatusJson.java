@@ -72,12 +72,30 @@ public final class StatusJson {
         json.add("admin", AdminJson.write(document.admin()));
         json.add("dropped", writeNumbers(document.dropped()));
         json.add("ignored", writeNumbers(document.ignored()));
+        document.keys().ifPresent(keys -> json.add("keys", writeKeys(keys)));
         document.observed().ifPresent(observed -> json.add("observed", writeObserved(observed)));
         // Derived from the other keys, and so not read back.
         StatusProblems problems = StatusProblems.of(document);
         json.addProperty("verdict", problems.verdict().id());
         json.add("problems", writeArray(problems.list(), StatusJson::writeProblem));
         return json.toString();
+    }
+
+    private static JsonObject writeKeys(StatusDocument.Keys keys) {
+        JsonObject json = new JsonObject();
+        json.addProperty("signing", keys.signing());
+        JsonArray accepted = new JsonArray();
+        keys.accepted().forEach(accepted::add);
+        json.add("accepted", accepted);
+        return json;
+    }
+
+    private static StatusDocument.Keys readKeys(JsonObject json) {
+        return new StatusDocument.Keys(
+                json.get("signing").getAsInt(),
+                json.getAsJsonArray("accepted").asList().stream()
+                        .map(JsonElement::getAsInt)
+                        .toList());
     }
 
     private static JsonObject writeProblem(StatusProblem problem) {
@@ -302,6 +320,7 @@ public final class StatusJson {
                         .orElse(AdminView.NONE),
                 readMap(json.getAsJsonObject("dropped"), JsonElement::getAsLong),
                 readMap(json.getAsJsonObject("ignored"), JsonElement::getAsLong),
+                Optional.ofNullable(json.getAsJsonObject("keys")).map(StatusJson::readKeys),
                 Optional.ofNullable(json.getAsJsonObject("observed"))
                         .map(StatusJson::readObserved));
     }

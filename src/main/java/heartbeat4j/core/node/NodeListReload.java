@@ -14,13 +14,15 @@ import java.util.Optional;
  * Decides whether a reload may change the node list now. Such a reload begins a new generation,
  * which adopts the running groups as after a planned restart.
  */
-final class NodeListReload {
+public final class NodeListReload {
+    /** Ends the reason for a refusal that is only temporary. */
+    public static final String REPEAT = "repeat the reload afterwards";
+
     private static final List<GroupState> BUSY =
             List.of(GroupState.UNKNOWN, GroupState.STARTING, GroupState.STOPPING);
 
     private static final String BUSY_TEXT =
-            "the node list changed while group %s is being probed, started or stopped;"
-                    + " repeat the reload afterwards";
+            "the node list changed while group %s is being probed, started or stopped; " + REPEAT;
 
     private NodeListReload() {}
 
@@ -32,8 +34,7 @@ final class NodeListReload {
             SelfFence selfFence) {
         if (ownership.isLeaving()) {
             return Optional.of(
-                    "the node list changed while this node is stopping its "
-                            + "groups; repeat the reload afterwards");
+                    "the node list changed while this node is stopping its groups; " + REPEAT);
         }
         // Only the generation that has armed the watchdog knows when it may be disarmed.
         if (usesSelfFence(before) != usesSelfFence(after)

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Reads ha.cf, authkeys and haresources from one directory and validates them against this host.
@@ -50,11 +51,15 @@ public final class ConfigReader {
     }
 
     private static ConfigResult readAndValidate(Path directory, LocalHostFacts host) {
+        return readAndValidate(directory::resolve, host);
+    }
+
+    static ConfigResult readAndValidate(Function<String, Path> locate, LocalHostFacts host) {
         ConfigFiles files =
                 new ConfigFiles(
-                        readText(directory.resolve(ConfigFiles.HA_CF)),
-                        readText(directory.resolve(ConfigFiles.AUTHKEYS)),
-                        readText(directory.resolve(ConfigFiles.HARESOURCES)));
+                        readText(locate.apply(ConfigFiles.HA_CF)),
+                        readText(locate.apply(ConfigFiles.AUTHKEYS)),
+                        readText(locate.apply(ConfigFiles.HARESOURCES)));
         return files.check(host);
     }
 

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Finds and validates ldirectord.cf and the load balancer files that haresources names. */
@@ -74,6 +75,11 @@ public final class DirectorFiles {
      * @param live whether these are this host's active files, so that its firewall is checked too
      */
     public static List<Verdict> validateAll(Path directory, ConfigResult checked, boolean live) {
+        return validateAll(directory, checked, live, UnaryOperator.identity());
+    }
+
+    static List<Verdict> validateAll(
+            Path directory, ConfigResult checked, boolean live, UnaryOperator<Path> staged) {
         boolean installed =
                 new LocalHostFacts(directory, Optional.empty())
                         .resourceScriptPath("ldirectord")
@@ -86,7 +92,7 @@ public final class DirectorFiles {
                     .forEach(
                             resource ->
                                     used.put(
-                                            locate(directory, resource),
+                                            locate(directory, resource, staged),
                                             !installed || resource.script().equals("director")));
         }
         List<Verdict> verdicts = new ArrayList<>();
@@ -98,18 +104,21 @@ public final class DirectorFiles {
         return verdicts;
     }
 
-    static boolean isLoadBalancer(Resource resource) {
+    public static boolean isLoadBalancer(Resource resource) {
         return resource.script().equals("director") || resource.script().equals("ldirectord");
     }
 
     /** Locates the resource's file as ldirectord does. */
     public static Path locate(Path directory, Resource resource) {
+        return locate(directory, resource, UnaryOperator.identity());
+    }
+
+    private static Path locate(Path directory, Resource resource, UnaryOperator<Path> staged) {
         String name =
                 resource.arguments().isEmpty() ? DEFAULT_NAME : resource.arguments().getFirst();
-        Path inConfDirectory = directory.resolve("conf").resolve(name);
-        return !Files.exists(directory.resolve(name)) && Files.exists(inConfDirectory)
-                ? inConfDirectory
-                : directory.resolve(name);
+        Path direct = staged.apply(directory.resolve(name));
+        Path inConfDirectory = staged.apply(directory.resolve("conf").resolve(name));
+        return !Files.exists(direct) && Files.exists(inConfDirectory) ? inConfDirectory : direct;
     }
 
     /** Parses the file; blocks on DNS if it contains host names. */

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Queries this host, on demand, for the facts that configuration validation needs. */
@@ -41,6 +43,10 @@ public final class LocalHostFacts implements HostFacts {
     private final Path directory;
     private final Optional<String> nodeName;
     private final boolean runsAgents;
+
+    /** Maps a path to the file that is about to replace it, or to itself. */
+    private final UnaryOperator<Path> staged;
+
     private final Set<String> hidden = new TreeSet<>();
     private final Map<String, Optional<AgentInterface>> metadata = new HashMap<>();
 
@@ -55,6 +61,15 @@ public final class LocalHostFacts implements HostFacts {
     }
 
     LocalHostFacts(Path directory, Optional<String> nodeName, boolean runsAgents) {
+        this(directory, nodeName, runsAgents, UnaryOperator.identity());
+    }
+
+    LocalHostFacts(
+            Path directory,
+            Optional<String> nodeName,
+            boolean runsAgents,
+            UnaryOperator<Path> staged) {
+        this.staged = staged;
         this.directory = directory;
         this.nodeName = nodeName;
         this.runsAgents = runsAgents;
@@ -139,7 +154,7 @@ public final class LocalHostFacts implements HostFacts {
     public FileKind fileKind(String name) {
         Path path;
         try {
-            path = Path.of(name);
+            path = staged.apply(Path.of(name));
         } catch (java.nio.file.InvalidPathException _) {
             return FileKind.MISSING;
         }
@@ -185,7 +200,7 @@ public final class LocalHostFacts implements HostFacts {
     @Override
     public Optional<Entry> directoryEntry(String name) {
         try {
-            return entry(Path.of(name), LinkOption.NOFOLLOW_LINKS);
+            return entry(staged.apply(Path.of(name)), LinkOption.NOFOLLOW_LINKS);
         } catch (java.nio.file.InvalidPathException _) {
             return Optional.empty();
         }
@@ -310,7 +325,7 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public Optional<Entry> authkeysEntry() {
-        return entry(directory.resolve("authkeys"));
+        return entry(staged.apply(directory.resolve("authkeys")));
     }
 
     @Override
@@ -365,7 +380,7 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public Optional<String> readText(String path) {
-        return readFileIfReadable(Path.of(path));
+        return readFileIfReadable(staged.apply(Path.of(path)));
     }
 
     private static Optional<String> readFileIfReadable(Path path) {

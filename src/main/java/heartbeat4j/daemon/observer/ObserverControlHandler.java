@@ -85,7 +85,8 @@ final class ObserverControlHandler implements ControlHandler {
                         _ -> OptionalLong.empty(),
                         List.of(),
                         counters.nonZeroCounts(),
-                        new TreeMap<>());
+                        new TreeMap<>(),
+                        Optional.empty());
         return ControlAnswer.Ok.of(
                 StatusJson.write(
                         StatusDocument.of(host, engine.observation(now), now, daemonState)));

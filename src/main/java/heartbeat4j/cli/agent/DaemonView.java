@@ -1,0 +1,81 @@
+package heartbeat4j.cli.agent;
+
+import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.control.status.GroupSummary;
+import heartbeat4j.control.status.NodeStatus;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusProblems;
+import heartbeat4j.core.status.Finding;
+import heartbeat4j.core.status.MemberObstacle;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The part of a daemon's status that a cluster-wide command waits for.
+ *
+ * @param silentMillis for each active peer, the time since its last heartbeat
+ * @param differences how the nodes or the resources differ from the loaded files
+ * @param busy whether a group is starting or stopping
+ * @param problems all problems of {@code ha status}, each with its remedy
+ */
+public record DaemonView(
+        List<String> members,
+        Map<String, Long> silentMillis,
+        Optional<StatusDocument.Keys> keys,
+        List<Placed> groups,
+        List<String> differences,
+        boolean busy,
+        List<String> problems) {
+    /** A group, its state in the cluster, and the nodes on which it has that state. */
+    public record Placed(String name, GroupStatus state, List<String> nodes) {}
+
+    static DaemonView of(StatusDocument status) {
+        List<StatusDocument.Node> members =
+                status.nodes().stream().filter(it -> !it.isPingNode()).toList();
+        Map<String, Long> silent = new TreeMap<>();
+        members.stream()
+                .filter(it -> !it.self() && it.state().is(NodeStatus.ACTIVE))
+                .forEach(
+                        it -> it.silentMillis().ifPresent(millis -> silent.put(it.name(), millis)));
+        List<Placed> groups =
+                GroupSummary.of(status).stream()
+                        .map(
+                                it ->
+                                        new Placed(
+                                                it.group().name(),
+                                                it.state().constant().orElse(GroupStatus.UNKNOWN),
+                                                it.nodes()))
+                        .toList();
+        List<String> differences =
+                Stream.concat(
+                                status.condition().memberObstacles().stream()
+                                        .map(MemberObstacle::text),
+                                Stream.of(
+                                                Finding.Kind.CONFIGURATION_DIFFERS,
+                                                Finding.Kind.RELOAD_INCOMPLETE)
+                                        .flatMap(it -> status.findings(it).stream())
+                                        .map(Finding::text))
+                        .toList();
+        boolean busy =
+                !status.findings(Finding.Kind.TRANSITION).isEmpty()
+                        || groups.stream()
+                                .anyMatch(
+                                        it ->
+                                                it.state() == GroupStatus.STARTING
+                                                        || it.state() == GroupStatus.STOPPING);
+        return new DaemonView(
+                members.stream().map(StatusDocument.Node::name).toList(),
+                silent,
+                status.keys(),
+                groups,
+                differences,
+                busy,
+                StatusProblems.of(status).list().stream()
+                        .map(it -> it.text() + "; next: " + it.nextStep())
+                        .toList());
+    }
+}

@@ -1,0 +1,165 @@
+package heartbeat4j.cli.agent;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.host.DurableFile;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads and atomically replaces files, with their modes and owners. */
+public final class FileStore {
+    /** A larger file is refused. */
+    private static final int BYTES_MAX = 4_000_000;
+
+    /** Written last, in this order, so that a file exists before the one that names it. */
+    private static final List<String> LAST =
+            List.of(ConfigFiles.AUTHKEYS, ConfigFiles.HARESOURCES, ConfigFiles.HA_CF);
+
+    private final Path directory;
+
+    public FileStore(Path directory) {
+        this.directory = directory;
+    }
+
+    NodeFile read(String name) {
+        Path path = directory.resolve(name);
+        try {
+            if (isResourceScript(name) && Files.isSymbolicLink(path)) {
+                Path target = path.resolveSibling(Files.readSymbolicLink(path)).normalize();
+                return new NodeFile(NodeFile.Kind.LINK, target.toString(), "", "", "");
+            }
+            PosixFileAttributes attributes = Files.readAttributes(path, PosixFileAttributes.class);
+            if (!attributes.isRegularFile() || attributes.size() > BYTES_MAX) {
+                throw new NodeException(path + " is not a regular file of at most 4 MB");
+            }
+            return new NodeFile(
+                    NodeFile.Kind.REGULAR,
+                    Files.readString(path, ISO_8859_1),
+                    PosixFilePermissions.toString(attributes.permissions()),
+                    attributes.owner().getName(),
+                    attributes.group().getName());
+        } catch (NoSuchFileException _) {
+            return NodeFile.MISSING;
+        } catch (IOException e) {
+            throw failure("read", path, e);
+        }
+    }
+
+    /** Such a link often leads to a package's init script, so it is copied and never followed. */
+    private static boolean isResourceScript(String name) {
+        return name.startsWith("resource.d/");
+    }
+
+    /** Writes all files before it renames the first, so that a full disk changes nothing. */
+    public void replace(Map<String, NodeFile> files) {
+        Map<Path, NodeFile> targets = new LinkedHashMap<>();
+        Path current = directory;
+        try {
+            for (String name :
+                    files.keySet().stream().sorted(Comparator.comparing(LAST::indexOf)).toList()) {
+                NodeFile file = files.get(name);
+                current = directory.resolve(name);
+                if (file.exists() && !isResourceScript(name) && Files.isSymbolicLink(current)) {
+                    current = current.toRealPath();
+                }
+                targets.put(current, file);
+                write(temporary(current), file);
+            }
+            for (var target : targets.entrySet()) {
+                current = target.getKey();
+                if (target.getValue().exists()) {
+                    Files.move(temporary(current), current, StandardCopyOption.ATOMIC_MOVE);
+                } else {
+                    Files.deleteIfExists(current);
+                }
+            }
+            for (Path target : targets.keySet()) {
+                sync(target.getParent());
+            }
+        } catch (IOException e) {
+            targets.keySet().forEach(it -> temporary(it).toFile().delete());
+            throw failure("write", current, e);
+        }
+    }
+
+    private static Path temporary(Path target) {
+        return target.resolveSibling("." + target.getFileName() + ".ha-new");
+    }
+
+    /** Creates the file and its directories. No other user can read it before it has its mode. */
+    static void write(Path path, NodeFile file) throws IOException {
+        createDirectories(path.getParent());
+        Files.deleteIfExists(path);
+        switch (file.kind()) {
+            case MISSING -> {}
+            case LINK -> Files.createSymbolicLink(path, Path.of(file.text()));
+            case REGULAR -> {
+                Files.createFile(
+                        path,
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-------")));
+                Files.writeString(path, file.text(), ISO_8859_1, LinkOption.NOFOLLOW_LINKS);
+                setAttributes(path, file);
+                sync(path);
+            }
+        }
+    }
+
+    private static void setAttributes(Path path, NodeFile file) throws IOException {
+        var view =
+                Files.getFileAttributeView(
+                        path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        if (!file.owner().isEmpty()) {
+            var accounts = path.getFileSystem().getUserPrincipalLookupService();
+            try {
+                view.setOwner(accounts.lookupPrincipalByName(file.owner()));
+                view.setGroup(accounts.lookupPrincipalByGroupName(file.group()));
+            } catch (UserPrincipalNotFoundException e) {
+                throw new IOException(
+                        "its owner %s:%s does not exist here; create the account"
+                                .formatted(file.owner(), file.group()),
+                        e);
+            }
+        }
+        view.setPermissions(PosixFilePermissions.fromString(file.mode()));
+    }
+
+    /** With mode 755 whatever the login's umask is, because scripts may run as other users. */
+    static void createDirectories(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            createDirectories(path.getParent());
+            Files.setPosixFilePermissions(
+                    Files.createDirectory(path), PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
+    }
+
+    static NodeException failure(String verb, Path path, IOException cause) {
+        String reason =
+                cause instanceof NoSuchFileException
+                        ? "the file, or the target of its symbolic link, is missing"
+                        : DurableFile.describeCause(cause);
+        return new NodeException("cannot %s %s: %s".formatted(verb, path, reason));
+    }
+}

@@ -1,0 +1,137 @@
+package heartbeat4j.cli.agent;
+
+import heartbeat4j.cli.common.RequestFailure;
+import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.control.ControlClient;
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.ControlResult;
+import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusJson;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Controls this host's daemon through its control socket and the init system. */
+public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
+    private static final String UNIT = "heartbeat.service";
+    private static final String INIT_SCRIPT = "/etc/init.d/heartbeat";
+    private static final String UPDATE_RC = "/usr/sbin/update-rc.d";
+
+    /** A daemon that is too slow this many times in a row counts as hung. */
+    private static final int ATTEMPTS_MAX = 4;
+
+    private enum InitSystem {
+        SYSTEMD,
+        SCRIPT,
+        NONE
+    }
+
+    @Override
+    public NodeNetwork network() {
+        return NodeNetwork.ofThisHost(paths);
+    }
+
+    @Override
+    public Optional<DaemonView> status() {
+        return switch (send(new ControlRequest.Status())) {
+            case ControlResult.Answered(List<String> lines) ->
+                    switch (StatusJson.read(String.join("", lines))) {
+                        case StatusJson.Read.Valid(StatusDocument status) ->
+                                Optional.of(DaemonView.of(status));
+                        case StatusJson.Read.Invalid(String reason) ->
+                                throw new NodeException(reason);
+                    };
+            case ControlResult.NotRunning _ -> {
+                if (Files.exists(paths.pidFile()) && HostProgram.succeeds(launcher(), "-s")) {
+                    throw new NodeException(
+                            "heartbeat runs, but accepts no commands: it is starting or stopping, or it is Heartbeat 3");
+                }
+                yield Optional.empty();
+            }
+            case ControlResult.Unanswered failure ->
+                    throw new NodeException(RequestFailure.of(failure).reason());
+        };
+    }
+
+    @Override
+    public Optional<String> reload() {
+        return switch (send(new ControlRequest.Reload())) {
+            case ControlResult.Answered _, ControlResult.NotRunning _ -> Optional.empty();
+            case ControlResult.Refused(String reason) -> Optional.of(reason);
+            case ControlResult.Unanswered failure ->
+                    Optional.of(RequestFailure.of(failure).reason());
+        };
+    }
+
+    private ControlResult send(ControlRequest request) {
+        ControlResult result = ControlClient.send(paths.controlSocket(), request);
+        for (int i = 1; i < ATTEMPTS_MAX && result instanceof ControlResult.Hung; i++) {
+            result = ControlClient.send(paths.controlSocket(), request);
+        }
+        return result;
+    }
+
+    @Override
+    public boolean enableAndStart() {
+        InitSystem init = initSystem();
+        if (status().isEmpty()) {
+            switch (init) {
+                case SYSTEMD -> HostProgram.run("systemctl", "start", UNIT);
+                case SCRIPT -> HostProgram.run(INIT_SCRIPT, "start");
+                case NONE -> HostProgram.run(launcher());
+            }
+        }
+        return setAtBoot(init, "enable");
+    }
+
+    @Override
+    public void disableAndStop() {
+        InitSystem init = initSystem();
+        // If this fails, the removal of ha.cf still prevents a start.
+        var _ = setAtBoot(init, "disable");
+        switch (init) {
+            case SYSTEMD -> HostProgram.run("systemctl", "stop", UNIT);
+            case SCRIPT -> HostProgram.run(INIT_SCRIPT, "stop");
+            case NONE -> {}
+        }
+        // The daemon may have been started by hand.
+        if (Files.exists(paths.pidFile())) {
+            HostProgram.run(launcher(), "-k");
+        }
+    }
+
+    private static boolean setAtBoot(InitSystem init, String action) {
+        return switch (init) {
+            case SYSTEMD -> HostProgram.succeeds("systemctl", action, UNIT);
+            case SCRIPT ->
+                    HostProgram.succeeds(UPDATE_RC, "heartbeat", "defaults")
+                            && HostProgram.succeeds(UPDATE_RC, "heartbeat", action);
+            case NONE -> false;
+        };
+    }
+
+    /** A service of the same name may belong to Heartbeat 3, or use other directories. */
+    private InitSystem initSystem() {
+        if (!paths.equals(RuntimePaths.of(Map.of()))) {
+            return InitSystem.NONE;
+        }
+        if (Files.isDirectory(Path.of("/run/systemd/system"))) {
+            return HostProgram.succeeds("systemctl", "cat", UNIT)
+                    ? InitSystem.SYSTEMD
+                    : InitSystem.NONE;
+        }
+        return Files.isExecutable(Path.of(INIT_SCRIPT))
+                        && HostProgram.isSameFile(
+                                Path.of("/usr/sbin/heartbeat"), Path.of(launcher()))
+                ? InitSystem.SCRIPT
+                : InitSystem.NONE;
+    }
+
+    private static String launcher() {
+        return HostProgram.home().resolve("bin/heartbeat").toString();
+    }
+}

@@ -1,0 +1,20 @@
+package heartbeat4j.cli.agent;
+
+import java.util.Optional;
+
+/** A node's daemon and its network. */
+public interface NodeControl {
+    NodeNetwork network();
+
+    /** Empty if heartbeat is not running. */
+    Optional<DaemonView> status();
+
+    /** Returns why the daemon has refused, if it has. */
+    Optional<String> reload();
+
+    /** Starts heartbeat unless it runs. Returns whether it will also start at boot. */
+    boolean enableAndStart();
+
+    /** Returns after heartbeat has stopped its groups. */
+    void disableAndStop();
+}

@@ -1,0 +1,44 @@
+package heartbeat4j.cli.agent;
+
+import heartbeat4j.config.model.Guarantee;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A node's configuration files. A name is absolute, or relative to the directory of ha.cf. */
+public interface NodeFiles {
+    /**
+     * The verdict of one node on a set of files.
+     *
+     * @param errors why the daemon would not start or reload
+     * @param missing what the node lacks to start a resource, unless its daemon lacks that already
+     * @param loaded false if a reload would change the daemon's nodes, groups or timing
+     */
+    record Validation(
+            List<String> errors,
+            List<String> warnings,
+            List<String> missing,
+            Optional<Guarantee> guarantee,
+            boolean needsMajority,
+            boolean loaded) {}
+
+    /** Excludes other commands until this session ends; false if another one holds the lock. */
+    boolean tryLock();
+
+    String directory();
+
+    Map<String, NodeFile> read(List<String> names);
+
+    /** The operator's scripts and parameter files that the configuration names. */
+    List<String> namedFiles();
+
+    /** Those of the three files that exist and are not the shipped samples. */
+    List<String> configuredFiles();
+
+    /** Validates the configuration as it would be with these files, and changes nothing. */
+    Validation validate(Map<String, NodeFile> files);
+
+    /** Replaces files, and keeps a backup. It refuses if the present texts are not the expected. */
+    void install(Map<String, NodeFile> expected, Map<String, NodeFile> files);
+}

@@ -1,0 +1,2 @@
+/** The services through which a cluster-wide command works on each node. */
+package heartbeat4j.cli.agent;

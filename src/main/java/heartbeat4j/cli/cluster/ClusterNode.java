@@ -1,0 +1,81 @@
+package heartbeat4j.cli.cluster;
+
+import heartbeat4j.cli.agent.DaemonView;
+import heartbeat4j.cli.agent.NodeControl;
+import heartbeat4j.cli.agent.NodeFile;
+import heartbeat4j.cli.agent.NodeFiles;
+import heartbeat4j.cli.agent.NodeNetwork;
+import heartbeat4j.cli.remote.HaCommands;
+import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.cli.remote.Session;
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.model.ConfigText;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/** One node during a command: its services, its files, and the files that it is to get. */
+final class ClusterNode {
+    static final List<String> THREE_FILES =
+            List.of(ConfigFiles.HA_CF, ConfigFiles.HARESOURCES, ConfigFiles.AUTHKEYS);
+
+    final String name;
+    final NodeFiles files;
+    final NodeControl control;
+    final NodeNetwork network;
+    private final HaCommands commands;
+
+    /** The files before the present step, to which a rollback returns. */
+    final Map<String, NodeFile> present = new TreeMap<>();
+
+    final Map<String, NodeFile> wanted = new TreeMap<>();
+
+    /** The daemon when the node was locked; empty if it was not running. */
+    Optional<DaemonView> daemon = Optional.empty();
+
+    ClusterNode(Session session) {
+        name = session.node();
+        files = session.service(NodeFiles.class);
+        control = session.service(NodeControl.class);
+        commands = session.service(HaCommands.class);
+        network = control.network();
+        if (!network.name().equals(name)) {
+            throw failure(
+                    "the host calls itself %s; a node's name must match uname -n"
+                            .formatted(ConfigText.quoted(network.name())));
+        }
+    }
+
+    String presentText(String file) {
+        return present.get(file).text();
+    }
+
+    void edit(String file, UnaryOperator<String> change) {
+        NodeFile before = wanted.get(file);
+        wanted.put(file, before.withText(change.apply(before.text())));
+    }
+
+    List<String> changedFiles() {
+        return wanted.keySet().stream()
+                .filter(it -> !wanted.get(it).equals(present.get(it)))
+                .toList();
+    }
+
+    /** The three files in which the command would replace an operator's text. */
+    List<String> overwrittenFiles() {
+        return files.configuredFiles().stream()
+                .filter(it -> !wanted.get(it).text().equals(presentText(it)))
+                .toList();
+    }
+
+    HaCommands.Output ha(String... arguments) {
+        return commands.run(List.of(arguments));
+    }
+
+    NodeException failure(String cause) {
+        return new NodeException(name + ": " + cause);
+    }
+}

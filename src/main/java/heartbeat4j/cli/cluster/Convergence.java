@@ -1,0 +1,160 @@
+package heartbeat4j.cli.cluster;
+
+import heartbeat4j.cli.agent.DaemonView;
+import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.control.status.OpenEnum;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Waits until the daemons show that a change has taken effect. */
+final class Convergence {
+    /** The wait fails after a minute in which no group was starting or stopping. */
+    private static final int IDLE_POLLS_MAX = 120;
+
+    /** It also fails after half an hour. */
+    private static final int POLLS_MAX = 3600;
+
+    /**
+     * A daemon acts on a reload only after an exchange of heartbeats, so one poll proves little.
+     */
+    private static final int STABLE_POLLS = 4;
+
+    /** A warning may outlast the change by a few heartbeats; after this time, it is printed. */
+    private static final int WARNING_POLLS_MAX = 10;
+
+    private final Coordinator coordinator;
+    private final List<ClusterNode> nodes;
+
+    /** The groups that did not run before the change, and so need not run after it. */
+    private final Set<String> excused = new HashSet<>();
+
+    /** Creates a wait for these nodes, whose daemons must be running. */
+    Convergence(Coordinator coordinator, List<ClusterNode> nodes) {
+        this.coordinator = coordinator;
+        this.nodes = nodes;
+    }
+
+    Convergence exceptGroupsThatDidNotRun() {
+        List<DaemonView.Placed> before =
+                nodes.stream()
+                        .flatMap(it -> it.daemon.stream())
+                        .flatMap(it -> it.groups().stream())
+                        .toList();
+        before.forEach(it -> excused.add(it.name()));
+        before.stream()
+                .filter(it -> it.state() == GroupStatus.RUNNING)
+                .forEach(it -> excused.remove(it.name()));
+        return this;
+    }
+
+    /** Waits until the nodes exchange heartbeats, agree and run the groups; prints the status. */
+    void awaitAgreement() {
+        coordinator.print("Waiting until the nodes agree and the groups run");
+        await(
+                STABLE_POLLS,
+                (node, view, waited) ->
+                        Stream.of(
+                                        silentPeers(node, view, waited),
+                                        view.differences().stream(),
+                                        waitingGroups(view))
+                                .flatMap(it -> it),
+                "the new files are in effect; correct the cause, and run the command again");
+        for (int polls = 0;
+                polls < WARNING_POLLS_MAX && reportsProblems(nodes.getFirst());
+                polls++) {
+            coordinator.pause();
+        }
+        coordinator.print("\n" + nodes.getFirst().ha("status").text());
+    }
+
+    private static boolean reportsProblems(ClusterNode node) {
+        return node.control.status().filter(it -> !it.problems().isEmpty()).isPresent();
+    }
+
+    /** Waits until each node has accepted a packet that its peers sent after this call. */
+    void awaitHeartbeats() {
+        await(1, this::silentPeers, "correct the cause, and run the command again");
+    }
+
+    /** Waits until the groups of a stopped or dead node run elsewhere. */
+    void awaitTakeoverFrom(String departed) {
+        await(
+                STABLE_POLLS,
+                (_, view, _) ->
+                        Stream.concat(
+                                view.groups().stream()
+                                        .filter(it -> it.nodes().contains(departed))
+                                        .map(
+                                                it ->
+                                                        "group %s may still run on %s"
+                                                                .formatted(it.name(), departed)),
+                                waitingGroups(view)),
+                departed + " is still a member; correct the cause, and run the command again");
+    }
+
+    private interface Goal {
+        Stream<String> obstacles(ClusterNode node, DaemonView view, long waitedMillis);
+    }
+
+    private void await(int stablePolls, Goal goal, String advice) {
+        int stable = 0;
+        int idle = 0;
+        for (int polls = 1; stable < stablePolls; polls++) {
+            coordinator.pause();
+            long waited = polls * Coordinator.POLL_INTERVAL.toMillis();
+            List<String> report = new ArrayList<>();
+            boolean busy = false;
+            for (ClusterNode node : nodes) {
+                DaemonView view =
+                        node.control
+                                .status()
+                                .orElseThrow(
+                                        () -> node.failure("heartbeat has stopped; see its log"));
+                busy |= view.busy();
+                List<String> obstacles = goal.obstacles(node, view, waited).toList();
+                if (!obstacles.isEmpty()) {
+                    Stream.concat(obstacles.stream(), view.problems().stream())
+                            .forEach(it -> report.add(node.name + ": " + it));
+                }
+            }
+            stable = report.isEmpty() ? stable + 1 : 0;
+            idle += busy ? 0 : 1;
+            if (stable == 0 && (idle > IDLE_POLLS_MAX || polls > POLLS_MAX)) {
+                throw new NodeException(String.join("\n", report) + "\n" + advice);
+            }
+        }
+    }
+
+    private Stream<String> silentPeers(ClusterNode node, DaemonView view, long waitedMillis) {
+        return nodes.stream()
+                .filter(it -> !it.equals(node))
+                .filter(
+                        it ->
+                                view.silentMillis().getOrDefault(it.name, Long.MAX_VALUE)
+                                        > waitedMillis)
+                .map(it -> "no heartbeats from " + it.name);
+    }
+
+    private Stream<String> waitingGroups(DaemonView view) {
+        return Stream.concat(
+                view.groups().stream()
+                        .filter(it -> !excused.contains(it.name()))
+                        .filter(
+                                it ->
+                                        !Set.of(
+                                                        GroupStatus.RUNNING,
+                                                        GroupStatus.DISABLED,
+                                                        GroupStatus.MAINTENANCE)
+                                                .contains(it.state()))
+                        .map(
+                                it ->
+                                        "group %s is %s"
+                                                .formatted(it.name(), OpenEnum.textOf(it.state()))),
+                view.busy() ? Stream.of("a group is starting or stopping") : Stream.empty());
+    }
+}

@@ -1,0 +1,123 @@
+package heartbeat4j.cli.cluster;
+
+import heartbeat4j.cli.agent.NodeFile;
+import heartbeat4j.cli.remote.Connector;
+import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.cli.remote.Session;
+import heartbeat4j.config.ConfigFiles;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The context of one cluster-wide command: its sessions and locks, and the operator's terminal. */
+final class Coordinator implements AutoCloseable {
+    static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /** Enough for the sessions of an interrupted command to end; then the command is refused. */
+    private static final int LOCK_POLLS_MAX = 10;
+
+    private final Connector connector;
+    private final PrintWriter out;
+    private final Runnable confirmation;
+    private final Runnable pause;
+    private final List<Session> sessions = new ArrayList<>();
+    private final Map<String, ClusterNode> nodes = new HashMap<>();
+
+    /**
+     * Creates a coordinator without sessions.
+     *
+     * @param confirmation throws unless the operator agrees to the change
+     * @param pause waits for {@link #POLL_INTERVAL}
+     */
+    Coordinator(Connector connector, PrintWriter out, Runnable confirmation, Runnable pause) {
+        this.connector = connector;
+        this.out = out;
+        this.confirmation = confirmation;
+        this.pause = pause;
+    }
+
+    ClusterNode local() {
+        return connect(connector.localNode());
+    }
+
+    ClusterNode connect(String name) {
+        return nodes.computeIfAbsent(
+                name,
+                _ -> {
+                    Session session = connector.connect(name);
+                    sessions.add(session);
+                    return new ClusterNode(session);
+                });
+    }
+
+    /** The members in this node's ha.cf. */
+    List<String> members() {
+        ClusterNode local = local();
+        local.present.putAll(local.files.read(List.of(ConfigFiles.HA_CF)));
+        List<String> members = HaCfText.of(local.presentText(ConfigFiles.HA_CF)).members();
+        if (!members.contains(local.name)) {
+            throw local.failure(
+                    local.files.directory()
+                            + "/ha.cf is missing or does not list this host; run the command on a member, or create a cluster with ha init");
+        }
+        return members;
+    }
+
+    /** Connects to the nodes and locks them by name, so that one of two commands gets all locks. */
+    List<ClusterNode> lockAll(Collection<String> names) {
+        print("Connecting to " + String.join(", ", names));
+        List<ClusterNode> all = names.stream().map(this::connect).toList();
+        all.stream().sorted(Comparator.comparing(it -> it.name)).forEach(this::lock);
+        return all;
+    }
+
+    /** Locks the node, and then reads its three files and its status. */
+    void lock(ClusterNode node) {
+        for (int polls = 0; !node.files.tryLock(); polls++) {
+            if (polls == LOCK_POLLS_MAX) {
+                throw node.failure(
+                        "another ha command is changing the configuration; run this one again when it has finished");
+            }
+            pause();
+        }
+        Map<String, NodeFile> files = node.files.read(ClusterNode.THREE_FILES);
+        if (!files.entrySet().containsAll(node.present.entrySet())) {
+            throw node.failure("ha.cf has just changed; run the command again");
+        }
+        node.present.putAll(files);
+        node.daemon = node.control.status();
+    }
+
+    /** Refuses for these reasons, or only prints them if the operator has given --force. */
+    void refuseUnlessForced(List<String> risks, boolean force) {
+        if (!force && !risks.isEmpty()) {
+            throw new NodeException(
+                    String.join("\n", risks) + "\nnothing was changed; --force continues anyway");
+        }
+        risks.forEach(it -> print("warning: " + it));
+    }
+
+    void confirm() {
+        confirmation.run();
+    }
+
+    void pause() {
+        pause.run();
+    }
+
+    void print(String text) {
+        out.println(text.stripTrailing());
+        out.flush();
+    }
+
+    @Override
+    public void close() {
+        sessions.forEach(Session::close);
+    }
+}

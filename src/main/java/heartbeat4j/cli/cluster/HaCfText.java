@@ -1,0 +1,122 @@
+package heartbeat4j.cli.cluster;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.syntax.PlainText;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The lines of an ha.cf, for edits that keep its comments and layout. It validates nothing. */
+record HaCfText(List<Line> lines) {
+    /** One line, without its newline. */
+    record Line(String text) {
+        List<String> words() {
+            return ConfigText.splitValues(ConfigText.beforeAnyOf("#", text));
+        }
+
+        /** Word 0 is the directive; a missing word is empty. */
+        String word(int index) {
+            return words().stream().skip(index).findFirst().orElse("");
+        }
+
+        boolean is(String... directives) {
+            return List.of(directives).contains(word(0));
+        }
+
+        boolean mentions(String word) {
+            return words().stream().skip(1).anyMatch(word::equalsIgnoreCase);
+        }
+
+        Line withWords(List<String> changed) {
+            return changed.equals(words())
+                    ? this
+                    : new Line(
+                            String.join(" ", changed)
+                                    + (text.contains("#")
+                                            ? " " + text.substring(text.indexOf('#'))
+                                            : ""));
+        }
+
+        Line withWord(int index, String word) {
+            List<String> changed = new ArrayList<>(words());
+            changed.set(index, word);
+            return withWords(changed);
+        }
+
+        boolean isUnicast() {
+            return is("ucast", "ucast6") && words().size() > 2;
+        }
+
+        /** The directive and the interface, which the lines of one link share. */
+        String link() {
+            return word(0) + " " + word(1);
+        }
+    }
+
+    static HaCfText of(String text) {
+        return new HaCfText(
+                Stream.of(PlainText.normalize(text).split("\n", -1)).map(Line::new).toList());
+    }
+
+    String text() {
+        return lines.stream().map(Line::text).collect(Collectors.joining("\n"));
+    }
+
+    List<Line> select(Predicate<Line> condition) {
+        return lines.stream().filter(condition).toList();
+    }
+
+    /** The nodes and witnesses, in lower case. */
+    List<String> members() {
+        return namesOf("node", "witness");
+    }
+
+    List<String> namesOf(String... directives) {
+        return select(it -> it.is(directives)).stream()
+                .flatMap(it -> it.words().stream().skip(1))
+                .map(ConfigText::lowerCase)
+                .distinct()
+                .toList();
+    }
+
+    /** The ucast and ucast6 lines, grouped by link. */
+    Collection<List<Line>> unicastLinks() {
+        return select(Line::isUnicast).stream()
+                .collect(Collectors.groupingBy(Line::link, LinkedHashMap::new, Collectors.toList()))
+                .values();
+    }
+
+    /** Replaces the selected lines one by one, in place; further lines follow the last of them. */
+    HaCfText replace(Predicate<Line> selected, List<Line> replacements) {
+        Deque<Line> rest = new ArrayDeque<>(replacements);
+        int remaining = select(selected).size();
+        List<Line> changed = new ArrayList<>();
+        for (Line line : lines) {
+            if (!selected.test(line)) {
+                changed.add(line);
+            } else if (--remaining == 0) {
+                changed.addAll(rest);
+            } else if (!rest.isEmpty()) {
+                changed.add(rest.remove());
+            }
+        }
+        return new HaCfText(changed);
+    }
+
+    HaCfText insertAfter(Line anchor, Line line) {
+        List<Line> changed = new ArrayList<>(lines);
+        changed.add(lines.lastIndexOf(anchor) + 1, line);
+        return new HaCfText(changed);
+    }
+
+    HaCfText without(Predicate<Line> condition) {
+        return new HaCfText(select(condition.negate()));
+    }
+}

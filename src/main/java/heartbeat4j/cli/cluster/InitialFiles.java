@@ -1,0 +1,178 @@
+package heartbeat4j.cli.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartbeat4j.cli.agent.NodeFile;
+import heartbeat4j.cli.agent.NodeNetwork;
+import heartbeat4j.cli.agent.NodeNetwork.Address;
+import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.model.AuthKeys;
+import heartbeat4j.config.syntax.IpParser;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes the three files of a new cluster from the networks of its nodes. */
+record InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<String> resources) {
+    static final String KEY_HEADER =
+            "# Written by ha init. Keep this file secret; ha key rotate replaces the key.\n";
+
+    private static final String HA_CF =
+            """
+            # After a change, run ha apply. See man ha.cf.
+            %s
+
+            # Heartbeats go to these addresses; each node skips its own.
+            %s
+
+            # A node is dead after deadtime seconds of silence; at startup, after initdead.
+            %s
+
+            # A group stays where it is when its preferred node returns.
+            auto_failback off
+
+            logfacility local0
+            logfile /var/log/ha-log
+            """;
+
+    /** A virtual IP as the operator gave it: ADDRESS[/PREFIX[/INTERFACE]]. */
+    record Vip(InetAddress address, Optional<Integer> prefix, Optional<String> device) {
+        private static final Pattern FORM =
+                Pattern.compile("([^/]+)(?:/(\\d{1,3})(?:/([\\w.-]+))?)?");
+
+        static Optional<Vip> parse(String text) {
+            Matcher parts = FORM.matcher(text);
+            if (!parts.matches()) {
+                return Optional.empty();
+            }
+            Optional<Integer> prefix = Optional.ofNullable(parts.group(2)).map(Integer::valueOf);
+            return IpParser.parseDottedQuad(parts.group(1))
+                    .map(InetAddress.class::cast)
+                    .or(() -> IpParser.parseV6(parts.group(1)))
+                    .filter(it -> prefix.orElse(0) <= it.getAddress().length * Byte.SIZE)
+                    .map(it -> new Vip(it, prefix, Optional.ofNullable(parts.group(3))));
+        }
+    }
+
+    List<String> members() {
+        return Stream.concat(nodes.stream(), witnesses.stream()).toList();
+    }
+
+    boolean hasStorage() {
+        return resources.stream()
+                .anyMatch(
+                        it ->
+                                ResourceIdentity.of(Resource.parse(it)).kind()
+                                        == ResourceIdentity.Kind.STORAGE);
+    }
+
+    static String newKeys() {
+        return KEY_HEADER
+                + KeyFile.format(
+                        new AuthKeys(1, List.of(KeyFile.randomKey(1, AuthKeys.Method.SHA256))));
+    }
+
+    /** The files of one node; {@code all} has the networks of the members, in their order. */
+    Map<String, NodeFile> of(NodeNetwork node, List<NodeNetwork> all, String keys) {
+        return Map.of(
+                ConfigFiles.HA_CF,
+                NodeFile.of(haCf(node, all), "rw-r--r--"),
+                ConfigFiles.HARESOURCES,
+                NodeFile.of(haresources(all), "rw-r--r--"),
+                ConfigFiles.AUTHKEYS,
+                NodeFile.of(keys, "rw-------"));
+    }
+
+    private String haCf(NodeNetwork node, List<NodeNetwork> all) {
+        boolean ipv6 = serviceAddress(all.getFirst()).isIpv6();
+        String link = (ipv6 ? "ucast6 " : "ucast ") + heartbeatAddress(node, ipv6).device() + " ";
+        return HA_CF.formatted(
+                "node "
+                        + String.join(" ", nodes)
+                        + (witnesses.isEmpty() ? "" : "\nwitness " + String.join(" ", witnesses)),
+                all.stream()
+                        .map(it -> link + heartbeatAddress(it, ipv6).ip())
+                        .collect(Collectors.joining("\n")),
+                // A needless takeover of storage costs more than a slow one.
+                hasStorage()
+                        ? "keepalive 1\ndeadtime 10\ninitdead 60"
+                        : "keepalive 500ms\ndeadtime 3\ninitdead 30");
+    }
+
+    private String haresources(List<NodeNetwork> all) {
+        List<Address> addresses =
+                all.stream().limit(nodes.size()).map(this::serviceAddress).toList();
+        Address first = addresses.getFirst();
+        int prefix = vip.prefix().orElse(first.prefix());
+        // Without an interface, each node uses the one in the subnet.
+        String device =
+                addresses.stream().allMatch(it -> it.device().equals(first.device()))
+                        ? "/" + first.device()
+                        : "";
+        String address =
+                (vip.address() instanceof Inet6Address ? "IPaddr2::" : "")
+                        + vip.address().getHostAddress()
+                        + "/"
+                        + prefix
+                        + device;
+        String line =
+                Stream.concat(Stream.of(nodes.getFirst(), address), resources.stream())
+                        .collect(Collectors.joining(" "));
+        return "# The preferred node, then the resources in start order. See man haresources.\n"
+                + ConfigFiles.decode(line.getBytes(UTF_8))
+                + "\n";
+    }
+
+    private Address heartbeatAddress(NodeNetwork node, boolean ipv6) {
+        return nodes.contains(node.name())
+                ? serviceAddress(node)
+                : node.inSubnetOf(vip.address())
+                        .or(() -> node.routedAddress(ipv6))
+                        .orElseThrow(
+                                () ->
+                                        new NodeException(
+                                                node.name()
+                                                        + ": it has no address of the same IP version as the other nodes"));
+    }
+
+    /** The node's own address on the interface that will carry the virtual IP. */
+    Address serviceAddress(NodeNetwork node) {
+        Predicate<Address> usable =
+                it ->
+                        !it.parsed().equals(vip.address())
+                                && vip.device().map(it.device()::equals).orElse(true);
+        return node.find(usable.and(it -> it.isInSubnetWith(vip.address())))
+                .or(() -> vip.device().flatMap(_ -> node.find(usable)))
+                .orElseThrow(
+                        () ->
+                                new NodeException(
+                                        "%s: no interface fits the virtual IP %s; choose an unused address in one of its subnets (%s), or give --vip ADDRESS/PREFIX/INTERFACE"
+                                                .formatted(
+                                                        node.name(),
+                                                        vip.address().getHostAddress(),
+                                                        node.addresses().stream()
+                                                                .map(
+                                                                        it ->
+                                                                                it.ip()
+                                                                                        + "/"
+                                                                                        + it
+                                                                                                .prefix()
+                                                                                        + " on "
+                                                                                        + it
+                                                                                                .device())
+                                                                .collect(
+                                                                        Collectors.joining(
+                                                                                ", ")))));
+    }
+}

@@ -1,0 +1,109 @@
+package heartbeat4j.cli.cluster;
+
+import heartbeat4j.cli.agent.NodeFiles;
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Guarantee;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Adds a node or a witness, in the order that the ownership protocol requires. */
+record NodeAddition(Coordinator coordinator, String name, boolean witness, boolean force) {
+    void run() {
+        List<String> names =
+                Stream.concat(coordinator.members().stream(), Stream.of(name)).distinct().toList();
+        List<ClusterNode> nodes = coordinator.lockAll(names);
+        ClusterNode newcomer = coordinator.connect(name);
+        List<ClusterNode> members = nodes.stream().filter(it -> !it.equals(newcomer)).toList();
+        requireReady(members, newcomer, names);
+        List<String> risks = new ArrayList<>();
+        prepareFiles(members, newcomer, risks);
+        Rollout rollout = new Rollout(coordinator, nodes);
+        new Rollout(coordinator, members).printDifferences();
+        NodeFiles.Validation verdict = rollout.validate(risks);
+        Guarantee guarantee = verdict.guarantee().orElseThrow();
+        if (!guarantee.protectsStorage()
+                && members.stream()
+                        .anyMatch(
+                                it ->
+                                        it.files
+                                                .validate(Map.of())
+                                                .guarantee()
+                                                .filter(Guarantee::protectsStorage)
+                                                .isPresent())) {
+            risks.add(
+                    name
+                            + ": it has no fence device, so the cluster would no longer protect storage; add the node and its device to ha.cf here, and run the command again");
+        }
+        coordinator.refuseUnlessForced(risks, force);
+        coordinator.confirm();
+        if (members.stream().allMatch(it -> it.daemon.isEmpty())) {
+            rollout.run();
+            coordinator.print("The cluster is not running, so " + name + " was not started");
+            return;
+        }
+        if (verdict.needsMajority()) {
+            rollout.runWithStartOf(List.of(newcomer));
+        } else {
+            // The newcomer could fence members that do not list it. It gets its files only now,
+            // because a reboot would start it.
+            new Rollout(coordinator, members).run();
+            new Rollout(coordinator, List.of(newcomer)).runWithStartOf(List.of(newcomer));
+        }
+        new Convergence(coordinator, nodes).exceptGroupsThatDidNotRun().awaitAgreement();
+        coordinator.print("\n" + guarantee.labelledDescription());
+    }
+
+    private void requireReady(List<ClusterNode> members, ClusterNode newcomer, List<String> names) {
+        SourceFiles.requireSameMembers(members, names, Set.of(name));
+        NodeRemoval.requireAllOrNoneRunning(members, newcomer.daemon.isPresent());
+        if (newcomer.daemon
+                .filter(it -> !Set.copyOf(it.members()).equals(Set.copyOf(names)))
+                .isPresent()) {
+            throw newcomer.failure(
+                    "heartbeat runs there with other members; remove the host from that cluster first");
+        }
+        HaCfText file = HaCfText.of(coordinator.local().presentText(ConfigFiles.HA_CF));
+        if (file.members().contains(name) && witness != file.namesOf("witness").contains(name)) {
+            throw newcomer.failure(
+                    witness
+                            ? "ha.cf lists it as a node; to change its role, edit ha.cf and run ha apply"
+                            : "ha.cf lists it as a witness; add --witness");
+        }
+    }
+
+    private void prepareFiles(List<ClusterNode> members, ClusterNode newcomer, List<String> risks) {
+        SourceFiles source = SourceFiles.all(coordinator);
+        source.offerTo(members);
+        members.forEach(
+                node ->
+                        node.edit(
+                                ConfigFiles.HA_CF,
+                                text ->
+                                        MemberEdits.add(
+                                                text, node.network, newcomer.network, witness)));
+        if (newcomer.equals(coordinator.local())) {
+            return;
+        }
+        boolean hasClusterKey =
+                newcomer.presentText(ConfigFiles.AUTHKEYS)
+                        .equals(coordinator.local().presentText(ConfigFiles.AUTHKEYS));
+        source.offerTo(
+                newcomer,
+                HaCfText.of(hasClusterKey ? newcomer.presentText(ConfigFiles.HA_CF) : ""));
+        List<String> overwritten = newcomer.overwrittenFiles();
+        if (!hasClusterKey && !overwritten.isEmpty()) {
+            risks.add(name + ": its own " + String.join(", ", overwritten) + " would be replaced");
+        }
+        if (!newcomer.changedFiles().isEmpty()) {
+            coordinator.print(
+                    name
+                            + ": gets "
+                            + ConfigText.printable(String.join(", ", newcomer.changedFiles())));
+        }
+    }
+}

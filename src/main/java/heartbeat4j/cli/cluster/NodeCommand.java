@@ -1,0 +1,59 @@
+package heartbeat4j.cli.cluster;
+
+import heartbeat4j.cli.common.CompletionPlaceholders;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ha node}: changes the members of the cluster. */
+@Command(
+        name = "node",
+        mixinStandardHelpOptions = true,
+        description = "Add a node to the cluster, or remove one.",
+        subcommands = {NodeCommand.Add.class, NodeCommand.Remove.class})
+public final class NodeCommand {
+    @Command(
+            name = "add",
+            description = {
+                "Add a node or a witness, and start it.",
+                "Reaches the nodes with ssh. The groups keep running."
+            })
+    static final class Add extends ClusterCommand {
+        @Parameters(paramLabel = "NAME", description = "The new node, as uname -n prints it.")
+        private String name;
+
+        @Option(names = "--witness", description = "The node votes but runs no resources.")
+        private boolean witness;
+
+        @Option(
+                names = "--force",
+                description =
+                        "Continue although the node has other files, or lacks a resource script or a fence device.")
+        private boolean force;
+
+        @Override
+        void run(Coordinator coordinator) {
+            new NodeAddition(coordinator, nodeName(name), witness, force).run();
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = {
+                "Stop a node or a witness, and remove it; it may be dead.",
+                "Reaches the nodes with ssh. Its groups move to other nodes first."
+            })
+    static final class Remove extends ClusterCommand {
+        @Parameters(
+                paramLabel = "NAME",
+                completionCandidates = CompletionPlaceholders.Nodes.class,
+                description = "The node, as in ha.cf.")
+        private String name;
+
+        @Override
+        void run(Coordinator coordinator) {
+            new NodeRemoval(coordinator, nodeName(name)).run();
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package heartbeat4j.cli.cluster;
+
+import heartbeat4j.cli.agent.DaemonView;
+import heartbeat4j.cli.agent.NodeFile;
+import heartbeat4j.cli.agent.NodeNetwork;
+import heartbeat4j.cli.remote.HaCommands;
+import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.control.status.OpenEnum;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Removes a member: stops it, waits for the takeover, and only then changes the member list. */
+record NodeRemoval(Coordinator coordinator, String name) {
+    void run() {
+        List<String> names = coordinator.members().stream().filter(it -> !it.equals(name)).toList();
+        if (names.isEmpty()) {
+            throw new NodeException(name + " is the only member; stop heartbeat instead");
+        }
+        List<ClusterNode> nodes = coordinator.lockAll(names);
+        SourceFiles.requireSameMembers(nodes, names, Set.of(name));
+        boolean isLocal = coordinator.local().name.equals(name);
+        if (isLocal || nodes.stream().anyMatch(this::listsDepartingNode)) {
+            remove(nodes, reachDepartingNode(nodes));
+        } else {
+            coordinator.print(
+                    name + " is not a member; the members are " + String.join(", ", names));
+        }
+        if (nodes.stream().allMatch(it -> it.daemon.isPresent())) {
+            new Convergence(coordinator, nodes).exceptGroupsThatDidNotRun().awaitAgreement();
+        }
+    }
+
+    private boolean listsDepartingNode(ClusterNode node) {
+        return HaCfText.of(node.presentText(ConfigFiles.HA_CF)).members().contains(name)
+                || node.daemon.filter(it -> it.members().contains(name)).isPresent();
+    }
+
+    /** Empty if it is dead, or no longer has this cluster's files. */
+    private Optional<ClusterNode> reachDepartingNode(List<ClusterNode> nodes) {
+        ClusterNode departing;
+        try {
+            departing = coordinator.connect(name);
+        } catch (NodeException e) {
+            if (nodes.stream()
+                    .flatMap(it -> it.daemon.stream())
+                    .anyMatch(it -> it.silentMillis().containsKey(name))) {
+                throw new NodeException(
+                        e.getMessage()
+                                + "\n"
+                                + name
+                                + " still sends heartbeats; stop heartbeat there or power it off, and run the command again");
+            }
+            coordinator.print(e.getMessage());
+            coordinator.print(
+                    "warning: "
+                            + name
+                            + " is treated as dead; make sure that it never starts heartbeat again with its old ha.cf");
+            return Optional.empty();
+        }
+        coordinator.lock(departing);
+        List<String> members =
+                departing
+                        .daemon
+                        .map(DaemonView::members)
+                        .orElseGet(
+                                () ->
+                                        HaCfText.of(departing.presentText(ConfigFiles.HA_CF))
+                                                .members());
+        return Optional.of(departing)
+                .filter(
+                        _ ->
+                                members.isEmpty()
+                                        || nodes.stream()
+                                                .anyMatch(it -> members.contains(it.name)));
+    }
+
+    private void remove(List<ClusterNode> nodes, Optional<ClusterNode> departing) {
+        requireAllOrNoneRunning(nodes, departing.flatMap(it -> it.daemon).isPresent());
+        SourceFiles.all(coordinator).offerTo(nodes);
+        NodeNetwork network =
+                departing.map(it -> it.network).orElse(new NodeNetwork(name, List.of()));
+        List<NodeNetwork> remaining = nodes.stream().map(it -> it.network).toList();
+        nodes.forEach(
+                node ->
+                        node.edit(
+                                ConfigFiles.HA_CF,
+                                text ->
+                                        MemberEdits.remove(
+                                                text, node.network, network, remaining)));
+        ClusterNode first = nodes.getFirst();
+        reassignGroups(nodes, first.daemon);
+        Rollout rollout = new Rollout(coordinator, nodes);
+        rollout.printDifferences();
+        List<String> risks = new ArrayList<>();
+        rollout.validate(risks)
+                .guarantee()
+                .filter(_ -> nodes.size() > 1)
+                .ifPresent(it -> coordinator.print("The new " + it.labelledDescription()));
+        risks.forEach(it -> coordinator.print("warning: " + it));
+        departing.ifPresent(this::requireTakeoverPossible);
+        departing.ifPresent(
+                _ -> coordinator.print(name + ": heartbeat will be stopped and disabled"));
+        coordinator.confirm();
+        departing.ifPresent(
+                it -> {
+                    it.control.disableAndStop();
+                    coordinator.print(name + ": stopped heartbeat");
+                });
+        if (first.daemon.isPresent()) {
+            coordinator.print("Waiting until no group is left on " + name);
+            new Convergence(coordinator, nodes).exceptGroupsThatDidNotRun().awaitTakeoverFrom(name);
+            reassignGroups(nodes, first.control.status());
+        }
+        // This node keeps its files to the end, because a repeated command needs them.
+        departing.filter(it -> !it.equals(coordinator.local())).ifPresent(this::retireFiles);
+        rollout.run();
+        departing.filter(coordinator.local()::equals).ifPresent(this::retireFiles);
+    }
+
+    /** A change of the members needs their agreement, and no group starts until it is complete. */
+    static void requireAllOrNoneRunning(List<ClusterNode> nodes, boolean anotherRuns) {
+        if (anotherRuns || nodes.stream().anyMatch(it -> it.daemon.isPresent())) {
+            for (ClusterNode node : nodes) {
+                if (node.daemon.isEmpty()) {
+                    throw node.failure(
+                            "heartbeat is not running; start it before you change the members");
+                }
+            }
+        }
+    }
+
+    private void requireTakeoverPossible(ClusterNode departing) {
+        List<DaemonView.Placed> groups =
+                departing.daemon.stream()
+                        .flatMap(it -> it.groups().stream())
+                        .filter(it -> it.nodes().contains(name))
+                        .toList();
+        for (DaemonView.Placed group : groups) {
+            if (group.state() == GroupStatus.MAINTENANCE || group.state() == GroupStatus.BLOCKED) {
+                throw departing.failure(
+                        "group %s cannot move in the state %s; see ha status"
+                                .formatted(group.name(), OpenEnum.textOf(group.state())));
+            }
+        }
+        if (!groups.isEmpty()) {
+            HaCommands.Output plan = departing.ha("plan", "--standby", name);
+            coordinator.print(plan.text());
+            if (plan.exit() != 0) {
+                throw departing.failure(
+                        "its groups may have nowhere to run; move them with ha move, or stop them with ha disable");
+            }
+        }
+    }
+
+    /**
+     * Assigns the departing node's lines to the nodes that run them, so that they move only once.
+     */
+    private void reassignGroups(List<ClusterNode> nodes, Optional<DaemonView> status) {
+        HaCfText file = HaCfText.of(nodes.getFirst().wanted.get(ConfigFiles.HA_CF).text());
+        String fallback =
+                file.members().stream()
+                        .filter(it -> !file.namesOf("witness").contains(it))
+                        .findFirst()
+                        .orElse(name);
+        Function<String, Optional<String>> owner =
+                group ->
+                        status.stream()
+                                .flatMap(it -> it.groups().stream())
+                                .filter(it -> it.name().equals(group))
+                                .flatMap(it -> it.nodes().stream())
+                                .filter(it -> !it.equals(name))
+                                .findFirst();
+        String text =
+                MemberEdits.reassign(
+                        coordinator.local().presentText(ConfigFiles.HARESOURCES),
+                        name,
+                        owner,
+                        fallback,
+                        nodes.size() > 2);
+        nodes.forEach(it -> it.edit(ConfigFiles.HARESOURCES, _ -> text));
+    }
+
+    /** With its old files, the host could take the groups if anything started heartbeat there. */
+    private void retireFiles(ClusterNode departing) {
+        departing.files.install(
+                departing.present,
+                ClusterNode.THREE_FILES.stream()
+                        .collect(Collectors.toMap(it -> it, _ -> NodeFile.MISSING)));
+        coordinator.print(name + ": moved ha.cf, haresources and authkeys to its backup directory");
+    }
+}

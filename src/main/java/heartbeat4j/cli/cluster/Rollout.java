@@ -1,0 +1,208 @@
+package heartbeat4j.cli.cluster;
+
+import heartbeat4j.cli.agent.NodeFile;
+import heartbeat4j.cli.agent.NodeFiles;
+import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.core.node.NodeListReload;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Takes nodes from their present to their wanted files: validates, copies and reloads. */
+final class Rollout {
+    /** For two minutes, a reload is repeated if it must wait for a group; then it has failed. */
+    private static final int RELOAD_POLLS_MAX = 240;
+
+    private static final String RERUN = "run the command again when all nodes are reachable";
+
+    private final Coordinator coordinator;
+    private final List<ClusterNode> nodes;
+    private final List<ClusterNode> installed = new ArrayList<>();
+    private final List<ClusterNode> reloaded = new ArrayList<>();
+    private final List<ClusterNode> started = new ArrayList<>();
+
+    Rollout(Coordinator coordinator, List<ClusterNode> nodes) {
+        this.coordinator = coordinator;
+        this.nodes = nodes;
+    }
+
+    void printDifferences() {
+        for (ClusterNode node : nodes) {
+            for (String name : node.changedFiles()) {
+                coordinator.print(
+                        node.name
+                                + ": "
+                                + FileDiff.describe(
+                                        name, node.present.get(name), node.wanted.get(name)));
+            }
+        }
+    }
+
+    /**
+     * Has each node validate its wanted files, and returns the verdict of the first.
+     *
+     * @param risks receives the findings that the operator may override
+     */
+    NodeFiles.Validation validate(List<String> risks) {
+        List<NodeFiles.Validation> verdicts = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
+        Map<String, StringJoiner> warnings = new LinkedHashMap<>();
+        for (ClusterNode node : nodes) {
+            NodeFiles.Validation verdict = node.files.validate(node.wanted);
+            verdicts.add(verdict);
+            verdict.errors().forEach(it -> errors.add(node.name + ": " + it));
+            verdict.missing().forEach(it -> risks.add(node.name + ": " + it));
+            verdict.warnings().stream()
+                    .filter(it -> verdict.missing().stream().noneMatch(it::endsWith))
+                    .forEach(
+                            it ->
+                                    warnings.computeIfAbsent(it, _ -> new StringJoiner(", "))
+                                            .add(node.name));
+        }
+        warnings.forEach((text, names) -> coordinator.print(names + ": " + text));
+        if (!errors.isEmpty()) {
+            throw new NodeException(String.join("\n", errors) + "\nnothing was changed");
+        }
+        if (risks.isEmpty()) {
+            coordinator.print("The files are valid on all nodes");
+        }
+        return verdicts.getFirst();
+    }
+
+    /** Copies the files and reloads the daemons. If a node refuses, all return to their files. */
+    void run() {
+        runWithStartOf(List.of());
+    }
+
+    /** As {@link #run}, and starts these nodes before the reloads. */
+    void runWithStartOf(List<ClusterNode> joining) {
+        List<String> lost;
+        try {
+            nodes.forEach(this::install);
+            for (ClusterNode node : joining) {
+                if (node.daemon.isEmpty()) {
+                    started.add(node);
+                }
+                start(node);
+            }
+            lost = reloadAll();
+        } catch (NodeException e) {
+            throw new NodeException(
+                    e.getMessage()
+                            + "\n"
+                            + rollBack()
+                            + (e.kind() == NodeException.Kind.UNREACHABLE ? "; " + RERUN : ""));
+        }
+        if (!lost.isEmpty()) {
+            throw new NodeException(
+                    String.join("\n", lost) + "\nall nodes have the new files; " + RERUN);
+        }
+        nodes.forEach(it -> it.present.putAll(it.wanted));
+    }
+
+    /** Also without a change, because the node then verifies that nobody has edited its files. */
+    private void install(ClusterNode node) {
+        List<String> changed = node.changedFiles();
+        if (!changed.isEmpty()) {
+            installed.add(node);
+        }
+        node.files.install(node.present, node.wanted);
+        if (!changed.isEmpty()) {
+            coordinator.print(
+                    node.name + ": wrote " + ConfigText.printable(String.join(", ", changed)));
+        }
+    }
+
+    void start(ClusterNode node) {
+        boolean atBoot = node.control.enableAndStart();
+        coordinator.print(
+                node.name
+                        + ": started heartbeat"
+                        + (atBoot
+                                ? ""
+                                : "; it could not be enabled at boot, so install its systemd unit or init script"));
+    }
+
+    /**
+     * A node whose files were edited by hand reloads last, because it has no previous files to
+     * return to. A lost node will load the new files when it boots, so the others continue.
+     */
+    private List<String> reloadAll() {
+        List<String> lost = new ArrayList<>();
+        for (ClusterNode node :
+                nodes.stream()
+                        .sorted(Comparator.comparing(it -> !installed.contains(it)))
+                        .toList()) {
+            if (node.daemon.isPresent()) {
+                reloaded.add(node);
+                try {
+                    reload(node);
+                    coordinator.print(node.name + ": reloaded");
+                } catch (NodeException e) {
+                    if (e.kind() == NodeException.Kind.REFUSED) {
+                        throw e;
+                    }
+                    lost.add(e.getMessage());
+                }
+            }
+        }
+        return lost;
+    }
+
+    private void reload(ClusterNode node) {
+        Optional<String> refusal = node.control.reload();
+        for (int polls = 0; refusal.isPresent(); polls++) {
+            if (!refusal.get().endsWith(NodeListReload.REPEAT) || polls == RELOAD_POLLS_MAX) {
+                throw node.failure("the reload was refused: " + refusal.get());
+            }
+            if (polls == 0) {
+                coordinator.print(node.name + ": waiting for a group to start or stop");
+            }
+            coordinator.pause();
+            refusal = node.control.reload();
+        }
+    }
+
+    /** Returns the outcome, for the operator. */
+    private String rollBack() {
+        StringJoiner outcome = new StringJoiner("\n");
+        for (ClusterNode node :
+                Stream.concat(started.stream(), installed.reversed().stream())
+                        .distinct()
+                        .toList()) {
+            try {
+                if (started.contains(node)) {
+                    node.control.disableAndStop();
+                }
+                Map<String, NodeFile> previous = new TreeMap<>(node.present);
+                previous.keySet().retainAll(node.changedFiles());
+                node.files.install(node.wanted, previous);
+                if (reloaded.contains(node)) {
+                    reload(node);
+                }
+            } catch (NodeException e) {
+                outcome.add("rollback failed on " + e.getMessage());
+            }
+        }
+        reloaded.stream()
+                .limit(Math.max(0, reloaded.size() - 1))
+                .filter(it -> !installed.contains(it))
+                .forEach(
+                        it ->
+                                outcome.add(
+                                        it.name
+                                                + ": had the new files already, and has loaded them"));
+        return outcome.add(
+                        (outcome.length() == 0 ? "all" : "the other")
+                                + " nodes have the files that they had before this step")
+                .toString();
+    }
+}

@@ -1,0 +1,2 @@
+/** The commands that create a cluster and change it on all nodes. */
+package heartbeat4j.cli.cluster;

@@ -1,0 +1,259 @@
+package heartbeat4j.cli.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.core.node.NodeListReload;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** What the cluster-wide commands copy, refuse and roll back. */
+class ClusterChangesTest {
+    private static final Consumer<Coordinator> APPLY =
+            it -> new ConfigDistribution(it, false, false, false).run();
+    private static final Consumer<Coordinator> ADD_CAROL =
+            it -> new NodeAddition(it, "carol", false, false).run();
+
+    @TempDir Path root;
+    private InProcessCluster cluster;
+    private InProcessCluster.Host alice;
+    private InProcessCluster.Host bob;
+    private InProcessCluster.Host carol;
+
+    @BeforeEach
+    void createPairFromAnotherHost() {
+        cluster = new InProcessCluster(root);
+        alice = cluster.host("alice");
+        bob = cluster.host("bob");
+        carol = cluster.host("carol");
+        cluster.run("carol", InProcessCluster.init("alice", "bob"));
+        cluster.events.clear();
+    }
+
+    @Test
+    void applyCopiesNamedFilesWithTheirModesAndNothingElse() {
+        List<String> scripts = List.of("resource.d/a$(b);'c", "resource.d/OCF");
+        scripts.forEach(it -> alice.write(it, "rwxr-x---", "#!/bin/sh\n# \377\n"));
+        alice.write("conf/OCF/Mine/db", "rw-------", "port=1\n");
+        alice.write("conf/web.cf", "rw-r--r--", "checktimeout=3\n");
+        alice.write("unnamed", "rw-r--r--", "");
+        alice.append("haresources", "bob a$(b);'c OCF::Mine::db director::web.cf");
+
+        cluster.run("alice", it -> new ConfigDistribution(it, false, true, false).run());
+
+        Stream.concat(scripts.stream(), Stream.of("conf/OCF/Mine/db", "conf/web.cf"))
+                .forEach(it -> assertEquals(alice.file(it), bob.file(it), it));
+        assertFalse(bob.file("unnamed").exists());
+        assertEquals(List.of("reload bob", "reload alice"), cluster.events);
+    }
+
+    @Test
+    void linkedFileIsReplacedAtItsTargetAndBackedUp() throws IOException {
+        String before = bob.read("ha.cf");
+        Path target = Files.move(bob.path("ha.cf"), root.resolve("managed"));
+        Files.createSymbolicLink(bob.path("ha.cf"), target);
+        alice.append("ha.cf", "debug 1");
+
+        cluster.run("alice", APPLY);
+
+        assertEquals(alice.read("ha.cf"), Files.readString(target));
+        try (Stream<Path> backups = Files.list(bob.paths.state().resolve("config/backup"))) {
+            assertEquals(
+                    before, Files.readString(backups.findFirst().orElseThrow().resolve("ha.cf")));
+        }
+    }
+
+    @Test
+    void dryRunShowsDifferencesWithoutSecretsAndChangesNothing() {
+        alice.append("ha.cf", "env DB_PASSWORD=planted1\ndebug 1");
+        alice.append("authkeys", "2 sha1 planted2planted2planted2");
+
+        cluster.run("alice", it -> new ConfigDistribution(it, true, false, false).run());
+
+        assertTrue(cluster.output.toString().contains("\n  + debug 1\n"));
+        assertFalse(cluster.output.toString().contains("planted"), cluster.output::toString);
+        assertEquals(bob.loaded, bob.onDisk());
+        assertEquals(List.of(), cluster.events);
+    }
+
+    @Test
+    void refusedReloadRestoresThePeersAndKeepsTheEdit() {
+        alice.write("resource.d/web", "rwxr-xr-x", "#!/bin/sh\n");
+        alice.append("haresources", "bob web");
+        alice.refusals.add("no");
+
+        assertRefused("alice: the reload was refused: no", APPLY);
+        assertFalse(bob.file("resource.d/web").exists());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "ha.cf|deadtme 5|bob: ha.cf:",
+                "ha.cf|node carol|ha node add carol",
+                "haresources|bob no-such-script|--force",
+                "haresources|bob 198.51.100.1000|haresources:3"
+            })
+    void applyRefusesAMistake(String file, String line, String message) {
+        alice.append(file, line);
+        assertRefused(message, APPLY);
+    }
+
+    @Test
+    void keyThatWouldSplitTheClusterIsRefused() {
+        alice.write("authkeys", "rw-------", InitialFiles.newKeys());
+
+        assertRefused("ha key rotate", APPLY);
+        assertRefused("split the cluster", it -> new KeyRotation(it).run());
+    }
+
+    @Test
+    void secondOperatorIsRefusedWhileTheFirstIsAsked() {
+        cluster.confirmation = () -> assertRefused("another ha command", APPLY);
+
+        cluster.run("bob", it -> new KeyRotation(it).run());
+
+        assertTrue(alice.read("authkeys").contains("auth 2"));
+    }
+
+    @Test
+    void editDuringTheQuestionIsNotOverwritten() {
+        alice.append("ha.cf", "debug 1");
+        cluster.confirmation = () -> bob.append("ha.cf", "debug 2");
+
+        assertThrows(NodeException.class, () -> cluster.run("alice", APPLY));
+
+        assertTrue(bob.read("ha.cf").endsWith("debug 2\n"));
+        assertEquals(List.of(), cluster.events);
+    }
+
+    @Test
+    void propagateGivesANewNodeOnlyHaCfAndAuthkeys() throws IOException {
+        bob.disableAndStop();
+        for (String file : ClusterNode.THREE_FILES) {
+            Files.delete(bob.path(file));
+        }
+
+        cluster.run("alice", it -> new ConfigDistribution(it, false, false, true).run());
+
+        assertEquals(
+                Map.of(
+                        "ha.cf",
+                        alice.read("ha.cf"),
+                        "authkeys",
+                        alice.read("authkeys"),
+                        "haresources",
+                        ""),
+                bob.onDisk());
+        assertEquals(List.of(alice), cluster.running());
+    }
+
+    @Test
+    void existingFilesAndRunningClustersAreNotOverwritten() {
+        carol.write("ha.cf", "rw-r--r--", "node carol\n");
+
+        assertRefused("carol: its own ha.cf would be replaced", InProcessCluster.init("carol"));
+        assertRefused("carol: its own ha.cf would be replaced", ADD_CAROL);
+        assertRefused(
+                "already runs",
+                it -> new ClusterCreation(it, InProcessCluster.files(List.of("bob")), true).run());
+    }
+
+    @Test
+    void storageIsNotStartedWithoutFencingButItsFilesCanBeWritten() throws IOException {
+        bob.disableAndStop();
+        InitialFiles files = InProcessCluster.files(List.of("bob", "carol"), "drbddisk::r0");
+        Consumer<Coordinator> write =
+                it ->
+                        new ClusterCreation(it, files, false)
+                                .writeTo(root.resolve("out"), alice.network());
+
+        assertRefused("storage needs fencing", it -> new ClusterCreation(it, files, false).run());
+        cluster.run("alice", write);
+
+        assertTrue(Files.readString(root.resolve("out/ha.cf")).contains("deadtime 10\n"));
+        assertFalse(carol.file("ha.cf").exists());
+        assertRefused("authkeys would be replaced", write);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "on, start carol reload alice reload bob",
+        "off, reload alice reload bob start carol"
+    })
+    void newNodeStartsFirstOnlyIfItNeedsAMajority(String quorum, String order) {
+        alice.append("ha.cf", "quorum " + quorum);
+        bob.refusals.add(NodeListReload.REPEAT);
+
+        cluster.run("alice", ADD_CAROL);
+
+        assertEquals(order, String.join(" ", cluster.events));
+    }
+
+    @Test
+    void refusedAdditionStopsTheNewNode() {
+        bob.refusals.add("no");
+        assertRefused("bob: the reload was refused", ADD_CAROL);
+    }
+
+    @Test
+    void nodeCanRemoveItselfAndBeAddedAgain() {
+        cluster.run("alice", it -> new NodeRemoval(it, "alice").run());
+
+        assertEquals(List.of("stop alice", "reload bob"), cluster.events);
+        assertTrue(bob.read("haresources").contains("\nbob 198"));
+        assertRefused("run the command on a member", APPLY);
+        cluster.run("bob", it -> new NodeAddition(it, "alice", false, false).run());
+        assertEquals(bob.loaded, alice.loaded);
+    }
+
+    @Test
+    void unreachableNodeIsRemovedOnlyIfItIsDead() {
+        cluster.losing = Set.of("bob");
+        assertRefused("still sends heartbeats", it -> new NodeRemoval(it, "bob").run());
+        bob.disableAndStop();
+
+        cluster.run("alice", it -> new NodeRemoval(it, "bob").run());
+
+        assertEquals(List.of("alice"), alice.members());
+        assertFalse(alice.read("ha.cf").contains("198.51.100.6"));
+    }
+
+    @Test
+    void hostThatIsNoMemberIsNotStopped() {
+        cluster.run("alice", it -> new NodeRemoval(it, "carol").run());
+        assertEquals(List.of(), cluster.events);
+    }
+
+    /** The command must fail with this message, and leave all files and daemons as they were. */
+    private void assertRefused(String message, Consumer<Coordinator> command) {
+        Supplier<Object> state =
+                () ->
+                        cluster.hosts.values().stream()
+                                .map(it -> List.of(it.onDisk(), it.loaded))
+                                .toList();
+        Object before = state.get();
+        NodeException refusal =
+                assertThrows(NodeException.class, () -> cluster.run("alice", command));
+        assertTrue(refusal.getMessage().contains(message), refusal::getMessage);
+        assertEquals(before, state.get());
+    }
+}

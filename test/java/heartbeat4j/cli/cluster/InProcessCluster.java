@@ -1,0 +1,256 @@
+package heartbeat4j.cli.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.cli.agent.DaemonView;
+import heartbeat4j.cli.agent.FileStore;
+import heartbeat4j.cli.agent.LocalNodeFiles;
+import heartbeat4j.cli.agent.NodeControl;
+import heartbeat4j.cli.agent.NodeFile;
+import heartbeat4j.cli.agent.NodeFiles;
+import heartbeat4j.cli.agent.NodeNetwork;
+import heartbeat4j.cli.remote.Connector;
+import heartbeat4j.cli.remote.HaCommands;
+import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.cli.remote.Services;
+import heartbeat4j.cli.remote.Session;
+import heartbeat4j.config.model.AuthKeys;
+import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.control.status.GroupStatus;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Nodes with real files, locks and validation, but with mock daemons and connections. */
+final class InProcessCluster {
+    static final String VIP = "198.51.100.100";
+
+    final Map<String, Host> hosts = new TreeMap<>();
+    final StringWriter output = new StringWriter();
+
+    /** Starts, stops and reloads, such as "start bob". */
+    final List<String> events = new ArrayList<>();
+
+    Runnable confirmation = () -> {};
+
+    /**
+     * These nodes answer {@link #callsUntilLoss} calls, and carry out the next without an answer.
+     */
+    Set<String> losing = Set.of();
+
+    int callsUntilLoss;
+
+    InProcessCluster(Path root) {
+        for (String name : List.of("alice", "bob", "carol")) {
+            hosts.put(name, new Host(root.resolve(name), name, "198.51.100." + (5 + hosts.size())));
+        }
+    }
+
+    Host host(String name) {
+        return hosts.get(name);
+    }
+
+    static Consumer<Coordinator> init(String... nodes) {
+        return it -> new ClusterCreation(it, files(List.of(nodes)), false).run();
+    }
+
+    static InitialFiles files(List<String> nodes, String... resources) {
+        return new InitialFiles(
+                nodes, List.of(), InitialFiles.Vip.parse(VIP).orElseThrow(), List.of(resources));
+    }
+
+    void run(String local, Consumer<Coordinator> command) {
+        Connector connector =
+                new Connector() {
+                    @Override
+                    public String localNode() {
+                        return local;
+                    }
+
+                    @Override
+                    public Session connect(String node) {
+                        return open(node);
+                    }
+                };
+        try (Coordinator coordinator =
+                new Coordinator(connector, new PrintWriter(output), confirmation, () -> {})) {
+            command.accept(coordinator);
+        }
+    }
+
+    private Session open(String node) {
+        Services services =
+                new Services()
+                        .with(NodeFiles.class, new LocalNodeFiles(host(node).paths))
+                        .with(NodeControl.class, host(node))
+                        .with(HaCommands.class, _ -> new HaCommands.Output(0, ""));
+        return new Session(
+                node,
+                call -> {
+                    int left = losing.contains(node) ? callsUntilLoss-- : 1;
+                    String reply = left >= 0 ? services.answer(call) : "";
+                    assertDaemonsAcceptEachOther();
+                    if (left <= 0) {
+                        throw new NodeException(
+                                NodeException.Kind.UNREACHABLE, node + ": connection lost");
+                    }
+                    return reply;
+                },
+                services::close);
+    }
+
+    /** Also if any of them rebooted now, and so loaded the keys on its disk. */
+    private void assertDaemonsAcceptEachOther() {
+        List<AuthKeys> all =
+                running().stream()
+                        .flatMap(
+                                it ->
+                                        Stream.of(
+                                                it.loaded.get("authkeys"),
+                                                it.edited
+                                                        ? it.loaded.get("authkeys")
+                                                        : it.read("authkeys")))
+                        .map(it -> KeyFile.parse(it).orElseThrow())
+                        .toList();
+        all.forEach(
+                sender ->
+                        all.forEach(
+                                receiver ->
+                                        assertTrue(
+                                                receiver.keys().contains(sender.signingKey()),
+                                                output::toString)));
+    }
+
+    List<Host> running() {
+        return hosts.values().stream().filter(it -> !it.loaded.isEmpty()).toList();
+    }
+
+    /** A node whose daemon only remembers the files that it has loaded. */
+    final class Host implements NodeControl {
+        final String name;
+        final RuntimePaths paths;
+        private final String address;
+
+        /** Empty while the daemon is stopped. */
+        Map<String, String> loaded = Map.of();
+
+        /** The answers to the next reloads. */
+        final Deque<String> refusals = new ArrayDeque<>();
+
+        /** Whether the test has written authkeys itself. */
+        private boolean edited;
+
+        Host(Path root, String name, String address) {
+            this.name = name;
+            this.address = address;
+            paths =
+                    RuntimePaths.of(
+                            Map.of(
+                                    "HA_DIR",
+                                    root + "/etc",
+                                    "HA_RUN_DIR",
+                                    root + "/run",
+                                    "HA_LIB_DIR",
+                                    root + "/lib"));
+            write("nodeinfo", "rw-r--r--", name + "\n");
+            write("resource.d/IPaddr", "rwxr-xr-x", "#!/bin/sh\n");
+        }
+
+        Path path(String file) {
+            return paths.configuration().resolve(file);
+        }
+
+        NodeFile file(String file) {
+            return new LocalNodeFiles(paths).read(List.of(file)).get(file);
+        }
+
+        String read(String file) {
+            return file(file).text();
+        }
+
+        void write(String file, String mode, String text) {
+            edited |= file.equals("authkeys");
+            new FileStore(paths.configuration()).replace(Map.of(file, NodeFile.of(text, mode)));
+        }
+
+        void append(String file, String line) {
+            write(file, file(file).mode(), read(file) + line + "\n");
+        }
+
+        Map<String, String> onDisk() {
+            return ClusterNode.THREE_FILES.stream().collect(Collectors.toMap(it -> it, this::read));
+        }
+
+        List<String> members() {
+            return HaCfText.of(loaded.get("ha.cf")).members();
+        }
+
+        @Override
+        public NodeNetwork network() {
+            return new NodeNetwork(name, List.of(new NodeNetwork.Address("lan7", address, 24)));
+        }
+
+        @Override
+        public Optional<DaemonView> status() {
+            if (loaded.isEmpty()) {
+                return Optional.empty();
+            }
+            Map<String, Long> peers =
+                    running().stream()
+                            .filter(it -> !it.equals(this) && members().contains(it.name))
+                            .collect(Collectors.toMap(it -> it.name, _ -> 0L));
+            return Optional.of(
+                    new DaemonView(
+                            members(),
+                            peers,
+                            KeyFile.parse(loaded.get("authkeys")).map(KeyFile::numbers),
+                            List.of(
+                                    new DaemonView.Placed(
+                                            VIP + "/24/lan7",
+                                            GroupStatus.RUNNING,
+                                            List.of(running().getFirst().name))),
+                            running().stream()
+                                    .filter(it -> !it.members().equals(members()))
+                                    .map(it -> it.name + " has other members")
+                                    .toList(),
+                            false,
+                            List.of()));
+        }
+
+        @Override
+        public Optional<String> reload() {
+            if (refusals.isEmpty() && !loaded.isEmpty()) {
+                loaded = onDisk();
+                events.add("reload " + name);
+            }
+            return Optional.ofNullable(refusals.poll());
+        }
+
+        @Override
+        public boolean enableAndStart() {
+            if (loaded.isEmpty()) {
+                loaded = onDisk();
+                events.add("start " + name);
+            }
+            return true;
+        }
+
+        @Override
+        public void disableAndStop() {
+            loaded = Map.of();
+            events.add("stop " + name);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package heartbeat4j.live;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Creates and changes a cluster through a real sshd, as the manual shows, while a client pings. */
+@LabTest
+class ClusterCommandsIT {
+    private static final String VIP = "198.51.100.100";
+    private static final String INIT = "ha init alice bob --yes --vip " + VIP;
+
+    /** Whether a connection is lost after every request in turn, which takes half an hour. */
+    private static final boolean EVERY_STEP = Boolean.getBoolean("ssh.everyStep");
+
+    private Lab lab;
+    private LabHost alice;
+    private LabHost bob;
+
+    @Test
+    void clusterIsCreatedAndChangedWithoutLosingItsAddress() throws IOException {
+        LabSsh.need();
+        LabCondition.need("script", "bsdutils");
+        try (Lab hosts = Lab.up(Pair.JJ, 1, "alice", "bob", "carol")) {
+            lab = hosts;
+            alice = lab.host("alice");
+            bob = lab.host("bob");
+            LabSsh.install(lab);
+            createCluster();
+            ClientProbe client = ClientProbe.start(lab, VIP);
+            client.awaitAnswerFrom("alice");
+            alice.runInBackground("addresses", "ip", "-4", "monitor", "address");
+
+            follow("change-the-configuration", "Apply a change");
+            assertTrue(alice.holds("198.51.100.101"));
+            follow("authkeys", "Rotate the key");
+            applyScriptsThroughSudo();
+            loseConnection("ha key rotate --yes", "");
+            follow("add-remove-or-replace-a-node", "Add a node or a witness");
+            follow("add-remove-or-replace-a-node", "Remove a node or a witness");
+            assertFalse(lab.host("carol").daemonRuns());
+            String add = "ha node add carol --yes";
+            String remove = "ha node remove carol --yes";
+            loseConnection(add, remove);
+            if (EVERY_STEP) {
+                loseConnection(remove, add);
+                succeed(add);
+                loseConnection("echo '# edit' >>/etc/ha.d/ha.cf; ha apply --yes", "");
+            }
+            lab.host("carol").powerCut();
+            lab.await(
+                    "carol is dead",
+                    () ->
+                            Stream.of(alice, bob)
+                                    .allMatch(it -> it.statusOf(lab.host("carol")).equals("dead")));
+            succeed(remove);
+
+            client.awaitAnswerFrom("alice");
+            assertEquals(List.of("alice"), client.owners());
+            assertFalse(alice.log("addresses").contains("Deleted"), alice.log("addresses"));
+            succeed("ha node remove alice --yes");
+            client.awaitAnswerFrom("bob");
+        }
+    }
+
+    private void createCluster() {
+        String known = alice.read("etc/ssh/lab/known_hosts");
+        alice.write("etc/ssh/lab/known_hosts", "rw-r--r--", "");
+        assertFails("setsid -w " + INIT, "bob: cannot log in: Host key verification failed");
+        alice.write("etc/ssh/lab/known_hosts", "rw-r--r--", known);
+        assertFails(INIT.replace(" --yes", ""), "add --yes");
+        assertFalse(bob.has("ha.d/authkeys"));
+        if (EVERY_STEP) {
+            loseConnection(
+                    INIT,
+                    "heartbeat -k; ssh bob "
+                            + Program.JAVA.daemon()
+                            + " -k; rm /etc/ha.d/[ah]*; ssh bob 'rm /etc/ha.d/[ah]*'");
+        }
+        succeed("echo y | script -qec '" + INIT.replace(" --yes", "") + "' /dev/null");
+        // The other tests can starve a daemon for longer than the 3 s that ha init allows.
+        succeed(
+                "sed -i 's/^deadtime 3$/deadtime 15/' /etc/ha.d/ha.cf; "
+                        + Program.HOME.toAbsolutePath()
+                        + "/share/heartbeat/ha_propagate");
+        assertTrue(bob.read("ha.d/ha.cf").contains("deadtime 15"));
+        succeed("ha move --wait " + VIP + " alice");
+    }
+
+    /** The new ha.cf is valid on bob only together with the script that it names. */
+    private void applyScriptsThroughSudo() {
+        String script = "#!/bin/sh\nexit 0\n";
+        alice.write("etc/site/on-change", "rwxr-xr-x", script);
+        succeed("chmod 755 /etc/site; echo 'notify /etc/site/on-change' >>/etc/ha.d/ha.cf");
+
+        succeed("SUDO_USER=" + LabSsh.OPERATOR + " ha apply --yes");
+
+        assertEquals(script, bob.read("etc/site/on-change"));
+        assertTrue(bob.log("sshd").contains("Accepted publickey for " + LabSsh.OPERATOR));
+    }
+
+    /** Ends bob's session in the middle of the command, which must then succeed when repeated. */
+    private void loseConnection(String command, String undo) {
+        String launcher = bob.read("etc/ssh/lab/ha");
+        for (int requests = 1; ; requests++) {
+            String filter =
+                    EVERY_STEP
+                            ? "grep --line-buffered -m " + requests + " ."
+                            : "sed -u '/\"method\":\"reload\"/Q'";
+            bob.write("etc/ssh/lab/ha", "rwxr-xr-x", launcher.replace("exec ", filter + " | "));
+            Shell.Output output = alice.run("sh", "-ec", command);
+            bob.write("etc/ssh/lab/ha", "rwxr-xr-x", launcher);
+            if (EVERY_STEP && output.exit() == 0) {
+                return;
+            }
+            assertTrue(
+                    output.exit() == 1 && output.text().contains("bob: connection lost"),
+                    output::text);
+            succeed(command);
+            assertEquals(alice.read("ha.d/authkeys"), bob.read("ha.d/authkeys"));
+            assertEquals(alice.read("ha.d/ha.cf"), bob.read("ha.d/ha.cf"));
+            if (!EVERY_STEP) {
+                return;
+            }
+            succeed(undo);
+        }
+    }
+
+    /** Runs each command once, because a repeated change prints something else. */
+    private void follow(String page, String section) throws IOException {
+        for (ManualPage.Step step :
+                ManualPage.read(Path.of("src/site/markdown", page + ".md"))
+                        .section(section)
+                        .steps(List.of())) {
+            String output = succeed(step.command());
+            assertTrue(
+                    step.answer().isEmpty() || step.matchesOutput(output),
+                    page + " does not show:\n" + output);
+        }
+    }
+
+    private String succeed(String command) {
+        Shell.Output output = alice.run("sh", "-ec", command);
+        System.err.println("alice# " + command + "\n" + output.text()); // DEBUG
+        assertEquals(0, output.exit(), () -> command + "\n" + output.text() + lab.diagnostics());
+        return output.text();
+    }
+
+    private void assertFails(String command, String message) {
+        Shell.Output output = alice.run("sh", "-ec", command);
+        assertTrue(output.exit() == 1 && output.text().contains(message), output::text);
+    }
+}
