@@ -1,5 +1,6 @@
 package heartbeat4j.cli;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,9 +14,11 @@ import picocli.CommandLine.Model.OptionSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Tests that the commands page lists every command, option and exit code. */
@@ -43,6 +46,55 @@ class CommandsPageTest {
         }
 
         assertEquals(List.of(), List.copyOf(missing));
+    }
+
+    @Test
+    void sectionOfEveryCommandHasAnExample() throws IOException {
+        List<String> missing = new ArrayList<>();
+
+        for (String section : page().split("\n## ")) {
+            String heading = section.lines().findFirst().orElseThrow();
+            // The headings of other sections are capitalised.
+            if (Character.isLowerCase(heading.charAt(0))) {
+                Stream.of(heading.split(", "))
+                        .filter(command -> !hasExample(section, command))
+                        .forEach(missing::add);
+            }
+        }
+
+        assertEquals(List.of(), missing);
+    }
+
+    @Test
+    void everyNestedSubCommandHasAnExample() throws IOException {
+        for (CommandLine command : Ha.commandLine().getSubcommands().values()) {
+            for (CommandLine nested : command.getSubcommands().values()) {
+                String name = nested.getCommandSpec().qualifiedName();
+
+                assertTrue(hasExample(page(), name), name);
+            }
+        }
+    }
+
+    /** An example follows a prompt, or names the program by its path in a configuration line. */
+    private static boolean hasExample(String text, String command) {
+        String example = "(?m)^( *[a-z]+# | {4}.*/)" + Pattern.quote(command) + "( |$)";
+        return Pattern.compile(example).matcher(text).find();
+    }
+
+    @Test
+    void argumentsOfEveryHaExampleAreAccepted() throws IOException {
+        List<String> examples =
+                Pattern.compile("(?m)^ *[a-z]+# ha ([^<|\n]+)")
+                        .matcher(page())
+                        .results()
+                        .map(match -> match.group(1))
+                        .toList();
+
+        assertTrue(examples.size() >= Ha.commandLine().getSubcommands().size());
+        for (String example : examples) {
+            assertDoesNotThrow(() -> Ha.commandLine().parseArgs(example.split(" ")), example);
+        }
     }
 
     @Test

@@ -29,10 +29,13 @@ class PagesTest {
     private static final Pattern CALL =
             Pattern.compile("(?:`|^ *|^[a-z]+# )ha ([a-z][^`\n]*)", Pattern.MULTILINE);
 
-    /** ManualIT, UpgradeIT, FencingPageIT and DatabaseIT follow the steps of these pages. */
+    /** The page "Testing" names the tests that check the blocks of these pages. */
     private static final Set<String> TESTED_PAGES =
             Set.of(
                     "highly-available-web-server.md",
+                    "commands.md",
+                    "write-a-resource-script.md",
+                    "monitoring.md",
                     "operations-and-maintenance.md",
                     "troubleshooting.md",
                     "install.md",
@@ -99,7 +102,8 @@ class PagesTest {
             Matcher call = CALL.matcher(Files.readString(page));
             while (call.find()) {
                 calls++;
-                if (!isValidCommand(call.group(1).split("[\\s\\[\\]]+"))) {
+                if (!isValidCommand(
+                        call.group(1).replaceFirst(" \\| .*", "").split("[\\s\\[\\]]+"))) {
                     wrong.add(page.getFileName() + ": ha " + call.group(1));
                 }
             }
@@ -139,6 +143,15 @@ class PagesTest {
         }
 
         assertEquals(List.of(), untested);
+    }
+
+    @Test
+    void everyPageIsNamedAfterItsTitle() throws IOException {
+        for (Path page : pages()) {
+            String name = page.getFileName().toString().replaceAll("\\.(md$)?", "");
+
+            assertEquals(headings(page).getFirst().replaceFirst("^the-", ""), name);
+        }
     }
 
     @Test

@@ -16,6 +16,8 @@ import heartbeat4j.host.netlink.TrackedConnections;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -95,7 +97,7 @@ class DirectorIT {
     }
 
     @Test
-    void clientIsServedWhateverDies() {
+    void clientIsServedWhateverDies() throws IOException {
         try (Lab lab = build()) {
             LabHost alice = lab.host("alice");
             LabHost first = lab.host("web1");
@@ -104,6 +106,7 @@ class DirectorIT {
             routeThroughBalancers(second);
             start(lab, SERVICES);
             awaitAnswers(lab, "both serve in turn", "{web1=5, web2=5}");
+            awaitOutputOfTheManual(lab, alice);
 
             WebServer.run(first, "-s", "stop");
             awaitAnswers(lab, "the other one serves alone", "{web2=10}");
@@ -126,6 +129,17 @@ class DirectorIT {
 
             downloadAndOverridesSurviveAFailover(lab, alice);
         }
+    }
+
+    private static void awaitOutputOfTheManual(Lab lab, LabHost alice) throws IOException {
+        ManualPage page = ManualPage.read(Path.of("src/site/markdown/commands.md"));
+        String shown = ManualPage.maskTimes(page.blocks("console director"));
+        Await.until(
+                "ha director prints what the manual shows",
+                () -> view(lab, alice),
+                () ->
+                        shown.equals(
+                                ManualPage.maskTimes("alice# ha director\n" + view(lab, alice))));
     }
 
     /** As in an old guide, the sorry server is the director itself, at its internal address. */

@@ -53,6 +53,8 @@ class ManualIT {
             for (String page :
                     List.of(
                             "highly-available-web-server",
+                            "commands",
+                            "write-a-resource-script",
                             "operations-and-maintenance",
                             "troubleshooting",
                             "install")) {

@@ -17,32 +17,59 @@ import java.util.stream.Collectors;
 public record ManualPage(String name, List<String> lines) {
     private static final Pattern PROMPT = Pattern.compile("([a-z]+)# (.+)");
 
+    /** A timestamp, a duration with its unit, or the milliseconds of a failover's stage. */
+    private static final Pattern TIME =
+            Pattern.compile(
+                    "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(\\.\\d+)?"
+                            + "|\\b\\d+(\\.\\d+)? (ms|s|min)\\b( \\d+ s\\b)?"
+                            + "|(?<=\\b(detect|start|announce) )\\d+(?=[,)])");
+
+    /** A state that "--wait" prints only if one of its polls happens to see it. */
+    private static final Pattern PASSING_STATE =
+            Pattern.compile("(?m)^ ?<time> (?!\\S+: running on [a-z]+$).*\n");
+
     /** One command and the output that the page shows; without output it must succeed. */
     public record Step(String machine, String command, List<String> answer) {
-        /** Compares line by line; runs of blanks count as one, and "..." matches anything. */
+        /** Compares line by line, except for times and alignment; "..." matches anything. */
         public boolean matchesOutput(String output) {
             String pattern =
-                    answer.stream()
+                    comparable(String.join("\n", answer))
+                            .lines()
                             .map(Step::linePattern)
                             .collect(Collectors.joining("", "(?s)", ""));
-            return (collapseSpaces(output) + "\n").matches(pattern);
+            return comparable(output).matches(pattern);
+        }
+
+        private String comparable(String output) {
+            String masked = maskTimes(output) + "\n";
+            if (!command.contains("--wait")) {
+                return masked;
+            }
+            return PASSING_STATE
+                    .matcher(masked)
+                    .replaceAll("")
+                    .lines()
+                    .map(line -> line.strip() + "\n")
+                    .distinct()
+                    .collect(Collectors.joining());
         }
 
         private static String linePattern(String line) {
             if (line.strip().equals("...")) {
                 return "(?:[^\\n]*\\n)*";
             }
-            String[] parts = collapseSpaces(line).split("\\.\\.\\.", -1);
+            String[] parts = line.strip().split("\\.\\.\\.", -1);
             List<String> quoted = new ArrayList<>();
             for (String part : parts) {
                 quoted.add(Pattern.quote(part.strip()));
             }
             return " ?" + String.join("[^\\n]*", quoted) + "\\n";
         }
+    }
 
-        private static String collapseSpaces(String text) {
-            return text.strip().replaceAll("[ \\t]+", " ");
-        }
+    /** Replaces all times, and collapses spaces, because column widths depend on the times. */
+    public static String maskTimes(String text) {
+        return TIME.matcher(text.strip()).replaceAll("<time>").replaceAll("[ \\t]+", " ");
     }
 
     public static ManualPage read(Path page) throws IOException {
@@ -58,6 +85,23 @@ public record ManualPage(String name, List<String> lines) {
                         .takeWhile(line -> !line.startsWith("## "))
                         .toList();
         return new ManualPage(name + ", section " + heading, section);
+    }
+
+    /** The lines of all code blocks with this info string. */
+    public String blocks(String kind) {
+        List<String> found = new ArrayList<>();
+        boolean inside = false;
+        for (String line : lines) {
+            if (line.startsWith("```")) {
+                inside = line.equals("```" + kind);
+            } else if (inside) {
+                found.add(line);
+            }
+        }
+        if (found.isEmpty()) {
+            throw new AssertionError(name + " has no block " + kind);
+        }
+        return String.join("\n", found);
     }
 
     public List<Step> steps(List<String> hosts) {

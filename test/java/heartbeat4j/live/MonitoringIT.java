@@ -10,6 +10,7 @@ import com.google.gson.JsonParser;
 import heartbeat4j.ProductText;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -73,6 +75,22 @@ class MonitoringIT {
         String cases = "test/resources/prometheus-alerts-test.yml";
 
         Shell.run(List.of("promtool", "test", "rules", cases)).mustSucceed();
+    }
+
+    @Test
+    void samplesOfTheManualAreValidAndUseTheTestedPortAndPath(@TempDir Path directory)
+            throws IOException {
+        LabCondition.need("promtool", "prometheus");
+        ManualPage page = ManualPage.read(Path.of("src/site/markdown/monitoring.md"));
+        String job = page.blocks("yaml prometheus.yml");
+        Path file = Files.writeString(directory.resolve("prometheus.yml"), job);
+        Files.copy(LabPrometheus.RULES, directory.resolve(LabPrometheus.RULES.getFileName()));
+
+        Shell.run(List.of("promtool", "check", "config", file.toString())).mustSucceed();
+
+        assertTrue(job.contains(":" + PORT), job);
+        String proxy = page.blocks("text haproxy.cfg");
+        assertTrue(proxy.contains("GET " + OWNER + "\n") && proxy.contains("port " + PORT), proxy);
     }
 
     @Test

@@ -25,8 +25,8 @@ import java.util.List;
  *   <li>"still stopping": a stop or status script of the line runs, or a stop has failed. Under
  *       quorum the stop began half a vote timeout earlier. The owner must keep sending heartbeats
  *       unless its peer is an earlier release
- *   <li>"plus one stop": once the cause has ended, at most twice {@code deadtime} passes in which
- *       neither node is stopping
+ *   <li>"until one of them has stopped it": once the cause has ended, at most twice {@code
+ *       deadtime} passes in which neither node is stopping
  * </ul>
  *
  * <p>The check does not apply where the table does not: to a group whose status script lies, to a

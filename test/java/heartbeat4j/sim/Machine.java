@@ -67,6 +67,8 @@ final class Machine {
     private final Map<GroupName, Group> marks = new TreeMap<>();
     final TreeSet<Long> openRequests = new TreeSet<>();
 
+    StepObserver stepObserver = (_, _, _, _) -> {};
+
     Machine(World world, int index, NodeName name, Faults faults, Random random) {
         this.world = world;
         this.index = index;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Derives what {@code ha status} would report on a simulated machine. */
 final class Verdicts {
-    private static final StatusDocument.DaemonState DAEMON =
+    static final StatusDocument.DaemonState DAEMON =
             new StatusDocument.DaemonState(
                     "",
                     1,

@@ -61,7 +61,7 @@ record RestartVerdict(Optional<String> obstacle, boolean lastOwner) {
                 .findFirst()
                 .map(
                         node ->
-                                ("%s is absent, and the running daemon is an earlier release that"
+                                ("%s is absent, and the running daemon (4.1.0 or older)"
                                                 + " cannot pass that on: the next one would wait"
                                                 + " for %s for initdead, and may then fence it;"
                                                 + " repeat the restart when that node is back")

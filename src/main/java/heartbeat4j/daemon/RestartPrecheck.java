@@ -55,10 +55,10 @@ final class RestartPrecheck {
         if (!current.policy().nodes().equals(next.policy().nodes())) {
             return Optional.of(
                     "the node list in ha.cf differs from that of the running"
-                            + " daemon; reload it first (heartbeat -r)");
+                            + " daemon; reload it first (ha reload)");
         }
         if (current.quorum().selfFence() != next.quorum().selfFence()) {
-            return Optional.of("self_fence has changed in ha.cf; reload it first (heartbeat -r)");
+            return Optional.of("self_fence has changed in ha.cf; reload it first (ha reload)");
         }
         if (current.quorum().selfFence()
                 && !current.daemon().watchdog().equals(next.daemon().watchdog())) {
@@ -71,6 +71,6 @@ final class RestartPrecheck {
                 .map(
                         group ->
                                 "group %s has changed in haresources;".formatted(group)
-                                        + " reload it first (heartbeat -r)");
+                                        + " reload it first (ha reload)");
     }
 }

@@ -14,7 +14,7 @@ public enum Guarantee {
     PLAIN_PAIR(
             "plain pair",
             "a resource may be active on two nodes while one node gets no heartbeats from the"
-                    + " other, plus one stop");
+                    + " other, and afterwards until one of them has stopped it");
 
     private final String row;
     private final String promise;

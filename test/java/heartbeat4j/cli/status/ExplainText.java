@@ -1,0 +1,14 @@
+package heartbeat4j.cli.status;
+
+import heartbeat4j.control.status.StatusDocument;
+
+import java.util.List;
+
+/** The output of {@code ha explain} without an argument, for tests without a daemon. */
+public final class ExplainText {
+    private ExplainText() {}
+
+    public static String of(StatusDocument document) {
+        return new ExplainView(document, List.of()).explainAll().orElseThrow();
+    }
+}
