@@ -34,6 +34,9 @@ class PagesTest {
             Set.of(
                     "highly-available-web-server.md",
                     "commands.md",
+                    "change-the-configuration.md",
+                    "add-remove-or-replace-a-node.md",
+                    "authkeys.md",
                     "write-a-resource-script.md",
                     "monitoring.md",
                     "operations-and-maintenance.md",

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Creates and changes a cluster through a real sshd, as the manual shows, while a client pings. */
@@ -17,7 +19,7 @@ class ClusterCommandsIT {
     private static final String VIP = "198.51.100.100";
     private static final String INIT = "ha init alice bob --yes --vip " + VIP;
 
-    /** Whether a connection is lost after every request in turn, which takes half an hour. */
+    /** Whether a connection is lost at every step in turn, rather than only at the first reload. */
     private static final boolean EVERY_STEP = Boolean.getBoolean("ssh.everyStep");
 
     private Lab lab;
@@ -25,6 +27,7 @@ class ClusterCommandsIT {
     private LabHost bob;
 
     @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void clusterIsCreatedAndChangedWithoutLosingItsAddress() throws IOException {
         LabSsh.need();
         LabCondition.need("script", "bsdutils");
@@ -80,9 +83,9 @@ class ClusterCommandsIT {
         if (EVERY_STEP) {
             loseConnection(
                     INIT,
-                    "heartbeat -k; ssh bob "
+                    "for node in bob alice; do ssh $node '"
                             + Program.JAVA.daemon()
-                            + " -k; rm /etc/ha.d/[ah]*; ssh bob 'rm /etc/ha.d/[ah]*'");
+                            + " -k; rm /etc/ha.d/[ah]*'; done");
         }
         succeed("echo y | script -qec '" + INIT.replace(" --yes", "") + "' /dev/null");
         // The other tests can starve a daemon for longer than the 3 s that ha init allows.
@@ -91,7 +94,9 @@ class ClusterCommandsIT {
                         + Program.HOME.toAbsolutePath()
                         + "/share/heartbeat/ha_propagate");
         assertTrue(bob.read("ha.d/ha.cf").contains("deadtime 15"));
-        succeed("ha move --wait " + VIP + " alice");
+        if (!alice.holds(VIP)) {
+            succeed("ha move --wait " + VIP + " alice");
+        }
     }
 
     /** The new ha.cf is valid on bob only together with the script that it names. */
@@ -109,11 +114,12 @@ class ClusterCommandsIT {
     /** Ends bob's session in the middle of the command, which must then succeed when repeated. */
     private void loseConnection(String command, String undo) {
         String launcher = bob.read("etc/ssh/lab/ha");
-        for (int requests = 1; ; requests++) {
+        for (int step = EVERY_STEP ? 1 : 2; ; step++) {
             String filter =
-                    EVERY_STEP
-                            ? "grep --line-buffered -m " + requests + " ."
-                            : "sed -u '/\"method\":\"reload\"/Q'";
+                    "perl -pe '$| = 1; exit if /\"method\":\"(install|reload|enable)/"
+                            + " && ++$n == "
+                            + step
+                            + "'";
             bob.write("etc/ssh/lab/ha", "rwxr-xr-x", launcher.replace("exec ", filter + " | "));
             Shell.Output output = alice.run("sh", "-ec", command);
             bob.write("etc/ssh/lab/ha", "rwxr-xr-x", launcher);
@@ -139,7 +145,9 @@ class ClusterCommandsIT {
                 ManualPage.read(Path.of("src/site/markdown", page + ".md"))
                         .section(section)
                         .steps(List.of())) {
-            String output = succeed(step.command());
+            // Whether a reload has to wait depends on timing.
+            String output =
+                    succeed(step.command()).replaceAll("\\w+: waiting for a group .*\n", "");
             assertTrue(
                     step.answer().isEmpty() || step.matchesOutput(output),
                     page + " does not show:\n" + output);

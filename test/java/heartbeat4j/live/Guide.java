@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -19,8 +18,6 @@ import java.util.regex.Pattern;
  * the output that the page shows.
  */
 final class Guide {
-    /** The hosts have no scp and separate file systems, so the test copies the file. */
-    private static final Pattern COPY = Pattern.compile("scp -p /etc/(ha.d/\\S+) ([a-z]+):\\S+");
 
     private static final String PATH =
             "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -89,19 +86,13 @@ final class Guide {
             String path = lab.directory() + ":" + System.getenv("PATH");
             return Shell.run(Map.of("PATH", path), List.of("sh", "-c", step.command()));
         }
-        Matcher copy = COPY.matcher(step.command());
-        if (copy.matches()) {
-            String file = copy.group(1);
-            String text = lab.host(step.machine()).read(file);
-            lab.host(copy.group(2)).write(file, "rw-------", text);
-            return Shell.run(List.of("true"));
-        }
+
         boolean client = step.machine().equals("client");
         LabHost host = client ? lab.client() : lab.host(step.machine());
         return host.run("env", "PATH=" + PATH, "sh", "-ec", "cd; " + step.command());
     }
 
-    /** The hosts have no ssh, so a substitute runs commands on them through hosts.sh. */
+    /** The build machine has no route to the hosts, so its ssh runs commands through hosts.sh. */
     private void installSsh() {
         Path ssh = lab.directory().resolve("ssh");
         try {

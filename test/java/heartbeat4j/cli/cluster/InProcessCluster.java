@@ -2,6 +2,8 @@ package heartbeat4j.cli.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonParser;
+
 import heartbeat4j.cli.agent.DaemonView;
 import heartbeat4j.cli.agent.FileStore;
 import heartbeat4j.cli.agent.LocalNodeFiles;
@@ -37,6 +39,9 @@ import java.util.stream.Stream;
 final class InProcessCluster {
     static final String VIP = "198.51.100.100";
 
+    private static final Set<String> CHANGES =
+            Set.of("install", "reload", "enableAndStart", "disableAndStop");
+
     final Map<String, Host> hosts = new TreeMap<>();
     final StringWriter output = new StringWriter();
 
@@ -51,6 +56,7 @@ final class InProcessCluster {
     Set<String> losing = Set.of();
 
     int callsUntilLoss;
+    private boolean querying;
 
     InProcessCluster(Path root) {
         for (String name : List.of("alice", "bob", "carol")) {
@@ -99,9 +105,17 @@ final class InProcessCluster {
         return new Session(
                 node,
                 call -> {
-                    int left = losing.contains(node) ? callsUntilLoss-- : 1;
+                    String method =
+                            JsonParser.parseString(call)
+                                    .getAsJsonObject()
+                                    .get("method")
+                                    .getAsString();
+                    boolean changes = CHANGES.contains(method);
+                    int left = losing.contains(node) ? countCall(changes) : 1;
                     String reply = left >= 0 ? services.answer(call) : "";
-                    assertDaemonsAcceptEachOther();
+                    if (changes) {
+                        assertDaemonsAcceptEachOther();
+                    }
                     if (left <= 0) {
                         throw new NodeException(
                                 NodeException.Kind.UNREACHABLE, node + ": connection lost");
@@ -109,6 +123,23 @@ final class InProcessCluster {
                     return reply;
                 },
                 services::close);
+    }
+
+    /** Consecutive queries count once, because a loss at any of them leaves the same state. */
+    private int countCall(boolean changes) {
+        boolean repeated = querying && !changes;
+        querying = !changes;
+        return repeated && callsUntilLoss >= 0 ? 1 : callsUntilLoss--;
+    }
+
+    /** Sets up a running cluster, faster than ha init does. */
+    void startWith(List<String> nodes) {
+        List<NodeNetwork> networks = nodes.stream().map(it -> host(it).network()).toList();
+        var files = files(nodes).of(networks.getFirst(), networks, InitialFiles.newKeys());
+        for (String node : nodes) {
+            new FileStore(host(node).paths.configuration()).replace(files);
+            host(node).enableAndStart();
+        }
     }
 
     /** Also if any of them rebooted now, and so loaded the keys on its disk. */

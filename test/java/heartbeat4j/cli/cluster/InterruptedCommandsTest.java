@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Loses a node, or the command itself, at each call of each command, and then runs it again. */
+/** Loses a node, or the command itself, at each step of each command, and then runs it again. */
 @Tag("slow")
 class InterruptedCommandsTest {
     @TempDir Path root;
@@ -71,18 +71,17 @@ class InterruptedCommandsTest {
             InProcessCluster cluster =
                     new InProcessCluster(root.resolve(String.join("", lost) + calls));
             if (operation != Operation.INIT) {
-                cluster.run("alice", InProcessCluster.init(operation.before.split(" ")));
-                cluster.host("alice").append("ha.cf", "# edited");
+                cluster.startWith(List.of(operation.before.split(" ")));
             }
-            if (operation != Operation.INIT && operation != Operation.APPLY) {
-                cluster.run("alice", Operation.APPLY::run);
+            if (operation == Operation.APPLY) {
+                cluster.host("alice").append("ha.cf", "# edited");
             }
             String oldKeys = cluster.host("alice").read("authkeys");
             cluster.losing = lost;
             cluster.callsUntilLoss = calls;
             try {
                 cluster.run("alice", operation::run);
-                assertTrue(calls > 5 && cluster.callsUntilLoss >= 0, "succeeded despite the loss");
+                assertTrue(calls > 2 && cluster.callsUntilLoss >= 0, "succeeded despite the loss");
                 return;
             } catch (NodeException e) {
                 assertTrue(
@@ -114,7 +113,7 @@ class InterruptedCommandsTest {
                 members.size(),
                 HaCfText.of(files.get("ha.cf")).select(HaCfText.Line::isUnicast).size(),
                 output);
-        assertEquals(operation != Operation.INIT, files.get("ha.cf").contains("# edited"));
+        assertEquals(operation == Operation.APPLY, files.get("ha.cf").contains("# edited"));
         assertEquals(1, KeyFile.parse(files.get("authkeys")).orElseThrow().keys().size());
         assertEquals(
                 operation != Operation.INIT && operation != Operation.ROTATE,
