@@ -196,8 +196,8 @@ class ClusterChangesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "on, start carol reload alice reload bob",
-        "off, reload alice reload bob start carol"
+        "on, start carol reload bob reload alice",
+        "off, reload bob reload alice start carol"
     })
     void newNodeStartsFirstOnlyIfItNeedsAMajority(String quorum, String order) {
         alice.append("ha.cf", "quorum " + quorum);
@@ -206,6 +206,13 @@ class ClusterChangesTest {
         cluster.run("alice", ADD_CAROL);
 
         assertEquals(order, String.join(" ", cluster.events));
+    }
+
+    @Test
+    void nodeWithoutAFenceDeviceDoesNotJoinAFencedCluster() {
+        alice.append("ha.cf", "fence_agent alice /bin/true ip=a\nfence_agent bob /bin/true ip=b");
+
+        assertRefused("carol", ADD_CAROL);
     }
 
     @Test

@@ -64,7 +64,12 @@ final class NamedFiles {
                 names.add(name);
                 addScript(Path.of(file.text()));
             }
-            case REGULAR -> names.add(name);
+            case REGULAR -> {
+                names.add(name);
+                if (file.text().contains("address-functions.sh")) {
+                    add(directory.resolve("resource.d/address-functions.sh"));
+                }
+            }
         }
     }
 

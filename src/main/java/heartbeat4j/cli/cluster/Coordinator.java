@@ -46,6 +46,10 @@ final class Coordinator implements AutoCloseable {
         return connect(connector.localNode());
     }
 
+    boolean isLocal(ClusterNode node) {
+        return node.name.equals(connector.localNode());
+    }
+
     ClusterNode connect(String name) {
         return nodes.computeIfAbsent(
                 name,
@@ -59,7 +63,7 @@ final class Coordinator implements AutoCloseable {
     /** The members in this node's ha.cf. */
     List<String> members() {
         ClusterNode local = local();
-        local.present.putAll(local.files.read(List.of(ConfigFiles.HA_CF)));
+        local.present.putAll(local.files.read(ClusterNode.THREE_FILES));
         List<String> members = HaCfText.of(local.presentText(ConfigFiles.HA_CF)).members();
         if (!members.contains(local.name)) {
             throw local.failure(
@@ -88,7 +92,8 @@ final class Coordinator implements AutoCloseable {
         }
         Map<String, NodeFile> files = node.files.read(ClusterNode.THREE_FILES);
         if (!files.entrySet().containsAll(node.present.entrySet())) {
-            throw node.failure("ha.cf has just changed; run the command again");
+            throw node.failure(
+                    "its files have just been changed by someone else; check them, and run the command again");
         }
         node.present.putAll(files);
         node.daemon = node.control.status();

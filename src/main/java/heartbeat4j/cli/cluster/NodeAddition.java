@@ -26,18 +26,10 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
         new Rollout(coordinator, members).printDifferences();
         NodeFiles.Validation verdict = rollout.validate(risks);
         Guarantee guarantee = verdict.guarantee().orElseThrow();
-        if (!guarantee.protectsStorage()
-                && members.stream()
-                        .anyMatch(
-                                it ->
-                                        it.files
-                                                .validate(Map.of())
-                                                .guarantee()
-                                                .filter(Guarantee::protectsStorage)
-                                                .isPresent())) {
+        if (lacksFenceDevice(members, guarantee)) {
             risks.add(
                     name
-                            + ": it has no fence device, so the cluster would no longer protect storage; add the node and its device to ha.cf here, and run the command again");
+                            + ": it has no fence device, which the cluster needs to protect storage; add the node and its device to ha.cf here, and run the command again");
         }
         coordinator.refuseUnlessForced(risks, force);
         coordinator.confirm();
@@ -56,6 +48,21 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
         }
         new Convergence(coordinator, nodes).exceptGroupsThatDidNotRun().awaitAgreement();
         coordinator.print("\n" + guarantee.labelledDescription());
+    }
+
+    private boolean lacksFenceDevice(List<ClusterNode> members, Guarantee guarantee) {
+        if (!guarantee.protectsStorage()) {
+            return members.stream()
+                    .flatMap(it -> it.files.validate(Map.of()).guarantee().stream())
+                    .anyMatch(Guarantee::protectsStorage);
+        }
+        return !witness
+                && members.stream()
+                        .map(
+                                it ->
+                                        HaCfText.of(it.wanted.get(ConfigFiles.HA_CF).text())
+                                                .namesOf("fence_agent"))
+                        .anyMatch(words -> !words.isEmpty() && !words.contains(name));
     }
 
     private void requireReady(List<ClusterNode> members, ClusterNode newcomer, List<String> names) {

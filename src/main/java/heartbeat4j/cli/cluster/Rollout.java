@@ -132,15 +132,13 @@ final class Rollout {
     }
 
     /**
-     * A node whose files were edited by hand reloads last, because it has no previous files to
-     * return to. A lost node will load the new files when it boots, so the others continue.
+     * This node reloads last: its previous files contain the operator's edit, so no rollback could
+     * undo its reload. A lost node will load the new files when it boots, so the others continue.
      */
     private List<String> reloadAll() {
         List<String> lost = new ArrayList<>();
         for (ClusterNode node :
-                nodes.stream()
-                        .sorted(Comparator.comparing(it -> !installed.contains(it)))
-                        .toList()) {
+                nodes.stream().sorted(Comparator.comparing(coordinator::isLocal)).toList()) {
             if (node.daemon.isPresent()) {
                 reloaded.add(node);
                 try {
@@ -185,7 +183,7 @@ final class Rollout {
                 Map<String, NodeFile> previous = new TreeMap<>(node.present);
                 previous.keySet().retainAll(node.changedFiles());
                 node.files.install(node.wanted, previous);
-                if (reloaded.contains(node)) {
+                if (reloaded.contains(node) && !coordinator.isLocal(node)) {
                     reload(node);
                 }
             } catch (NodeException e) {
