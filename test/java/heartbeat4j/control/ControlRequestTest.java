@@ -112,4 +112,33 @@ class ControlRequestTest {
         assertThrows(IllegalStateException.class, () -> ControlAnswer.Ok.of("a", "", "b"));
         assertThrows(IllegalStateException.class, () -> new ControlAnswer.Refused("a\n\nok"));
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "parameter a?b",
+                "clear a?b",
+                "fence a?b yes",
+                "fence-confirm a?b",
+                "move a?b bob 0",
+                "move web a?b 0",
+                "move web bob 0 a?b",
+                "weigh a?b 1 0",
+                "history a?b 1 1",
+                "set standby on 0 a?b"
+            })
+    void controlCharacterInAnArgumentIsInvalid(String line) {
+        for (int control : new int[] {0, 1, 27, 31, 127}) {
+            assertInstanceOf(
+                    ControlRequest.Parsed.Invalid.class,
+                    ControlRequest.parse(line.replace('?', (char) control)));
+        }
+    }
+
+    @Test
+    void whiteSpaceInAReasonBecomesSpaces() {
+        assertEquals(
+                new ControlRequest.Parsed.Valid(new ControlRequest.Move("web", "bob", 0, "a b c")),
+                ControlRequest.parse("move web bob 0 a\tb\rc"));
+    }
 }

@@ -196,6 +196,10 @@ public sealed interface ControlRequest {
     /** Reads a line without its newline. */
     static Parsed parse(String line) {
         List<String> tokens = List.of(line.strip().split("\\s+"));
+        // Any local user gets this far, so no line may fail the checks of the records.
+        if (!tokens.stream().skip(1).allMatch(ControlRequest::isSingleArgument)) {
+            return new Parsed.Invalid("an argument contains a control character");
+        }
         String command = tokens.getFirst();
         boolean noArguments = tokens.size() == 1;
         return switch (command) {
@@ -285,7 +289,7 @@ public sealed interface ControlRequest {
 
     private static Parsed parseHistory(List<String> tokens) {
         try {
-            if (tokens.size() == 4 && isSingleArgument(tokens.get(1))) {
+            if (tokens.size() == 4) {
                 return new Parsed.Valid(
                         new History(
                                 tokens.get(1),
@@ -327,7 +331,6 @@ public sealed interface ControlRequest {
     private static Parsed parseSettingChange(List<String> tokens) {
         boolean valid =
                 (tokens.size() == 5 || tokens.size() == 6)
-                        && tokens.stream().allMatch(ControlRequest::isSingleArgument)
                         && AdminSetting.Kind.parse(tokens.get(1)).isPresent()
                         && tokens.get(2).matches("on|off")
                         && tokens.get(3).matches("[0-9]{1,9}")
@@ -346,7 +349,7 @@ public sealed interface ControlRequest {
     }
 
     private static Parsed parseMove(String line) {
-        List<String> tokens = List.of(line.strip().split("\\s+", 5));
+        List<String> tokens = List.of(line.strip().replaceAll("\\s", " ").split(" +", 5));
         boolean valid =
                 tokens.size() >= 4
                         && NodeName.isValid(tokens.get(2))
