@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 class LeaseRenewerTest {
     /** A generous timeout; a reply normally takes microseconds. */
@@ -93,5 +94,42 @@ class LeaseRenewerTest {
         assertEquals(
                 List.of("cannot renew the leases of virtual IPs: no room for a socket"),
                 done.get(SECONDS_MAX, TimeUnit.SECONDS).errors());
+    }
+
+    @Test
+    void queuedDropsSurviveLaterRequests() throws Exception {
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        // Without a socket, each executed request reports its addresses as refused.
+        LeaseRenewer stalled =
+                new LeaseRenewer(
+                        results::add,
+                        () -> {
+                            throw new IOException("no socket");
+                        },
+                        resumed::join);
+        List<AddressResource> dropped =
+                IntStream.rangeClosed(1, 6)
+                        .mapToObj(
+                                i ->
+                                        AddressResource.of(Resource.parse("192.0.2." + i))
+                                                .orElseThrow())
+                        .toList();
+        CompletableFuture<LeaseRenewer.Result> done = new CompletableFuture<>();
+
+        try {
+            stalled.submit(
+                    new LeaseRenewer.Request.Refresh(
+                            BootClock.now(), Lifetime.ofSeconds(5), List.of(ADDRESS), Set.of()));
+            dropped.forEach(it -> stalled.submit(new LeaseRenewer.Request.Drop(List.of(it))));
+            stalled.submit(
+                    new LeaseRenewer.Request.Extend(BootClock.now(), List.of(ADDRESS), done));
+            resumed.complete(null);
+            done.get(SECONDS_MAX, TimeUnit.SECONDS);
+        } finally {
+            stalled.close();
+        }
+
+        assertEquals(
+                dropped, results.stream().flatMap(it -> it.refused().keySet().stream()).toList());
     }
 }

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -32,7 +32,10 @@ import java.util.function.Supplier;
  * daemon renews nothing, and a slow kernel delays no heartbeat.
  */
 public final class LeaseRenewer {
-    /** Further requests are dropped; the next heartbeat submits a new one. */
+    /**
+     * Further renewals are dropped; the next heartbeat submits a new one. A removal is never
+     * repeated, so it is always queued; there is at most one for each time an address was added.
+     */
     private static final int REQUESTS_MAX = 4;
 
     /** A request to the renewer's thread. */
@@ -78,7 +81,7 @@ public final class LeaseRenewer {
             Map<AddressResource, String> refused,
             List<String> errors) {}
 
-    private final BlockingQueue<Request> requests = new ArrayBlockingQueue<>(REQUESTS_MAX);
+    private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
     private final Map<AddressResource, List<InterfaceAddress>> locatedEntries =
             new LinkedHashMap<>();
     private final Set<Integer> promoted = new HashSet<>();
@@ -118,9 +121,11 @@ public final class LeaseRenewer {
         }
         if (!(request instanceof Request.Refresh)) {
             // Queued renewals are older and would override this request.
-            requests.clear();
+            requests.removeIf(queued -> !(queued instanceof Request.Drop));
+            requests.add(request);
+        } else if (requests.size() < REQUESTS_MAX) {
+            requests.add(request);
         }
-        requests.offer(request);
     }
 
     void close() {
