@@ -159,6 +159,24 @@ class IdentityFilesTest {
     }
 
     @Test
+    void pidFileThatIsRemovedDuringTheClaimIsReleased() throws Exception {
+        Path file = tempDir.resolve("heartbeat.pid");
+        Path removed = tempDir.resolve("removed");
+
+        PidFile.Claim claim =
+                PidFile.claim(
+                        file,
+                        MAIN_CLASS,
+                        it -> Files.exists(removed) || !it.toFile().renameTo(removed.toFile()));
+
+        assertInstanceOf(PidFile.Claim.Claimed.class, claim).file().close();
+        // A channel that was left open would still hold its lock.
+        assertInstanceOf(PidFile.Claim.Claimed.class, PidFile.claim(removed, MAIN_CLASS))
+                .file()
+                .close();
+    }
+
+    @Test
     void pidFileCannotBeClaimedTwiceByOneProcess() throws Exception {
         Path file = tempDir.resolve("heartbeat.pid");
 

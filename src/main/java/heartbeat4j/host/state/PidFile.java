@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * Ensures that only one daemon runs on this host, Heartbeat 3 included, and publishes its process
@@ -55,15 +56,21 @@ public final class PidFile implements AutoCloseable {
      * @param mainClass the daemon's main class, which identifies another heartbeat4j process
      */
     public static Claim claim(Path file, String mainClass) {
+        return claim(file, mainClass, Files::exists);
+    }
+
+    static Claim claim(Path file, String mainClass, Predicate<Path> stillExists) {
         try {
             Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()));
             for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
                 Claim claim = tryClaim(file, mainClass);
                 // The previous owner may have removed the file between open and lock, which makes
                 // the lock useless.
-                if (!(claim instanceof Claim.Claimed) || Files.exists(file)) {
+                if (!(claim instanceof Claim.Claimed(PidFile stale)) || stillExists.test(file)) {
                     return claim;
                 }
+                // Not close(), which would remove a file that another daemon has just created.
+                stale.channel.close();
             }
             return new Claim.Failed(file + " keeps being removed by another process");
         } catch (IOException e) {
