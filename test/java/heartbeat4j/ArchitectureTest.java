@@ -108,6 +108,8 @@ class ArchitectureTest {
             cli.decode          core.message auth wire
             cli.demo
             cli.remote          config.model control daemon.config
+            cli.report          core.* config.* control host director.config daemon.config \
+                                cli.common cli.remote
             cli                 control.* daemon.* runtime cli.*
             """;
 
@@ -119,7 +121,8 @@ class ArchitectureTest {
             """
             *           java.lang java.security java.time java.util com.google.errorprone
             auth        java.nio.charset org.bouncycastle
-            cli         java.io java.net java.nio com.google.gson picocli
+            cli         java.io java.net java.nio com.google.gson picocli \
+                        org.apache.commons.compress
             config      java.net java.nio.charset
             control     java.io java.net java.nio jdk.net com.google.gson
             daemon      java.io java.net java.nio javax.xml.stream jdk.net com.google.gson

@@ -18,6 +18,9 @@ import heartbeat4j.cli.plan.PlanCommand;
 import heartbeat4j.cli.remote.HaCommands;
 import heartbeat4j.cli.remote.ServeCommand;
 import heartbeat4j.cli.remote.Services;
+import heartbeat4j.cli.report.LocalReports;
+import heartbeat4j.cli.report.NodeReports;
+import heartbeat4j.cli.report.ReportCommand;
 import heartbeat4j.cli.status.ExplainCommand;
 import heartbeat4j.cli.status.StatusCommand;
 import heartbeat4j.control.Version;
@@ -49,6 +52,7 @@ public final class Ha implements Runnable, Services.Provider {
                     StatusCommand.class,
                     ExplainCommand.class,
                     HistoryCommand.class,
+                    ReportCommand.class,
                     PlanCommand.class,
                     CheckCommand.class,
                     DecodeCommand.class,
@@ -100,6 +104,7 @@ public final class Ha implements Runnable, Services.Provider {
     @Override
     public Services newServices() {
         Services services = new Services();
+        services.with(NodeReports.class, new LocalReports(Ha::executeCaptured));
         services.with(HaCommands.class, Ha::executeCaptured);
         return services;
     }

@@ -85,10 +85,15 @@ public sealed interface FenceMethod {
             options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
         }
 
+        /** Whether an option with this lower-case name holds a secret. */
+        public static boolean isSecretOption(String name) {
+            return SECRET.matcher(name).matches();
+        }
+
         /** The values that must not be logged. */
         public List<String> secrets() {
             return options.entrySet().stream()
-                    .filter(it -> SECRET.matcher(it.getKey()).matches() && !it.getValue().isEmpty())
+                    .filter(it -> isSecretOption(it.getKey()) && !it.getValue().isEmpty())
                     .map(Map.Entry::getValue)
                     .toList();
         }

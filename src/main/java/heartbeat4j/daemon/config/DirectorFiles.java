@@ -98,7 +98,7 @@ public final class DirectorFiles {
         return verdicts;
     }
 
-    static boolean isLoadBalancer(Resource resource) {
+    public static boolean isLoadBalancer(Resource resource) {
         return resource.script().equals("director") || resource.script().equals("ldirectord");
     }
 

@@ -162,7 +162,7 @@ public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
     }
 
     /** Whether the value must be kept out of messages. */
-    boolean isSecret() {
+    public boolean isSecret() {
         return name.equals("passwd") || name.equals("secret");
     }
 

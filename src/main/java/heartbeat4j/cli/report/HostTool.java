@@ -1,0 +1,41 @@
+package heartbeat4j.cli.report;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A running program of this host, such as journalctl, whose output is being read. */
+final class HostTool implements AutoCloseable {
+    /** The program is killed after this time, which ends its output. */
+    private static final int SECONDS_MAX = 45;
+
+    private final String name;
+    private final Process process;
+
+    HostTool(List<String> command) throws IOException {
+        name = command.getFirst();
+        process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        CompletableFuture.delayedExecutor(SECONDS_MAX, TimeUnit.SECONDS)
+                .execute(process.toHandle()::destroyForcibly);
+    }
+
+    InputStream output() {
+        return process.getInputStream();
+    }
+
+    /** Call this at the end of the output. */
+    void requireSuccess() throws IOException {
+        int code = process.onExit().join().exitValue();
+        if (code != 0) {
+            throw new IOException("%s failed or timed out (exit code %d)".formatted(name, code));
+        }
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly();
+    }
+}
