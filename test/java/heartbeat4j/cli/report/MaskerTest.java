@@ -126,14 +126,19 @@ class MaskerTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "HA_CF node alice bob\nucast eth0 192.0.2.6\ndeadtme 10\napiauth dopd uid=hacluster\n",
+                "HA_CF node alice bob\nucast eth0 192.0.2.6\ndeadtme 10\napiauth dopd"
+                        + " uid=hacluster\n",
                 "HA_CF fence_agent bob fence_ipmilan ip=bmc.example.org lanplus=1 username=ADMIN",
                 "HA_CF track_script web fall=3 user=nobody \"curl -fs http://localhost/health\"",
-                "HA_CF track_script web systemctl is-active --quiet nginx\r\nmetrics [::1]:9694\r\n",
+                "HA_CF track_script web systemctl is-active --quiet nginx\r\nmetrics"
+                        + " [::1]:9694\r\n",
                 "HARESOURCES alice IPv6addr::2001:db8::10/64/eth0 drbddisk::data OCF::pgsql::main",
-                "HARESOURCES alice 192.0.2.1/24/eth0 Filesystem::/dev/drbd0::/pg::ext4 Own::/srv/a::30",
-                "LOAD_BALANCER virtual6 = [2001:db8::1]:80\n\tpassive = yes\n\trequest = \"index.html\"",
-                "ASSIGNMENTS OCF_RESKEY_device=/dev/sda1\nfstype=ext4\ntoken_file=/etc/ha.d/floatip.token",
+                "HARESOURCES alice 192.0.2.1/24/eth0 Filesystem::/dev/drbd0::/pg::ext4"
+                        + " Own::/srv/a::30",
+                "LOAD_BALANCER virtual6 = [2001:db8::1]:80\n\tpassive = yes\n\trequest"
+                        + " = \"index.html\"",
+                "ASSIGNMENTS"
+                        + " OCF_RESKEY_device=/dev/sda1\nfstype=ext4\ntoken_file=/etc/ha.d/floatip.token",
                 "AUTHKEYS auth 1\n1 crc\n"
             })
     void ordinaryConfigurationStaysReadable(String row) {

@@ -123,7 +123,7 @@ class ReportCommandTest {
         write("shop", "token_file=ROOT/api\n");
         write("api", "Zq7k\n");
         write("etc/default/heartbeat", "https_proxy=http://a:Zq7l@proxy\n");
-        String all = "abcdefghijkl".replaceAll(".", "Zq7$0 ");
+        String all = "abcdefghijkl".replaceAll("[a-z]", "Zq7$0 ");
         write("own/log", all);
         commands = _ -> new HaCommands.Output(0, all);
 

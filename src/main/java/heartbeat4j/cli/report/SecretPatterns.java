@@ -34,7 +34,8 @@ enum SecretPatterns {
     private static final Pattern ASSIGNED_NAME = Pattern.compile("(?<![\\w-])([\\w-]++) *+= *+");
     private static final Pattern HEADER =
             Pattern.compile(
-                    "(?i)(?:(?:authorization|cookie): *+(?:basic |bearer )?|\\bbearer |(?-i:\\bAUTH ))"
+                    "(?i)(?:(?:authorization|cookie): *+(?:basic |bearer )?|\\bbearer "
+                            + "|(?-i:\\bAUTH ))"
                             + "([^\"'\\\\]++)");
     private static final Pattern CIFS_LOGIN =
             Pattern.compile("user(?:name)?=[\\w./@-]++%([^\\s,\"]++)");
@@ -47,7 +48,8 @@ enum SecretPatterns {
     /** Resources whose arguments have a known meaning, besides those of {@link AgentAdapter}. */
     private static final Pattern KNOWN_SCRIPT =
             Pattern.compile(
-                    "IP(?:addr2?|v6addr|route)|SendArp|Delay|MailTo|OCF|floatip|l?directord?|drbddisk");
+                    "IP(?:addr2?|v6addr|route)|SendArp|Delay|MailTo|OCF|floatip"
+                            + "|l?directord?|drbddisk");
 
     private final Pattern value;
     private final Pattern labelledValue;
