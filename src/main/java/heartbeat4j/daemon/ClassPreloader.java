@@ -37,6 +37,7 @@ final class ClassPreloader {
             List.of(
                     "heartbeat4j/cli/demo/",
                     "heartbeat4j/cli/plan/",
+                    "heartbeat4j/cli/report/",
                     "heartbeat4j/core/plan/",
                     "heartbeat4j/migrate/");
 
