@@ -138,7 +138,8 @@ class MaskerTest {
                 "LOAD_BALANCER virtual6 = [2001:db8::1]:80\n\tpassive = yes\n\trequest"
                         + " = \"index.html\"",
                 "ASSIGNMENTS"
-                        + " OCF_RESKEY_device=/dev/sda1\nfstype=ext4\ntoken_file=/etc/ha.d/floatip.token",
+                        + " OCF_RESKEY_device=/dev/sda1\nfstype=ext4\n"
+                        + "token_file=/etc/ha.d/floatip.token",
                 "AUTHKEYS auth 1\n1 crc\n"
             })
     void ordinaryConfigurationStaysReadable(String row) {
