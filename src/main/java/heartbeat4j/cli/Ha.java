@@ -26,6 +26,9 @@ import heartbeat4j.cli.plan.PlanCommand;
 import heartbeat4j.cli.remote.HaCommands;
 import heartbeat4j.cli.remote.ServeCommand;
 import heartbeat4j.cli.remote.Services;
+import heartbeat4j.cli.report.LocalReports;
+import heartbeat4j.cli.report.NodeReports;
+import heartbeat4j.cli.report.ReportCommand;
 import heartbeat4j.cli.status.ExplainCommand;
 import heartbeat4j.cli.status.StatusCommand;
 import heartbeat4j.control.RuntimePaths;
@@ -58,6 +61,7 @@ public final class Ha implements Runnable, Services.Provider {
                     StatusCommand.class,
                     ExplainCommand.class,
                     HistoryCommand.class,
+                    ReportCommand.class,
                     PlanCommand.class,
                     CheckCommand.class,
                     InitCommand.class,
@@ -113,6 +117,7 @@ public final class Ha implements Runnable, Services.Provider {
     @Override
     public Services newServices() {
         Services services = new Services();
+        services.with(NodeReports.class, new LocalReports(Ha::executeCaptured));
         RuntimePaths paths = RuntimePaths.of(System.getenv());
         services.with(NodeFiles.class, new LocalNodeFiles(paths));
         services.with(NodeControl.class, new LocalNodeControl(paths));
