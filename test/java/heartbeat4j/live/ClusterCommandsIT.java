@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Creates and changes a cluster through a real sshd, as the manual shows, while a client pings. */
@@ -44,16 +46,16 @@ class ClusterCommandsIT {
             follow("change-the-configuration", "Apply a change");
             assertTrue(alice.holds("198.51.100.101"));
             follow("authkeys", "Rotate the key");
-            applyScriptsThroughSudo();
-            loseConnection("ha key rotate --yes", "");
             follow("add-remove-or-replace-a-node", "Add a node or a witness");
             follow("add-remove-or-replace-a-node", "Remove a node or a witness");
             assertFalse(lab.host("carol").daemonRuns());
+            applyScriptsThroughSudo();
             String add = "ha node add carol --yes";
             String remove = "ha node remove carol --yes";
             loseConnection(add, remove);
             if (EVERY_STEP) {
                 loseConnection(remove, add);
+                loseConnection("ha key rotate --yes", "");
                 succeed(add);
                 loseConnection("echo '# edit' >>/etc/ha.d/ha.cf; ha apply --yes", "");
             }
@@ -145,18 +147,27 @@ class ClusterCommandsIT {
                 ManualPage.read(Path.of("src/site/markdown", page + ".md"))
                         .section(section)
                         .steps(List.of())) {
-            // Whether a reload has to wait depends on timing.
+            // Whether a reload has to wait depends on timing, and these hosts have no init system.
             String output =
-                    succeed(step.command()).replaceAll("\\w+: waiting for a group .*\n", "");
-            assertTrue(
-                    step.answer().isEmpty() || step.matchesOutput(output),
-                    page + " does not show:\n" + output);
+                    succeed(step.command())
+                            .replaceAll(
+                                    "\\w+: waiting for a group .*\n|; it could not be enabled.*",
+                                    "");
+            lab.await(
+                    page + " shows:\n" + output,
+                    () -> step.answer().isEmpty() || step.matchesOutput(withCurrentStatus(output)));
         }
+    }
+
+    /** On a busy machine, the status that a command has printed may show a passing warning. */
+    private String withCurrentStatus(String output) {
+        return Pattern.compile("(?s)(?<=the groups run\n\n).+?(?=\nguarantee|\\z)")
+                .matcher(output)
+                .replaceFirst(_ -> Matcher.quoteReplacement(alice.command("ha", "status").text()));
     }
 
     private String succeed(String command) {
         Shell.Output output = alice.run("sh", "-ec", command);
-        System.err.println("alice# " + command + "\n" + output.text()); // DEBUG
         assertEquals(0, output.exit(), () -> command + "\n" + output.text() + lab.diagnostics());
         return output.text();
     }

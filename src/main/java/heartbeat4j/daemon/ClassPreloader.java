@@ -35,6 +35,8 @@ final class ClassPreloader {
     /** Packages of commands that always run in their own JVM, never inside the daemon. */
     static final List<String> UNWANTED =
             List.of(
+                    "heartbeat4j/cli/agent/",
+                    "heartbeat4j/cli/cluster/",
                     "heartbeat4j/cli/demo/",
                     "heartbeat4j/cli/plan/",
                     "heartbeat4j/cli/report/",

@@ -26,11 +26,6 @@ import java.util.stream.Stream;
 
 /** What the cluster-wide commands copy, refuse and roll back. */
 class ClusterChangesTest {
-    private static final Consumer<Coordinator> APPLY =
-            it -> new ConfigDistribution(it, false, false, false).run();
-    private static final Consumer<Coordinator> ADD_CAROL =
-            it -> new NodeAddition(it, "carol", false, false).run();
-
     @TempDir Path root;
     private InProcessCluster cluster;
     private InProcessCluster.Host alice;
@@ -71,7 +66,7 @@ class ClusterChangesTest {
         Files.createSymbolicLink(bob.path("ha.cf"), target);
         alice.append("ha.cf", "debug 1");
 
-        cluster.run("alice", APPLY);
+        cluster.run("alice", this::apply);
 
         assertEquals(alice.read("ha.cf"), Files.readString(target));
         try (Stream<Path> backups = Files.list(bob.paths.state().resolve("config/backup"))) {
@@ -99,7 +94,7 @@ class ClusterChangesTest {
         alice.append("haresources", "bob web");
         alice.refusals.add("no");
 
-        assertRefused("alice: the reload was refused: no", APPLY);
+        assertRefused("alice: the reload was refused: no", this::apply);
         assertFalse(bob.file("resource.d/web").exists());
     }
 
@@ -114,20 +109,20 @@ class ClusterChangesTest {
             })
     void applyRefusesAMistake(String file, String line, String message) {
         alice.append(file, line);
-        assertRefused(message, APPLY);
+        assertRefused(message, this::apply);
     }
 
     @Test
     void keyThatWouldSplitTheClusterIsRefused() {
         alice.write("authkeys", "rw-------", InitialFiles.newKeys());
 
-        assertRefused("ha key rotate", APPLY);
+        assertRefused("ha key rotate", this::apply);
         assertRefused("split the cluster", it -> new KeyRotation(it).run());
     }
 
     @Test
     void secondOperatorIsRefusedWhileTheFirstIsAsked() {
-        cluster.confirmation = () -> assertRefused("another ha command", APPLY);
+        cluster.confirmation = () -> assertRefused("another ha command", this::apply);
 
         cluster.run("bob", it -> new KeyRotation(it).run());
 
@@ -139,7 +134,7 @@ class ClusterChangesTest {
         alice.append("ha.cf", "debug 1");
         cluster.confirmation = () -> bob.append("ha.cf", "debug 2");
 
-        assertThrows(NodeException.class, () -> cluster.run("alice", APPLY));
+        assertThrows(NodeException.class, () -> cluster.run("alice", this::apply));
 
         assertTrue(bob.read("ha.cf").endsWith("debug 2\n"));
         assertEquals(List.of(), cluster.events);
@@ -171,7 +166,7 @@ class ClusterChangesTest {
         carol.write("ha.cf", "rw-r--r--", "node carol\n");
 
         assertRefused("carol: its own ha.cf would be replaced", InProcessCluster.init("carol"));
-        assertRefused("carol: its own ha.cf would be replaced", ADD_CAROL);
+        assertRefused("carol: its own ha.cf would be replaced", this::addCarol);
         assertRefused(
                 "already runs",
                 it -> new ClusterCreation(it, InProcessCluster.files(List.of("bob")), true).run());
@@ -203,7 +198,7 @@ class ClusterChangesTest {
         alice.append("ha.cf", "quorum " + quorum);
         bob.refusals.add(NodeListReload.REPEAT);
 
-        cluster.run("alice", ADD_CAROL);
+        cluster.run("alice", this::addCarol);
 
         assertEquals(order, String.join(" ", cluster.events));
     }
@@ -212,13 +207,13 @@ class ClusterChangesTest {
     void nodeWithoutAFenceDeviceDoesNotJoinAFencedCluster() {
         alice.append("ha.cf", "fence_agent alice /bin/true ip=a\nfence_agent bob /bin/true ip=b");
 
-        assertRefused("carol", ADD_CAROL);
+        assertRefused("carol", this::addCarol);
     }
 
     @Test
     void refusedAdditionStopsTheNewNode() {
         bob.refusals.add("no");
-        assertRefused("bob: the reload was refused", ADD_CAROL);
+        assertRefused("bob: the reload was refused", this::addCarol);
     }
 
     @Test
@@ -227,7 +222,7 @@ class ClusterChangesTest {
 
         assertEquals(List.of("stop alice", "reload bob"), cluster.events);
         assertTrue(bob.read("haresources").contains("\nbob 198"));
-        assertRefused("run the command on a member", APPLY);
+        assertRefused("run the command on a member", this::apply);
         cluster.run("bob", it -> new NodeAddition(it, "alice", false, false).run());
         assertEquals(bob.loaded, alice.loaded);
     }
@@ -248,6 +243,14 @@ class ClusterChangesTest {
     void hostThatIsNoMemberIsNotStopped() {
         cluster.run("alice", it -> new NodeRemoval(it, "carol").run());
         assertEquals(List.of(), cluster.events);
+    }
+
+    private void apply(Coordinator coordinator) {
+        new ConfigDistribution(coordinator, false, false, false).run();
+    }
+
+    private void addCarol(Coordinator coordinator) {
+        new NodeAddition(coordinator, "carol", false, false).run();
     }
 
     /** The command must fail with this message, and leave all files and daemons as they were. */

@@ -93,6 +93,15 @@ class ConfigTextEditsTest {
     }
 
     @Test
+    void removedNodeLeavesTheChecksThatNameIt() {
+        String text = lines("node a b c;notify nodes=c /x;track_file /f nodes=c,b # both");
+
+        assertEquals(
+                lines("node a b;track_file /f nodes=b # both"),
+                MemberEdits.remove(text, A, C, List.of(A, B)));
+    }
+
+    @Test
     void initOmitsAnInterfaceWhoseNameDiffers() {
         var files =
                 new InitialFiles(

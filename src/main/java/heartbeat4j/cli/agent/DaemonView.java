@@ -74,8 +74,12 @@ public record DaemonView(
                 groups,
                 differences,
                 busy,
-                StatusProblems.of(status).list().stream()
-                        .map(it -> it.text() + "; next: " + it.nextStep())
+                Stream.concat(
+                                StatusProblems.of(status).list().stream()
+                                        .map(it -> it.text() + "; next: " + it.nextStep()),
+                                status.settled()
+                                        ? Stream.empty()
+                                        : Stream.of("in transition: " + status.phase()))
                         .toList());
     }
 }

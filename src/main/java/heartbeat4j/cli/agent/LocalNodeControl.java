@@ -48,7 +48,8 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
             case ControlResult.NotRunning _ -> {
                 if (Files.exists(paths.pidFile()) && HostProgram.succeeds(launcher(), "-s")) {
                     throw new NodeException(
-                            "heartbeat runs, but accepts no commands: it is starting or stopping, or it is Heartbeat 3");
+                            "heartbeat runs, but accepts no commands: it is starting or"
+                                    + " stopping, or it is Heartbeat 3");
                 }
                 yield Optional.empty();
             }

@@ -8,7 +8,9 @@ import picocli.CommandLine.Option;
         name = "apply",
         description = {
             "Copy this node's configuration to all nodes, and reload them.",
-            "Reaches the nodes with ssh, shows the differences and the plan, and validates the files on every node first. If a node refuses, all return to their previous files."
+            "Reaches the nodes with ssh, shows the differences and the plan, and validates"
+                    + " the files on every node first. If a node refuses, all return to their"
+                    + " previous files."
         })
 public final class ApplyCommand extends ClusterCommand {
     @Option(names = "--dry-run", description = "Show and validate, but change nothing.")

@@ -21,7 +21,9 @@ import java.util.TreeMap;
 /** Creates a cluster, or only its files, for {@code ha init}. */
 record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean force) {
     private static final String STORAGE =
-            "storage needs fencing, or two nodes can write to it at once; write the files with --output /etc/ha.d, add a fence device to ha.cf, run ha apply, and start heartbeat";
+            "storage needs fencing, or two nodes can write to it at once; write the files"
+                    + " with --output /etc/ha.d, add a fence device to ha.cf, run ha apply, and"
+                    + " start heartbeat";
 
     void run() {
         List<ClusterNode> nodes = coordinator.lockAll(files.members());
@@ -84,7 +86,8 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
     private void checkUnused(ClusterNode node, List<String> risks) {
         if (node.daemon.isPresent() && !node.changedFiles().isEmpty()) {
             throw node.failure(
-                    "heartbeat already runs there with other files; change them with ha apply, or stop heartbeat on all nodes first");
+                    "heartbeat already runs there with other files; change them with ha"
+                            + " apply, or stop heartbeat on all nodes first");
         }
         String vip = files.vip().address().getHostAddress();
         if (node.daemon.isEmpty() && node.network.addressOf(vip).isPresent()) {
@@ -130,7 +133,8 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
         coordinator.print("Wrote " + String.join(", ", all.keySet()) + " to " + directory);
         if (files.hasStorage()) {
             coordinator.print(
-                    "warning: storage needs fencing; add a fence device to ha.cf before you start heartbeat");
+                    "warning: storage needs fencing; add a fence device to ha.cf before you"
+                            + " start heartbeat");
         }
     }
 
@@ -145,7 +149,8 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
             coordinator.print(e.getMessage());
             coordinator.print(
                     name
-                            + ": assuming the address that its name resolves to, and this host's interface");
+                            + ": assuming the address that its name resolves to, and this"
+                            + " host's interface");
             String device =
                     files.vip().device().orElseGet(() -> files.serviceAddress(local).device());
             int prefix = files.vip().prefix().orElseGet(() -> files.serviceAddress(local).prefix());

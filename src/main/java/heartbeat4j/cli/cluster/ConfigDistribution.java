@@ -17,12 +17,12 @@ record ConfigDistribution(
     void run() {
         List<String> members = coordinator.members();
         List<ClusterNode> nodes = coordinator.lockAll(members);
-        SourceFiles.requireSameMembers(nodes, members, Set.of());
-        SourceFiles source =
+        ConfigSource.requireSameMembers(nodes, members, Set.of());
+        ConfigSource source =
                 propagate
-                        ? new SourceFiles(
+                        ? new ConfigSource(
                                 coordinator, List.of(ConfigFiles.HA_CF, ConfigFiles.AUTHKEYS))
-                        : SourceFiles.all(coordinator);
+                        : ConfigSource.all(coordinator);
         source.offerTo(nodes);
         Rollout rollout = new Rollout(coordinator, nodes);
         rollout.printDifferences();
@@ -40,7 +40,8 @@ record ConfigDistribution(
                         it ->
                                 coordinator.print(
                                         it.name
-                                                + ": heartbeat is not running, and will not be started"));
+                                                + ": heartbeat is not running, and will not"
+                                                + " be started"));
         if (dryRun) {
             coordinator.print("Dry run: nothing was changed");
             return;
@@ -64,7 +65,8 @@ record ConfigDistribution(
                     && !node.presentText(ConfigFiles.HARESOURCES).equals(resources)) {
                 risks.add(
                         node.name
-                                + ": haresources differs, and the reload would activate that; ha apply copies it too");
+                                + ": haresources differs, and the reload would activate that;"
+                                + " ha apply copies it too");
             }
         }
         // ha_propagate also serves new nodes, which get their haresources later.

@@ -25,7 +25,7 @@ final class Convergence {
     private static final int STABLE_POLLS = 4;
 
     /** A warning may outlast the change by a few heartbeats; after this time, it is printed. */
-    private static final int WARNING_POLLS_MAX = 10;
+    private static final int WARNING_POLLS_MAX = 20;
 
     private final Coordinator coordinator;
     private final List<ClusterNode> nodes;

@@ -68,7 +68,8 @@ final class Coordinator implements AutoCloseable {
         if (!members.contains(local.name)) {
             throw local.failure(
                     local.files.directory()
-                            + "/ha.cf is missing or does not list this host; run the command on a member, or create a cluster with ha init");
+                            + "/ha.cf is missing or does not list this host; run the command"
+                            + " on a member, or create a cluster with ha init");
         }
         return members;
     }
@@ -86,14 +87,16 @@ final class Coordinator implements AutoCloseable {
         for (int polls = 0; !node.files.tryLock(); polls++) {
             if (polls == LOCK_POLLS_MAX) {
                 throw node.failure(
-                        "another ha command is changing the configuration; run this one again when it has finished");
+                        "another ha command is changing the configuration; run this one again"
+                                + " when it has finished");
             }
             pause();
         }
         Map<String, NodeFile> files = node.files.read(ClusterNode.THREE_FILES);
         if (!files.entrySet().containsAll(node.present.entrySet())) {
             throw node.failure(
-                    "its files have just been changed by someone else; check them, and run the command again");
+                    "its files have just been changed by someone else; check them, and run"
+                            + " the command again");
         }
         node.present.putAll(files);
         node.daemon = node.control.status();

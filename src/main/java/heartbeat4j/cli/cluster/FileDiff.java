@@ -14,7 +14,8 @@ final class FileDiff {
     /** Group 1 is the text before a secret, here and in the next two patterns. */
     private static final Pattern SECRET =
             Pattern.compile(
-                    "(?i)((?:pass|pwd|secret|token|key|community)[\\w-]{0,30} *[=:] *|--(?:pass|token|secret)\\S* +|Bearer +)"
+                    "(?i)((?:pass|pwd|secret|token|key|community)[\\w-]{0,30} *[=:]"
+                            + " *|--(?:pass|token|secret)\\S* +|Bearer +)"
                             + "(?:\"[^\"]*\"|'[^']*'|\\S+)");
 
     private static final Pattern URL_PASSWORD = Pattern.compile("(://[^/:\\s]*:)\\S+(?=@)");

@@ -10,11 +10,16 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The lines of an ha.cf, for edits that keep its comments and layout. It validates nothing. */
 record HaCfText(List<Line> lines) {
+    private static final Pattern NODES_OPTION =
+            Pattern.compile("^(\\s*(?:track_|notify)[^#\"]*?\\snodes=)([^\\s#]+)");
+
     /** One line, without its newline. */
     record Line(String text) {
         List<String> words() {
@@ -48,6 +53,26 @@ record HaCfText(List<Line> lines) {
             List<String> changed = new ArrayList<>(words());
             changed.set(index, word);
             return withWords(changed);
+        }
+
+        /** The nodes to which a check or notification is limited; empty if it applies to all. */
+        List<String> limitedTo() {
+            return NODES_OPTION
+                    .matcher(text)
+                    .results()
+                    .flatMap(
+                            it ->
+                                    ConfigText.splitValues(ConfigText.lowerCase(it.group(2)))
+                                            .stream())
+                    .toList();
+        }
+
+        Line withLimit(List<String> nodes) {
+            return new Line(
+                    NODES_OPTION
+                            .matcher(text)
+                            .replaceFirst(
+                                    "$1" + Matcher.quoteReplacement(String.join(",", nodes))));
         }
 
         boolean isUnicast() {

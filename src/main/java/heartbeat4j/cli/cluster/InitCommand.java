@@ -19,7 +19,8 @@ import java.util.Set;
         name = "init",
         description = {
             "Create a cluster with one virtual IP, and start it.",
-            "Reaches the nodes with ssh, writes ha.cf, haresources and authkeys there, and waits until the group runs."
+            "Reaches the nodes with ssh, writes ha.cf, haresources and authkeys there, and"
+                    + " waits until the group runs."
         })
 public final class InitCommand extends ClusterCommand {
     @Parameters(
@@ -58,7 +59,8 @@ public final class InitCommand extends ClusterCommand {
     @Option(
             names = "--force",
             description =
-                    "Continue despite existing files, a missing resource script, or storage without fencing.")
+                    "Continue despite existing files, a missing resource script, or storage"
+                            + " without fencing.")
     private boolean force;
 
     @Override
@@ -73,7 +75,8 @@ public final class InitCommand extends ClusterCommand {
                                                 usageError(
                                                         "--vip "
                                                                 + ConfigText.quoted(vip)
-                                                                + " is not of the form ADDRESS[/PREFIX[/INTERFACE]]")),
+                                                                + " is not of the form"
+                                                                + " ADDRESS[/PREFIX[/INTERFACE]]")),
                         resources);
         if (Set.copyOf(files.members()).size() < files.members().size()) {
             throw usageError("a node is named twice");
@@ -86,7 +89,8 @@ public final class InitCommand extends ClusterCommand {
                 throw usageError(
                         "--resource "
                                 + ConfigText.quoted(resource)
-                                + " is not of the form SCRIPT[::ARGUMENT]...; repeat the option for each resource");
+                                + " is not of the form SCRIPT[::ARGUMENT]...; repeat the"
+                                + " option for each resource");
             }
         }
         ClusterCreation creation = new ClusterCreation(coordinator, files, force);

@@ -143,7 +143,9 @@ record InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<St
                                 () ->
                                         new NodeException(
                                                 node.name()
-                                                        + ": it has no address of the same IP version as the other nodes"));
+                                                        + ": it has no address of the same IP"
+                                                        + " version as the other"
+                                                        + " nodes"));
     }
 
     /** The node's own address on the interface that will carry the virtual IP. */
@@ -154,25 +156,17 @@ record InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<St
                                 && vip.device().map(it.device()::equals).orElse(true);
         return node.find(usable.and(it -> it.isInSubnetWith(vip.address())))
                 .or(() -> vip.device().flatMap(_ -> node.find(usable)))
-                .orElseThrow(
-                        () ->
-                                new NodeException(
-                                        "%s: no interface fits the virtual IP %s; choose an unused address in one of its subnets (%s), or give --vip ADDRESS/PREFIX/INTERFACE"
-                                                .formatted(
-                                                        node.name(),
-                                                        vip.address().getHostAddress(),
-                                                        node.addresses().stream()
-                                                                .map(
-                                                                        it ->
-                                                                                it.ip()
-                                                                                        + "/"
-                                                                                        + it
-                                                                                                .prefix()
-                                                                                        + " on "
-                                                                                        + it
-                                                                                                .device())
-                                                                .collect(
-                                                                        Collectors.joining(
-                                                                                ", ")))));
+                .orElseThrow(() -> noInterface(node));
+    }
+
+    private NodeException noInterface(NodeNetwork node) {
+        String subnets =
+                node.addresses().stream()
+                        .map(it -> it.ip() + "/" + it.prefix() + " on " + it.device())
+                        .collect(Collectors.joining(", "));
+        return new NodeException(
+                ("%s: no interface fits the virtual IP %s; choose an unused address in one of"
+                                + " its subnets (%s), or give --vip ADDRESS/PREFIX/INTERFACE")
+                        .formatted(node.name(), vip.address().getHostAddress(), subnets));
     }
 }

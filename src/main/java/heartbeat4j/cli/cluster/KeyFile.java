@@ -68,7 +68,9 @@ final class KeyFile {
                         .orElse(true);
         if (!withFile || !withDaemon) {
             throw node.failure(
-                    "its keys and the new authkeys do not accept each other, which would split the cluster; restore the edited authkeys from another node, then run ha key rotate");
+                    "its keys and the new authkeys do not accept each other, which would"
+                            + " split the cluster; restore the edited authkeys from another"
+                            + " node, then run ha key rotate");
         }
     }
 }

@@ -93,11 +93,13 @@ record KeyRotation(Coordinator coordinator) {
         }
         if (!verdict.loaded()) {
             throw node.failure(
-                    "ha.cf or haresources has changes that are not loaded; run ha apply there first, or undo them");
+                    "ha.cf or haresources has changes that are not loaded; run ha apply there"
+                            + " first, or undo them");
         }
         if (node.daemon.filter(it -> it.keys().isEmpty()).isPresent()) {
             throw node.failure(
-                    "its daemon is older than 4.2.0 and does not report its keys; run ha restart there");
+                    "its daemon is older than 4.2.0 and does not report its keys; run ha"
+                            + " restart there");
         }
     }
 
@@ -142,7 +144,8 @@ record KeyRotation(Coordinator coordinator) {
                         .orElseThrow(
                                 () ->
                                         new NodeException(
-                                                "authkeys has no free key number; remove a key, and run ha apply"));
+                                                "authkeys has no free key number; remove a"
+                                                        + " key, and run ha apply"));
         return KeyFile.randomKey(
                 number,
                 switch (old.method()) {

@@ -4,6 +4,7 @@ import heartbeat4j.cli.agent.NodeNetwork;
 import heartbeat4j.cli.agent.NodeNetwork.Address;
 import heartbeat4j.cli.cluster.HaCfText.Line;
 import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.config.model.ConfigText;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -40,17 +41,11 @@ final class MemberEdits {
                 file = file.insertAfter(last, new Line(last.link() + " " + address.get().ip()));
             }
         }
+        List<String> devices = file.namesOf("bcast", "udp", "mcast", "mcast6");
         boolean inSharedSubnet =
-                file.namesOf("bcast", "udp", "mcast", "mcast6").stream()
-                        .anyMatch(
-                                device ->
-                                        node.find(
-                                                        it ->
-                                                                it.device().equals(device)
-                                                                        && newcomer.inSubnetOf(
-                                                                                        it.parsed())
-                                                                                .isPresent())
-                                                .isPresent());
+                node.addresses().stream()
+                        .filter(it -> devices.contains(ConfigText.lowerCase(it.device())))
+                        .anyMatch(it -> newcomer.inSubnetOf(it.parsed()).isPresent());
         return (inSharedSubnet || !file.select(reaches).isEmpty()
                         ? file
                         : addRoutedLink(file, node, newcomer))
@@ -69,12 +64,14 @@ final class MemberEdits {
             }
         }
         throw new NodeException(
-                "%s: no link in ha.cf reaches %s; add a ucast line for each member, and run the command again"
+                ("%s: no link in ha.cf reaches %s; add a ucast line for each member, and run"
+                                + " the command again")
                         .formatted(node.name(), newcomer.name()));
     }
 
     /**
-     * Removes a member from a node's ha.cf, with its ucast and fencing lines.
+     * Removes a member from a node's ha.cf, with the links, checks and fence devices that are only
+     * its own.
      *
      * @param departing has no addresses if it is unreachable
      * @param remaining all other members
@@ -98,16 +95,7 @@ final class MemberEdits {
                             && file.members().contains(name)
                             && unknown.size() == 1
                             && remaining.stream()
-                                    .allMatch(
-                                            it ->
-                                                    it.equals(node)
-                                                            || link.stream()
-                                                                    .anyMatch(
-                                                                            line ->
-                                                                                    it.isNamedBy(
-                                                                                            line
-                                                                                                    .word(
-                                                                                                            2))));
+                                    .allMatch(it -> it.equals(node) || isDestination(it, link));
             HaCfText shorter =
                     file.without(
                             it ->
@@ -116,28 +104,31 @@ final class MemberEdits {
             // Even a single node needs one link.
             file = remaining.size() == 1 && shorter.unicastLinks().isEmpty() ? file : shorter;
         }
-        Predicate<Line> lists = it -> it.is("node", "witness") && it.mentions(name);
-        return file.replace(
-                        lists,
-                        file.select(lists).stream()
-                                .map(
-                                        line ->
-                                                line.withWords(
-                                                        line.words().stream()
-                                                                .filter(
-                                                                        it ->
-                                                                                !it
-                                                                                        .equalsIgnoreCase(
-                                                                                                name))
-                                                                .toList()))
-                                .filter(it -> it.words().size() > 1)
+        return new HaCfText(
+                        file.lines().stream()
+                                .flatMap(it -> withoutName(it, name).stream())
                                 .toList())
-                .without(
-                        it ->
-                                it.is("fence_agent", "stonith_host")
-                                        && it.word(it.word(1).contains("=") ? 2 : 1)
-                                                .equalsIgnoreCase(name))
                 .text();
+    }
+
+    private static boolean isDestination(NodeNetwork node, List<Line> link) {
+        return link.stream().anyMatch(it -> node.isNamedBy(it.word(2)));
+    }
+
+    /** Empty if the line concerns no other node. */
+    private static Optional<Line> withoutName(Line line, String name) {
+        Predicate<String> other = it -> !it.equalsIgnoreCase(name);
+        if (line.is("node", "witness")) {
+            List<String> words = line.words().stream().filter(other).toList();
+            return words.size() > 1 ? Optional.of(line.withWords(words)) : Optional.empty();
+        }
+        if (line.limitedTo().contains(name)) {
+            List<String> nodes = line.limitedTo().stream().filter(other).toList();
+            return nodes.isEmpty() ? Optional.empty() : Optional.of(line.withLimit(nodes));
+        }
+        String host = line.word(line.word(1).startsWith("timeout=") ? 2 : 1);
+        return Optional.of(line)
+                .filter(it -> !it.is("fence_agent", "stonith_host") || other.test(host));
     }
 
     /**

@@ -29,7 +29,9 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
         if (lacksFenceDevice(members, guarantee)) {
             risks.add(
                     name
-                            + ": it has no fence device, which the cluster needs to protect storage; add the node and its device to ha.cf here, and run the command again");
+                            + ": it has no fence device, which the cluster needs to protect"
+                            + " storage; add the node and its device to ha.cf here,"
+                            + " and run the command again");
         }
         coordinator.refuseUnlessForced(risks, force);
         coordinator.confirm();
@@ -66,25 +68,27 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
     }
 
     private void requireReady(List<ClusterNode> members, ClusterNode newcomer, List<String> names) {
-        SourceFiles.requireSameMembers(members, names, Set.of(name));
+        ConfigSource.requireSameMembers(members, names, Set.of(name));
         NodeRemoval.requireAllOrNoneRunning(members, newcomer.daemon.isPresent());
         if (newcomer.daemon
                 .filter(it -> !Set.copyOf(it.members()).equals(Set.copyOf(names)))
                 .isPresent()) {
             throw newcomer.failure(
-                    "heartbeat runs there with other members; remove the host from that cluster first");
+                    "heartbeat runs there with other members; remove the host from that"
+                            + " cluster first");
         }
         HaCfText file = HaCfText.of(coordinator.local().presentText(ConfigFiles.HA_CF));
         if (file.members().contains(name) && witness != file.namesOf("witness").contains(name)) {
             throw newcomer.failure(
                     witness
-                            ? "ha.cf lists it as a node; to change its role, edit ha.cf and run ha apply"
+                            ? "ha.cf lists it as a node; to change its role, edit ha.cf and"
+                                    + " run ha apply"
                             : "ha.cf lists it as a witness; add --witness");
         }
     }
 
     private void prepareFiles(List<ClusterNode> members, ClusterNode newcomer, List<String> risks) {
-        SourceFiles source = SourceFiles.all(coordinator);
+        ConfigSource source = ConfigSource.all(coordinator);
         source.offerTo(members);
         members.forEach(
                 node ->

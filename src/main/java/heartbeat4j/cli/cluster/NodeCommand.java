@@ -29,7 +29,8 @@ public final class NodeCommand {
         @Option(
                 names = "--force",
                 description =
-                        "Continue although the node has other files, or lacks a resource script or a fence device.")
+                        "Continue although the node has other files, or lacks a resource"
+                                + " script or a fence device.")
         private boolean force;
 
         @Override

@@ -24,7 +24,7 @@ record NodeRemoval(Coordinator coordinator, String name) {
             throw new NodeException(name + " is the only member; stop heartbeat instead");
         }
         List<ClusterNode> nodes = coordinator.lockAll(names);
-        SourceFiles.requireSameMembers(nodes, names, Set.of(name));
+        ConfigSource.requireSameMembers(nodes, names, Set.of(name));
         boolean isLocal = coordinator.local().name.equals(name);
         if (isLocal || nodes.stream().anyMatch(this::listsDepartingNode)) {
             remove(nodes, reachDepartingNode(nodes));
@@ -55,13 +55,15 @@ record NodeRemoval(Coordinator coordinator, String name) {
                         e.getMessage()
                                 + "\n"
                                 + name
-                                + " still sends heartbeats; stop heartbeat there or power it off, and run the command again");
+                                + " still sends heartbeats; stop heartbeat there or power it"
+                                + " off, and run the command again");
             }
             coordinator.print(e.getMessage());
             coordinator.print(
                     "warning: "
                             + name
-                            + " is treated as dead; make sure that it never starts heartbeat again with its old ha.cf");
+                            + " is treated as dead; make sure that it never starts heartbeat"
+                            + " again with its old ha.cf");
             return Optional.empty();
         }
         coordinator.lock(departing);
@@ -83,7 +85,7 @@ record NodeRemoval(Coordinator coordinator, String name) {
 
     private void remove(List<ClusterNode> nodes, Optional<ClusterNode> departing) {
         requireAllOrNoneRunning(nodes, departing.flatMap(it -> it.daemon).isPresent());
-        SourceFiles.all(coordinator).offerTo(nodes);
+        ConfigSource.all(coordinator).offerTo(nodes);
         NodeNetwork network =
                 departing.map(it -> it.network).orElse(new NodeNetwork(name, List.of()));
         List<NodeNetwork> remaining = nodes.stream().map(it -> it.network).toList();
@@ -154,7 +156,8 @@ record NodeRemoval(Coordinator coordinator, String name) {
             coordinator.print(plan.text());
             if (plan.exit() != 0) {
                 throw departing.failure(
-                        "its groups may have nowhere to run; move them with ha move, or stop them with ha disable");
+                        "its groups may have nowhere to run; move them with ha move, or stop"
+                                + " them with ha disable");
             }
         }
     }

@@ -101,23 +101,14 @@ final class PeerHaCf {
 
     /** The interface in the same subnet, or else the one with the same name. */
     private Optional<String> deviceOnPeer(String device) {
+        boolean exists =
+                hasDevice(peer, device) || !own.select(it -> it.mentions(device)).isEmpty();
         return source.addresses().stream()
                 .filter(it -> it.device().equals(device))
                 .flatMap(it -> peer.inSubnetOf(it.parsed()).stream())
                 .map(Address::device)
                 .findFirst()
-                .or(
-                        () ->
-                                Optional.of(device)
-                                        .filter(
-                                                it ->
-                                                        hasDevice(peer, it)
-                                                                || !own.select(
-                                                                                line ->
-                                                                                        line
-                                                                                                .mentions(
-                                                                                                        it))
-                                                                        .isEmpty()));
+                .or(() -> Optional.of(device).filter(_ -> exists));
     }
 
     private static boolean hasDevice(NodeNetwork node, String device) {

@@ -128,7 +128,8 @@ final class Rollout {
                         + ": started heartbeat"
                         + (atBoot
                                 ? ""
-                                : "; it could not be enabled at boot, so install its systemd unit or init script"));
+                                : "; it could not be enabled at boot, so install its systemd"
+                                        + " unit or init script"));
     }
 
     /**
@@ -197,7 +198,8 @@ final class Rollout {
                         it ->
                                 outcome.add(
                                         it.name
-                                                + ": had the new files already, and has loaded them"));
+                                                + ": had the new files already, and has"
+                                                + " loaded them"));
         return outcome.add(
                         (outcome.length() == 0 ? "all" : "the other")
                                 + " nodes have the files that they had before this step")

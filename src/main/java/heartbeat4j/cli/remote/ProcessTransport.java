@@ -79,11 +79,13 @@ final class ProcessTransport {
                             "its heartbeat4j is older than 4.2.0; update it, or work there by hand";
                     case NOT_FOUND ->
                             output
-                                    + "; the node needs heartbeat4j 4.2.0 or later, and sudo for a login other than root";
+                                    + "; the node needs heartbeat4j 4.2.0 or later, and sudo"
+                                    + " for a login other than root";
                     default ->
                             output.contains("sudo")
                                     ? output
-                                            + "; allow this user to run \"ha serve\" with sudo and NOPASSWD, or log in as root"
+                                            + "; allow this user to run \"ha serve\" with"
+                                            + " sudo and NOPASSWD, or log in as root"
                                     : "ha did not start: " + output;
                 };
         return new NodeException(node + ": " + cause);

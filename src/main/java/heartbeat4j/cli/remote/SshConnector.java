@@ -42,7 +42,8 @@ public final class SshConnector implements Connector {
             names = "--ssh-user",
             paramLabel = "USER",
             description =
-                    "Log in to the other nodes as this user, who must be root or have sudo (default: as ssh is configured).")
+                    "Log in to the other nodes as this user, who must be root or have sudo"
+                            + " (default: as ssh is configured).")
     private Optional<String> user = Optional.empty();
 
     @Spec(Spec.Target.MIXEE)

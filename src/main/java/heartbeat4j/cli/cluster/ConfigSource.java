@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** This node's files, from which those of the other nodes are derived. */
-final class SourceFiles {
+final class ConfigSource {
     private final Coordinator coordinator;
     private final ClusterNode source;
     private final List<String> names;
     private final String directory;
 
-    SourceFiles(Coordinator coordinator, List<String> names) {
+    ConfigSource(Coordinator coordinator, List<String> names) {
         this.coordinator = coordinator;
         this.names = names;
         source = coordinator.local();
@@ -27,8 +27,8 @@ final class SourceFiles {
     }
 
     /** The three files and those that they name. */
-    static SourceFiles all(Coordinator coordinator) {
-        return new SourceFiles(
+    static ConfigSource all(Coordinator coordinator) {
+        return new ConfigSource(
                 coordinator,
                 Stream.concat(
                                 ClusterNode.THREE_FILES.stream(),
@@ -70,22 +70,30 @@ final class SourceFiles {
                 .forEach(
                         it ->
                                 coordinator.print(
-                                        "%s: keeps its own %s lines; to change them, edit ha.cf there"
+                                        ("%s: keeps its own %s lines; to change them, edit"
+                                                        + " ha.cf there")
                                                 .formatted(peer.name, it)));
         for (String name : peer.changedFiles()) {
             String path = Path.of(directory).resolve(name).toString();
             if (peer.present.get(name).exists()
                     && !file.select(
                                     it ->
-                                            it.is("fence_command", "fence_agent")
+                                            namesNodeSpecificScript(it, peer)
                                                     && it.text().contains(path))
                             .isEmpty()) {
                 peer.wanted.remove(name);
                 coordinator.print(
-                        "%s: keeps its own %s, because a fence script may name a different device on each node"
+                        "%s: keeps its own %s, which may be specific to that node"
                                 .formatted(peer.name, ConfigText.printable(name)));
             }
         }
+    }
+
+    /** A fence script often contains the address of the other node's device. */
+    private boolean namesNodeSpecificScript(HaCfText.Line line, ClusterNode peer) {
+        return line.is("fence_command", "fence_agent")
+                || !(line.limitedTo().isEmpty()
+                        || line.limitedTo().containsAll(List.of(source.name, peer.name)));
     }
 
     /**
@@ -104,7 +112,8 @@ final class SourceFiles {
                             .findFirst();
             if (other.isPresent()) {
                 throw node.failure(
-                        "its daemon has the members %s, but this ha.cf has %s; change one member at a time, with ha node %s %s"
+                        ("its daemon has the members %s, but this ha.cf has %s; change one"
+                                        + " member at a time, with ha node %s %s")
                                 .formatted(
                                         String.join(" ", loaded),
                                         String.join(" ", members),
