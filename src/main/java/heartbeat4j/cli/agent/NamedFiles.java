@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 final class NamedFiles {
     private static final Pattern COMMAND_LINE =
             Pattern.compile(
-                    "(?m)^\\h*(?:track_script|notify\\w*|respawn|failfast|fence_command|fence_agent)"
+                    "(?m)^\\h*(?:track_script|notify\\w*|respawn|failfast"
+                            + "|fence_command|fence_agent)"
                             + "\\h([^#\n]*)");
     private static final Pattern SETTING = Pattern.compile("(?m)^\\h*\\w+\\h*=([^#\n]*)");
     private static final Pattern TOKEN_FILE = Pattern.compile("(?m)^\\h*token_file\\h*=([^#\n]*)");
