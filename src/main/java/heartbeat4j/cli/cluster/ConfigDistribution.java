@@ -26,7 +26,8 @@ record ConfigDistribution(
         source.offerTo(nodes);
         Rollout rollout = new Rollout(coordinator, nodes);
         rollout.printDifferences();
-        if (nodes.stream().allMatch(it -> it.changedFiles().isEmpty())) {
+        boolean copiesNothing = nodes.stream().allMatch(it -> it.changedFiles().isEmpty());
+        if (copiesNothing) {
             coordinator.print("No file needs to be copied");
         }
         validate(rollout, nodes);
@@ -50,7 +51,10 @@ record ConfigDistribution(
         rollout.run();
         List<ClusterNode> running = nodes.stream().filter(it -> it.daemon.isPresent()).toList();
         if (!running.isEmpty()) {
-            new Convergence(coordinator, running).exceptGroupsThatDidNotRun().awaitAgreement();
+            // A repeated command must not excuse the group that its first run failed to start.
+            Convergence convergence = new Convergence(coordinator, running);
+            (copiesNothing ? convergence : convergence.exceptGroupsThatDidNotRun())
+                    .awaitAgreement();
         }
     }
 
