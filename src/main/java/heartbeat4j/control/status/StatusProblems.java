@@ -300,19 +300,18 @@ public record StatusProblems(List<StatusProblem> list) {
                             .filter(node -> isDeadMember(node) && node.silentMillis().isEmpty())
                             .map(Node::name)
                             .toList();
-            if (unseen.isEmpty() || !group.reason().contains(AddressRefusal.UNSEEN_PEER)) {
-                add(
-                        Code.GROUP_FAILED,
-                        severity,
-                        name,
-                        "group " + name + " has failed: " + group.reason());
-                return;
+            if (!unseen.isEmpty() && group.reason().contains(AddressRefusal.UNSEEN_PEER)) {
+                String text =
+                        ("group %s waits: its address is in use, probably on %s, which has"
+                                        + " never sent a heartbeat")
+                                .formatted(name, String.join(" or ", unseen));
+                add(Code.ADDRESS_IN_USE, severity, name, text);
             }
-            String text =
-                    ("group %s waits: its address is in use, probably on %s, which has"
-                                    + " never sent a heartbeat")
-                            .formatted(name, String.join(" or ", unseen));
-            add(Code.ADDRESS_IN_USE, severity, name, text);
+            add(
+                    Code.GROUP_FAILED,
+                    severity,
+                    name,
+                    "group " + name + " has failed: " + group.reason());
         }
 
         private void addFailingCheck(HealthCheckStatus check) {
