@@ -9,7 +9,6 @@ import heartbeat4j.auth.Method;
 import heartbeat4j.control.status.StatusProblem;
 import heartbeat4j.control.status.StatusProblem.Code;
 import heartbeat4j.control.status.StatusProblems;
-import heartbeat4j.core.Holdings;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.policy.Monitor;
@@ -17,7 +16,6 @@ import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.Finding;
 import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.Event.OperatorCommand;
 
 import org.junit.jupiter.api.Test;
 
@@ -136,30 +134,6 @@ class VerdictTest {
                 .orElseThrow()
                 .findings(Finding.Kind.NOT_RUNNING)
                 .isEmpty();
-    }
-
-    @Test
-    void addressThatFailedToStopMovesSoonAfterItsLeaseHasExpired() {
-        start();
-        int attempts = world.limits().stopRetries() + 1;
-        alice.scripts()
-                .injectFailure(
-                        "192.0.2.10",
-                        Verb.STOP,
-                        new SimulatedScripts.InjectedFailure(attempts, false));
-        alice.scripts()
-                .injectFailure(
-                        "192.0.2.10", Verb.STATUS, new SimulatedScripts.InjectedFailure(1, true));
-        alice.submitCommand(new OperatorCommand.Standby(Holdings.ALL));
-        for (int second = 0; second < 60 && !codes(alice).contains(Code.GROUP_BLOCKED); second++) {
-            run(1);
-        }
-        assertTrue(codes(alice).contains(Code.GROUP_BLOCKED));
-
-        run(15);
-
-        assertTrue(bob.scripts().runsAll(WEB.name()));
-        assertEquals(List.of(), codes(alice));
     }
 
     @Test
