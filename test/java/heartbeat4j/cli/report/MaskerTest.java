@@ -174,12 +174,6 @@ class MaskerTest {
     }
 
     @Test
-    void singleFileIsMaskedAccordingToItsName() {
-        assertEquals("1 md5 ***", Masker.maskConfiguration(Path.of("authkeys"), "1 md5 abc"));
-        assertEquals("a=***", Masker.maskConfiguration(Path.of("conf/OCF/db/main"), "a=abc"));
-    }
-
-    @Test
     void shortAndCommonSecretsAreMaskedInPlace() {
         assertEquals(
                 "1 sha1 ***\n2 md5 ***\n3 md5 ***\n4 md5 ***",

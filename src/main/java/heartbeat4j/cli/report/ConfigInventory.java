@@ -182,7 +182,7 @@ final class ConfigInventory {
     }
 
     /** Also recognises copies such as authkeys.old, whose secrets may still be in the logs. */
-    static ConfigFormat formatOf(Path file) {
+    private static ConfigFormat formatOf(Path file) {
         String name = file.getFileName().toString();
         if (isOcfParameters(file) || name.contains("floatip.conf")) {
             return ConfigFormat.ASSIGNMENTS;

@@ -5,10 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartbeat4j.config.model.ConfigText;
 
-import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -33,14 +31,6 @@ public final class Masker {
     Masker(PublicWords publicWords) {
         this.publicWords = publicWords;
         this.values = new SecretValues(publicWords);
-    }
-
-    /** Masks one file by itself, in the format that its name suggests; it keeps all its lines. */
-    public static String maskConfiguration(Path file, String text) {
-        Masker masker = new Masker(new PublicWords(List.of(), List.of()));
-        ConfigFormat format = ConfigInventory.formatOf(file);
-        masker.learn(format, text);
-        return masker.maskFile(format, text);
     }
 
     /** Encodes a text as UTF-8, with one character for each byte. */
