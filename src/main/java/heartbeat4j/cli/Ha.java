@@ -10,8 +10,10 @@ import heartbeat4j.cli.admin.ReloadCommand;
 import heartbeat4j.cli.admin.SettingCommands;
 import heartbeat4j.cli.agent.LocalNodeControl;
 import heartbeat4j.cli.agent.LocalNodeFiles;
+import heartbeat4j.cli.agent.LocalUdpProbe;
 import heartbeat4j.cli.agent.NodeControl;
 import heartbeat4j.cli.agent.NodeFiles;
+import heartbeat4j.cli.agent.UdpProbe;
 import heartbeat4j.cli.cluster.ApplyCommand;
 import heartbeat4j.cli.cluster.InitCommand;
 import heartbeat4j.cli.cluster.KeyCommand;
@@ -121,6 +123,7 @@ public final class Ha implements Runnable, Services.Provider {
         RuntimePaths paths = RuntimePaths.of(System.getenv());
         services.with(NodeFiles.class, new LocalNodeFiles(paths));
         services.with(NodeControl.class, new LocalNodeControl(paths));
+        services.with(UdpProbe.class, new LocalUdpProbe());
         services.with(HaCommands.class, Ha::executeCaptured);
         return services;
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.control.status.GroupStatus;
 import heartbeat4j.core.node.NodeListReload;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -95,7 +98,7 @@ class ClusterChangesTest {
         alice.refusals.add("no");
 
         assertRefused("alice: the reload was refused: no", this::apply);
-        assertFalse(bob.file("resource.d/web").exists());
+        assertTrue(bob.file("resource.d/web").exists(), "bob needs the script for the stop");
     }
 
     @ParameterizedTest
@@ -184,7 +187,7 @@ class ClusterChangesTest {
         assertRefused("storage needs fencing", it -> new ClusterCreation(it, files, false).run());
         cluster.run("alice", write);
 
-        assertTrue(Files.readString(root.resolve("out/ha.cf")).contains("deadtime 10\n"));
+        assertTrue(Files.readString(root.resolve("out/ha.cf")).contains("deadtime 30\n"));
         assertFalse(carol.file("ha.cf").exists());
         assertRefused("authkeys would be replaced", write);
     }
@@ -218,7 +221,7 @@ class ClusterChangesTest {
 
     @Test
     void nodeCanRemoveItselfAndBeAddedAgain() {
-        cluster.run("alice", it -> new NodeRemoval(it, "alice").run());
+        cluster.run("alice", it -> new NodeRemoval(it, "alice", false).run());
 
         assertEquals(List.of("stop alice", "reload bob"), cluster.events);
         assertTrue(bob.read("haresources").contains("\nbob 198"));
@@ -230,10 +233,10 @@ class ClusterChangesTest {
     @Test
     void unreachableNodeIsRemovedOnlyIfItIsDead() {
         cluster.losing = Set.of("bob");
-        assertRefused("still sends heartbeats", it -> new NodeRemoval(it, "bob").run());
+        assertRefused("still sends heartbeats", it -> new NodeRemoval(it, "bob", false).run());
         bob.disableAndStop();
 
-        cluster.run("alice", it -> new NodeRemoval(it, "bob").run());
+        cluster.run("alice", it -> new NodeRemoval(it, "bob", false).run());
 
         assertEquals(List.of("alice"), alice.members());
         assertFalse(alice.read("ha.cf").contains("198.51.100.6"));
@@ -241,8 +244,196 @@ class ClusterChangesTest {
 
     @Test
     void hostThatIsNoMemberIsNotStopped() {
-        cluster.run("alice", it -> new NodeRemoval(it, "carol").run());
+        cluster.run("alice", it -> new NodeRemoval(it, "carol", false).run());
         assertEquals(List.of(), cluster.events);
+    }
+
+    @Test
+    void nodeThatRefusesTheLoginIsNotDead() {
+        alice.firewalled = true;
+        bob.refusesLogin = true;
+
+        assertRefused("bob may still run groups", this::removeBob);
+    }
+
+    @Test
+    void repeatedRemovalRetiresANodeThatWasOnlyCutOff() {
+        alice.firewalled = true;
+        cluster.losing = Set.of("bob");
+        assertThrows(NodeException.class, () -> cluster.run("alice", this::removeBob));
+        assertEquals(List.of("alice"), alice.members());
+        cluster.losing = Set.of();
+
+        cluster.run("alice", this::removeBob);
+
+        assertEquals(List.of(alice), cluster.running());
+        assertFalse(bob.file("ha.cf").exists());
+    }
+
+    @Test
+    void hostWithAnotherKeyIsNotRetired() {
+        carol.write("ha.cf", "rw-r--r--", "node alice bob carol\n");
+        carol.write("authkeys", "rw-------", InitialFiles.newKeys());
+
+        cluster.run("alice", it -> new NodeRemoval(it, "carol", false).run());
+
+        assertEquals(List.of(), cluster.events);
+    }
+
+    @Test
+    void closedPortIsFoundBeforeAnyStart() {
+        carol.firewalled = true;
+
+        assertRefused("open UDP port 694 in the firewall", this::addCarol);
+        bob.disableAndStop();
+        assertRefused(
+                "carol: packets from bob do not arrive", InProcessCluster.init("bob", "carol"));
+    }
+
+    @Test
+    void newNodeIsStoppedIfAMemberGetsNoHeartbeatsFromIt() {
+        bob.firewalled = true;
+
+        assertFails("firewall", this::addCarol);
+
+        assertEquals(List.of(alice, bob), cluster.running());
+        bob.firewalled = false;
+        cluster.run("alice", this::addCarol);
+        assertEquals(alice.loaded, carol.loaded);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OCF::Mine::db, conf/OCF/Mine/db", "floatip, floatip.conf"})
+    void instanceOfAResourceChangesOnlyWhileItsGroupIsInactive(String resource, String file) {
+        for (InProcessCluster.Host host : List.of(alice, bob)) {
+            host.write(file, "rw-------", "ip_address=203.0.113.1\n");
+            host.replace("haresources", "/lan7", "/lan7 " + resource);
+        }
+        alice.append(file, "# slow\ntimeout=20");
+        cluster.run("alice", this::applyByForce);
+        assertFalse(cluster.output.toString().contains("ha disable"));
+
+        alice.replace(file, "113.1", "113.2");
+        assertRefused("run ha disable --wait " + InProcessCluster.VIP, this::apply);
+
+        cluster.groupState = GroupStatus.DISABLED;
+        cluster.run("alice", this::applyByForce);
+        assertFalse(cluster.output.toString().contains("ha disable"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "fence_command SCRIPT",
+        "fence_command /bin/true 192.0.2.6",
+        "stonith_host * null bob"
+    })
+    void fenceDeviceIsInheritedOnlyByForce(String line) {
+        alice.write("fence", "rwxr-xr-x", "#!/bin/sh\n");
+        String script = alice.path("fence").toString();
+        alice.append("ha.cf", line.replace("SCRIPT", script));
+
+        assertEquals(1, reviewRisks().size());
+        assertTrue(reviewRisks().getFirst().contains("wrong fence device"));
+        bob.write("fence", "rwxr-xr-x", "#!/bin/sh\n# its own\n");
+        bob.append("ha.cf", line.replace("SCRIPT", script));
+        assertEquals(List.of(), reviewRisks());
+    }
+
+    /** Without validation, which depends on the fence programs of this machine. */
+    private List<String> reviewRisks() {
+        List<String> risks = new ArrayList<>();
+        bob.disableAndStop();
+        cluster.run(
+                "alice",
+                it -> {
+                    List<ClusterNode> nodes = it.lockAll(it.members());
+                    ConfigSource.all(it).offerTo(nodes);
+                    risks.addAll(new ChangeReview(it, nodes).run());
+                });
+        return risks;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100.6, 100.66", "node alice, udpport 695;node alice", "ucast lan7, bcast lan7 #"})
+    void changeThatLeavesNoLinkIsRefused(String from, String to) {
+        alice.replace("ha.cf", from, to.replace(';', '\n'));
+
+        assertRefused("alice: its heartbeats may no longer reach bob", this::apply);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"198.51.100., 192.0.2.", "ucast lan7, bcast lan7 #"})
+    void unchangedLinkNeedsNoAddressOfThePeer(String from, String to) {
+        List.of(alice, bob).forEach(it -> it.replace("ha.cf", from, to));
+        alice.append("ha.cf", "debug 1");
+
+        cluster.run("alice", this::apply);
+
+        assertEquals(alice.loaded, bob.loaded);
+    }
+
+    @Test
+    void addressOfANodeChangesInTwoSteps() {
+        alice.append("ha.cf", "ucast lan7 198.51.100.16");
+        cluster.run("alice", this::apply);
+        bob.address = "198.51.100.16";
+        alice.replace("ha.cf", "ucast lan7 198.51.100.6\n", "");
+
+        cluster.run("alice", this::apply);
+
+        assertEquals(alice.onDisk(), bob.loaded);
+    }
+
+    @Test
+    void groupThatWasAlreadyDownFailsTheCommandAndKeepsTheDepartingNode() {
+        String down = "group 198.51.100.100/24/lan7 is";
+        cluster.groupState = GroupStatus.FAILED;
+        alice.append("ha.cf", "debug 1");
+
+        assertFails(down, this::apply);
+        assertEquals(alice.onDisk(), bob.loaded);
+        assertRefused(down, this::removeBob);
+        bob.disableAndStop();
+        assertRefused(down, this::removeBob);
+        cluster.losing = Set.of("bob");
+        assertFails(down, this::removeBob);
+        assertEquals(List.of("alice"), alice.members());
+    }
+
+    @Test
+    void editOnAPeerIsAnnouncedBeforeTheQuestion() throws IOException {
+        String backups = bob.paths.state().resolve("config/backup").toString();
+        alice.append("ha.cf", "debug 1");
+        cluster.run("alice", this::apply);
+        assertFalse(cluster.output.toString().contains(backups));
+        bob.append("ha.cf", "# unfinished");
+        // A file system may give two writes in quick succession the same time.
+        Files.setLastModifiedTime(
+                bob.path("ha.cf"),
+                FileTime.fromMillis(bob.path("ha.cf").toFile().lastModified() + 2000));
+        cluster.confirmation = () -> assertTrue(cluster.output.toString().contains(backups));
+
+        cluster.run("alice", this::apply);
+
+        assertEquals(alice.onDisk(), bob.onDisk());
+    }
+
+    @Test
+    void unansweredReloadIsNotRolledBack() {
+        alice.append("ha.cf", "debug 1");
+        bob.ignoresReloads = true;
+
+        assertFails("all nodes have the new files", this::apply);
+
+        assertEquals(alice.loaded, bob.onDisk());
+    }
+
+    private void removeBob(Coordinator coordinator) {
+        new NodeRemoval(coordinator, "bob", false).run();
+    }
+
+    private void applyByForce(Coordinator coordinator) {
+        new ConfigDistribution(coordinator, false, true, false).run();
     }
 
     private void apply(Coordinator coordinator) {
@@ -261,9 +452,13 @@ class ClusterChangesTest {
                                 .map(it -> List.of(it.onDisk(), it.loaded))
                                 .toList();
         Object before = state.get();
-        NodeException refusal =
-                assertThrows(NodeException.class, () -> cluster.run("alice", command));
-        assertTrue(refusal.getMessage().contains(message), refusal::getMessage);
+        assertFails(message, command);
         assertEquals(before, state.get());
+    }
+
+    private void assertFails(String message, Consumer<Coordinator> command) {
+        NodeException failure =
+                assertThrows(NodeException.class, () -> cluster.run("alice", command));
+        assertTrue(failure.getMessage().contains(message), failure::getMessage);
     }
 }

@@ -101,6 +101,31 @@ class ConfigTextEditsTest {
                 MemberEdits.remove(text, A, C, List.of(A, B)));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            s | mysql -pplanted db | mysql -p*** db
+            s | curl -su me:planted http://web/health | curl -su *** http://web/health
+            s | ipmitool -H bmc -P 'plan ted' power | ipmitool -H bmc -P *** power
+            s | curl https://chat/hooks/T0a1/x9Planted | curl https://chat/hooks/***/***
+            s | x --pass planted api_key=p community=p | x --pass *** api_key=*** community=***
+            s | mkdir -p /run/web # for nginx | same
+            ha.cf | notify /bin/x planted1 | notify /bin/x ***
+            ha.cf | stonith_host * apc 192.0.2.1 planted | stonith_host * apc 192.0.2.1 ***
+            ha.cf | deadtime 15 # for a busy host | same
+            ha.cf | witness carol | same
+            ha.cf | ucast eth0 198.51.100.7 | same
+            haresources | alice 198.51.100.100/24/eth0 my-app::blue | same
+            """)
+    void diffMasksOnlySecrets(String file, String line, String shown) {
+        assertEquals(
+                file + " changes\n  + " + (shown.equals("same") ? line : shown),
+                FileDiff.describe(
+                        file, NodeFile.of("", "rw-r--r--"), NodeFile.of(line, "rw-r--r--")));
+    }
+
     @Test
     void initOmitsAnInterfaceWhoseNameDiffers() {
         var files =

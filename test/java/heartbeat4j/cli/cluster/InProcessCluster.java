@@ -11,6 +11,7 @@ import heartbeat4j.cli.agent.NodeControl;
 import heartbeat4j.cli.agent.NodeFile;
 import heartbeat4j.cli.agent.NodeFiles;
 import heartbeat4j.cli.agent.NodeNetwork;
+import heartbeat4j.cli.agent.UdpProbe;
 import heartbeat4j.cli.remote.Connector;
 import heartbeat4j.cli.remote.HaCommands;
 import heartbeat4j.cli.remote.NodeException;
@@ -56,6 +57,7 @@ final class InProcessCluster {
     Set<String> losing = Set.of();
 
     int callsUntilLoss;
+    GroupStatus groupState = GroupStatus.RUNNING;
     private boolean querying;
 
     InProcessCluster(Path root) {
@@ -97,10 +99,14 @@ final class InProcessCluster {
     }
 
     private Session open(String node) {
+        if (host(node).refusesLogin) {
+            throw new NodeException(node + ": cannot log in");
+        }
         Services services =
                 new Services()
                         .with(NodeFiles.class, new LocalNodeFiles(host(node).paths))
                         .with(NodeControl.class, host(node))
+                        .with(UdpProbe.class, host(node))
                         .with(HaCommands.class, _ -> new HaCommands.Output(0, ""));
         return new Session(
                 node,
@@ -169,10 +175,18 @@ final class InProcessCluster {
     }
 
     /** A node whose daemon only remembers the files that it has loaded. */
-    final class Host implements NodeControl {
+    final class Host implements NodeControl, UdpProbe {
         final String name;
         final RuntimePaths paths;
-        private final String address;
+        String address;
+        boolean refusesLogin;
+        boolean ignoresReloads;
+
+        /** Whether its firewall drops heartbeats and test packets. */
+        boolean firewalled;
+
+        private boolean listening;
+        private final List<String> packets = new ArrayList<>();
 
         /** Empty while the daemon is stopped. */
         Map<String, String> loaded = Map.of();
@@ -220,6 +234,10 @@ final class InProcessCluster {
             write(file, file(file).mode(), read(file) + line + "\n");
         }
 
+        void replace(String file, String from, String to) {
+            write(file, file(file).mode(), read(file).replace(from, to));
+        }
+
         Map<String, String> onDisk() {
             return ClusterNode.THREE_FILES.stream().collect(Collectors.toMap(it -> it, this::read));
         }
@@ -241,6 +259,7 @@ final class InProcessCluster {
             Map<String, Long> peers =
                     running().stream()
                             .filter(it -> !it.equals(this) && members().contains(it.name))
+                            .filter(_ -> !firewalled)
                             .collect(Collectors.toMap(it -> it.name, _ -> 0L));
             return Optional.of(
                     new DaemonView(
@@ -250,7 +269,7 @@ final class InProcessCluster {
                             List.of(
                                     new DaemonView.Placed(
                                             VIP + "/24/lan7",
-                                            GroupStatus.RUNNING,
+                                            groupState,
                                             List.of(running().getFirst().name))),
                             running().stream()
                                     .filter(it -> !it.members().equals(members()))
@@ -261,7 +280,33 @@ final class InProcessCluster {
         }
 
         @Override
+        public boolean listen(int port) {
+            listening = true;
+            return true;
+        }
+
+        @Override
+        public void send(String destination, int port, String text) {
+            hosts.values().stream()
+                    .filter(it -> it.address.equals(destination) && it.listening && !it.firewalled)
+                    .forEach(it -> it.packets.add(text));
+        }
+
+        @Override
+        public List<String> receive() {
+            return packets;
+        }
+
+        @Override
+        public void close() {
+            listening = false;
+        }
+
+        @Override
         public Optional<String> reload() {
+            if (ignoresReloads) {
+                throw new NodeException(NodeException.Kind.UNREACHABLE, "no answer");
+            }
             if (refusals.isEmpty() && !loaded.isEmpty()) {
                 loaded = onDisk();
                 events.add("reload " + name);
@@ -271,6 +316,7 @@ final class InProcessCluster {
 
         @Override
         public boolean enableAndStart() {
+            assertTrue(!listening, "the probe still has the port");
             if (loaded.isEmpty()) {
                 loaded = onDisk();
                 events.add("start " + name);

@@ -44,7 +44,7 @@ class InterruptedCommandsTest {
                 case ROTATE -> new KeyRotation(coordinator).run();
                 case ADD_WITNESS -> new NodeAddition(coordinator, "carol", true, false).run();
                 case ADD_SECOND -> new NodeAddition(coordinator, "bob", false, false).run();
-                case REMOVE -> new NodeRemoval(coordinator, "carol").run();
+                case REMOVE -> new NodeRemoval(coordinator, "carol", false).run();
             }
         }
     }

@@ -36,6 +36,21 @@ class ProcessTransportTest {
         assertTrue(message.startsWith("bob: ") && message.contains(expected), message);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "No route to host, UNREACHABLE",
+        "Connection timed out, UNREACHABLE",
+        "Connection refused, REFUSED",
+        "Permission denied, REFUSED",
+        "Unable to negotiate, REFUSED"
+    })
+    void onlyAHostThatDoesNotAnswerIsUnreachable(String error, NodeException.Kind kind) {
+        assertEquals(
+                kind,
+                assertThrows(NodeException.class, () -> open("echo " + error + " >&2; exit 255"))
+                        .kind());
+    }
+
     @Test
     void bannerIsSkippedAndATruncatedReplyIsALostConnection() {
         try (Session session =

@@ -30,7 +30,7 @@ record FileValidator(Path directory, DaemonEndpoint daemon) {
                 || !(files.result()
                         instanceof ConfigResult.Accepted(Configuration changed, _, _))) {
             return new NodeFiles.Validation(
-                    errors, warnings, List.of(), Optional.empty(), false, false);
+                    errors, warnings, List.of(), List.of(), Optional.empty(), false, false);
         }
         List<String> missing = findMissing(changed.policy(), files);
         Optional<PlanInput> running = queryDaemon();
@@ -49,6 +49,7 @@ record FileValidator(Path directory, DaemonEndpoint daemon) {
                 errors,
                 warnings,
                 missing,
+                changed.media().stream().flatMap(it -> NodeLink.of(it).stream()).toList(),
                 Optional.of(changed.guarantee()),
                 changed.nodes().size() > 2 && changed.quorum().required(),
                 running.map(it -> hasLoaded(it, changed)).orElse(true));
@@ -66,7 +67,7 @@ record FileValidator(Path directory, DaemonEndpoint daemon) {
                 Prerequisites.findMissing(policy, files.host(), _ -> false).keySet());
     }
 
-    private Optional<PlanInput> queryDaemon() {
+    Optional<PlanInput> queryDaemon() {
         return daemon.send(new ControlRequest.Snapshot())
                         instanceof ControlResult.Answered(List<String> lines)
                 ? PlanInput.fromJson(String.join("", lines))

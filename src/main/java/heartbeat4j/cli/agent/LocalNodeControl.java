@@ -63,9 +63,18 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
         return switch (send(new ControlRequest.Reload())) {
             case ControlResult.Answered _, ControlResult.NotRunning _ -> Optional.empty();
             case ControlResult.Refused(String reason) -> Optional.of(reason);
+            case ControlResult.Hung hung -> throw unconfirmedReload(hung);
+            case ControlResult.Failed failed -> throw unconfirmedReload(failed);
             case ControlResult.Unanswered failure ->
                     Optional.of(RequestFailure.of(failure).reason());
         };
+    }
+
+    private static NodeException unconfirmedReload(ControlResult.Unanswered failure) {
+        return new NodeException(
+                NodeException.Kind.UNREACHABLE,
+                "the reload was not confirmed, but may still take effect: "
+                        + RequestFailure.of(failure).reason());
     }
 
     private ControlResult send(ControlRequest request) {

@@ -5,6 +5,7 @@ import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.core.resource.Group;
 import heartbeat4j.daemon.config.ConfigReader;
 
 import java.io.Closeable;
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
 public final class LocalNodeFiles implements NodeFiles, Closeable {
     /** Older backups are deleted. */
     private static final int BACKUPS_MAX = 20;
+
+    /** An empty file whose modification time is that of the last installation. */
+    private static final String INSTALLED = "installed";
 
     private final Path directory;
     private final Path workspace;
@@ -77,27 +81,66 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
     }
 
     @Override
+    public String backupDirectory() {
+        return workspace.resolve("backup").toString();
+    }
+
+    @Override
     public List<String> namedFiles() {
+        return groupsOnDisk().map(it -> NamedFiles.find(directory, it)).orElse(List.of());
+    }
+
+    private Optional<List<Group>> groupsOnDisk() {
         return ConfigReader.read(directory, Optional.empty())
                         instanceof ConfigResult.Accepted accepted
-                ? NamedFiles.find(directory, accepted.configuration().groups())
-                : List.of();
+                ? Optional.of(accepted.configuration().groups())
+                : Optional.empty();
+    }
+
+    @Override
+    public List<String> groupsConfiguredBy(String name) {
+        List<Group> groups =
+                validator
+                        .queryDaemon()
+                        .map(it -> it.snapshot().policy().groups())
+                        .or(this::groupsOnDisk)
+                        .orElse(List.of());
+        return groups.stream()
+                .filter(it -> isConfiguredBy(it, name))
+                .map(it -> it.name().text())
+                .toList();
+    }
+
+    private boolean isConfiguredBy(Group group, String name) {
+        return group.resources().stream()
+                .flatMap(it -> NamedFiles.parameterFile(directory, it).stream())
+                .anyMatch(directory.resolve(name)::equals);
+    }
+
+    @Override
+    public boolean wasEditedByHand(String name) {
+        long installed = workspace.resolve(INSTALLED).toFile().lastModified();
+        return installed > 0 && directory.resolve(name).toFile().lastModified() > installed;
     }
 
     @Override
     public List<String> configuredFiles() {
-        Path shipped = HostProgram.home().resolve("etc/ha.d");
-        FileStore samples = new FileStore(shipped);
         return Stream.of(ConfigFiles.HA_CF, ConfigFiles.HARESOURCES, ConfigFiles.AUTHKEYS)
-                .filter(name -> store.read(name).exists())
-                .filter(
-                        name ->
-                                HostProgram.isSameFile(
-                                                shipped.resolve(name), directory.resolve(name))
-                                        || !store.read(name)
-                                                .text()
-                                                .equals(samples.read(name).text()))
+                .filter(name -> store.read(name).exists() && !isSample(directory.resolve(name)))
                 .toList();
+    }
+
+    /** Whether the file is an unchanged copy of the shipped sample with its name. */
+    public static boolean isSample(Path file) {
+        return isCopyOf(HostProgram.home().resolve("etc/ha.d").resolve(file.getFileName()), file);
+    }
+
+    static boolean isCopyOf(Path original, Path file) {
+        try {
+            return !Files.isSameFile(original, file) && Files.mismatch(original, file) < 0;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     @Override
@@ -158,10 +201,15 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
             backUp(present);
         }
         store.replace(changed);
+        try {
+            Files.writeString(workspace.resolve(INSTALLED), "");
+        } catch (IOException e) {
+            throw FileStore.failure("write", workspace.resolve(INSTALLED), e);
+        }
     }
 
     private void backUp(Map<String, NodeFile> files) {
-        Path backups = workspace.resolve("backup");
+        Path backups = Path.of(backupDirectory());
         try {
             FileStore.createDirectories(backups);
             try (Stream<Path> all = Files.list(backups)) {

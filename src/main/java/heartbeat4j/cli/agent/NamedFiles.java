@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -75,25 +76,36 @@ final class NamedFiles {
         }
     }
 
+    /** The file that the resource reads for each action, including its stop. */
+    static Optional<Path> parameterFile(Path directory, Resource resource) {
+        List<String> arguments = resource.arguments();
+        Optional<String> name = Optional.empty();
+        if (resource.script().equals("OCF") && arguments.size() >= 2) {
+            String type = arguments.get(arguments.size() - 2);
+            name = Optional.of("conf/OCF/" + type + "/" + arguments.getLast());
+        } else if (resource.script().equals("floatip")) {
+            name = Optional.of(arguments.isEmpty() ? "floatip.conf" : arguments.getFirst());
+        }
+        return name.map(it -> directory.resolve(it).normalize());
+    }
+
     private void addArguments(Resource resource) {
         List<String> arguments = resource.arguments();
+        Optional<Path> parameters = parameterFile(directory, resource);
+        parameters.ifPresent(this::add);
         if (DirectorFiles.isLoadBalancer(resource)) {
             Path file = DirectorFiles.locate(directory, resource);
             add(file);
             pathsIn(file, SETTING).forEach(this::addScript);
         } else if (resource.script().equals("OCF") && arguments.size() >= 2) {
             String type = arguments.get(arguments.size() - 2);
-            add(directory.resolve("conf/OCF/" + type + "/" + arguments.getLast()));
             addScript(
                     Path.of(
                             "/usr/lib/ocf/resource.d",
                             arguments.size() > 2 ? arguments.getFirst() : "heartbeat",
                             type));
         } else if (resource.script().equals("floatip")) {
-            Path file =
-                    directory.resolve(arguments.isEmpty() ? "floatip.conf" : arguments.getFirst());
-            add(file);
-            pathsIn(file, TOKEN_FILE).forEach(this::add);
+            pathsIn(parameters.orElseThrow(), TOKEN_FILE).forEach(this::add);
         } else {
             arguments.stream()
                     .filter(it -> it.startsWith("/"))

@@ -9,7 +9,7 @@ public interface NodeControl {
     /** Empty if heartbeat is not running. */
     Optional<DaemonView> status();
 
-    /** Returns why the daemon has refused, if it has. */
+    /** Returns why the daemon has refused, if it has. Without an answer, it is unreachable. */
     Optional<String> reload();
 
     /** Starts heartbeat unless it runs. Returns whether it will also start at boot. */

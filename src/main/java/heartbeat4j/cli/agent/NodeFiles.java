@@ -19,6 +19,7 @@ public interface NodeFiles {
             List<String> errors,
             List<String> warnings,
             List<String> missing,
+            List<NodeLink> links,
             Optional<Guarantee> guarantee,
             boolean needsMajority,
             boolean loaded) {}
@@ -28,10 +29,18 @@ public interface NodeFiles {
 
     String directory();
 
+    String backupDirectory();
+
     Map<String, NodeFile> read(List<String> names);
 
     /** The operator's scripts and parameter files that the configuration names. */
     List<String> namedFiles();
+
+    /** The loaded groups that read this file for the parameters of a resource. */
+    List<String> groupsConfiguredBy(String name);
+
+    /** Whether the file was modified after the last {@link #install}; false before the first. */
+    boolean wasEditedByHand(String name);
 
     /** Those of the three files that exist and are not the shipped samples. */
     List<String> configuredFiles();

@@ -18,7 +18,7 @@ public final class ApplyCommand extends ClusterCommand {
 
     @Option(
             names = "--force",
-            description = "Continue although a node lacks a resource's script, agent or unit.")
+            description = "Continue despite a reported risk, such as a missing resource script.")
     private boolean force;
 
     /** Set by the script ha_propagate. */

@@ -1,6 +1,7 @@
 package heartbeat4j.cli.cluster;
 
 import heartbeat4j.cli.agent.FileStore;
+import heartbeat4j.cli.agent.LocalNodeFiles;
 import heartbeat4j.cli.agent.NodeFile;
 import heartbeat4j.cli.agent.NodeFiles;
 import heartbeat4j.cli.agent.NodeNetwork;
@@ -53,6 +54,7 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
                                         .getLast()));
         Rollout rollout = new Rollout(coordinator, nodes);
         NodeFiles.Validation verdict = rollout.validate(risks);
+        risks.addAll(new FirewallCheck(coordinator, nodes).findRisks());
         coordinator.refuseUnlessForced(risks, force);
         coordinator.confirm();
         rollout.run();
@@ -126,6 +128,7 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
                 all.keySet().stream()
                         .map(directory::resolve)
                         .filter(it -> Files.exists(it, LinkOption.NOFOLLOW_LINKS))
+                        .filter(it -> !LocalNodeFiles.isSample(it))
                         .map(it -> it + " would be replaced")
                         .toList(),
                 force);

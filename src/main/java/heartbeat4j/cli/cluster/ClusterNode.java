@@ -4,7 +4,9 @@ import heartbeat4j.cli.agent.DaemonView;
 import heartbeat4j.cli.agent.NodeControl;
 import heartbeat4j.cli.agent.NodeFile;
 import heartbeat4j.cli.agent.NodeFiles;
+import heartbeat4j.cli.agent.NodeLink;
 import heartbeat4j.cli.agent.NodeNetwork;
+import heartbeat4j.cli.agent.UdpProbe;
 import heartbeat4j.cli.remote.HaCommands;
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.cli.remote.Session;
@@ -26,6 +28,7 @@ final class ClusterNode {
     final NodeFiles files;
     final NodeControl control;
     final NodeNetwork network;
+    final UdpProbe probe;
     private final HaCommands commands;
 
     /** The files before the present step, to which a rollback returns. */
@@ -36,10 +39,14 @@ final class ClusterNode {
     /** The daemon when the node was locked; empty if it was not running. */
     Optional<DaemonView> daemon = Optional.empty();
 
+    /** The links of the wanted files, once they are validated. */
+    List<NodeLink> links = List.of();
+
     ClusterNode(Session session) {
         name = session.node();
         files = session.service(NodeFiles.class);
         control = session.service(NodeControl.class);
+        probe = session.service(UdpProbe.class);
         commands = session.service(HaCommands.class);
         network = control.network();
         if (!network.name().equals(name)) {

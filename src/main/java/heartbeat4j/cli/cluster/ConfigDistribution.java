@@ -26,8 +26,7 @@ record ConfigDistribution(
         source.offerTo(nodes);
         Rollout rollout = new Rollout(coordinator, nodes);
         rollout.printDifferences();
-        boolean copiesNothing = nodes.stream().allMatch(it -> it.changedFiles().isEmpty());
-        if (copiesNothing) {
+        if (nodes.stream().allMatch(it -> it.changedFiles().isEmpty())) {
             coordinator.print("No file needs to be copied");
         }
         validate(rollout, nodes);
@@ -51,10 +50,7 @@ record ConfigDistribution(
         rollout.run();
         List<ClusterNode> running = nodes.stream().filter(it -> it.daemon.isPresent()).toList();
         if (!running.isEmpty()) {
-            // A repeated command must not excuse the group that its first run failed to start.
-            Convergence convergence = new Convergence(coordinator, running);
-            (copiesNothing ? convergence : convergence.exceptGroupsThatDidNotRun())
-                    .awaitAgreement();
+            new Convergence(coordinator, running).awaitAgreement();
         }
     }
 
@@ -78,6 +74,7 @@ record ConfigDistribution(
                 it -> it.wanted.put(ConfigFiles.HARESOURCES, NodeFile.of(resources, "rw-r--r--")));
         rollout.validate(propagate ? new ArrayList<>() : risks);
         unconfigured.forEach(it -> it.wanted.remove(ConfigFiles.HARESOURCES));
+        risks.addAll(new ChangeReview(coordinator, nodes).run());
         coordinator.refuseUnlessForced(risks, force);
     }
 

@@ -30,7 +30,7 @@ final class Convergence {
     private final Coordinator coordinator;
     private final List<ClusterNode> nodes;
 
-    /** The groups that did not run before the change, and so need not run after it. */
+    /** The groups that did not run before the change, for which a takeover does not wait. */
     private final Set<String> excused = new HashSet<>();
 
     /** Creates a wait for these nodes, whose daemons must be running. */
@@ -55,6 +55,7 @@ final class Convergence {
     /** Waits until the nodes exchange heartbeats, agree and run the groups; prints the status. */
     void awaitAgreement() {
         coordinator.print("Waiting until the nodes agree and the groups run");
+        requireContactWithStartedNodes();
         await(
                 STABLE_POLLS,
                 (node, view, waited) ->
@@ -70,6 +71,39 @@ final class Convergence {
             coordinator.pause();
         }
         coordinator.print("\n" + nodes.getFirst().ha("status").text());
+    }
+
+    /** A daemon that this command has started must not stay running without its peers. */
+    private void requireContactWithStartedNodes() {
+        List<ClusterNode> started = nodes.stream().filter(it -> it.daemon.isEmpty()).toList();
+        if (started.isEmpty()) {
+            return;
+        }
+        List<String> report =
+                new ArrayList<>(
+                        poll(
+                                1,
+                                (node, view, waited) ->
+                                        silentAmong(
+                                                started.contains(node) ? nodes : started,
+                                                node,
+                                                view,
+                                                waited)));
+        if (report.isEmpty()) {
+            return;
+        }
+        for (ClusterNode node : started) {
+            try {
+                node.control.disableAndStop();
+                report.add(node.name + ": stopped and disabled heartbeat; it is still a member");
+            } catch (NodeException e) {
+                report.add(e.getMessage() + "; stop heartbeat there");
+            }
+        }
+        report.add(
+                "check that the firewall of each node allows heartbeats (by default, UDP port 694)"
+                        + " from all others, and run the command again");
+        throw new NodeException(String.join("\n", report));
     }
 
     private static boolean reportsProblems(ClusterNode node) {
@@ -94,7 +128,9 @@ final class Convergence {
                                                         "group %s may still run on %s"
                                                                 .formatted(it.name(), departed)),
                                 waitingGroups(view)),
-                departed + " is still a member; correct the cause, and run the command again");
+                departed
+                        + " is still a member and has its files; start heartbeat there, or"
+                        + " correct the cause and run the command again");
     }
 
     private interface Goal {
@@ -102,6 +138,14 @@ final class Convergence {
     }
 
     private void await(int stablePolls, Goal goal, String advice) {
+        List<String> report = poll(stablePolls, goal);
+        if (!report.isEmpty()) {
+            throw new NodeException(String.join("\n", report) + "\n" + advice);
+        }
+    }
+
+    /** Returns the obstacles that remain at the timeout, or nothing once the goal is reached. */
+    private List<String> poll(int stablePolls, Goal goal) {
         int stable = 0;
         int idle = 0;
         for (int polls = 1; stable < stablePolls; polls++) {
@@ -125,13 +169,19 @@ final class Convergence {
             stable = report.isEmpty() ? stable + 1 : 0;
             idle += busy ? 0 : 1;
             if (stable == 0 && (idle > IDLE_POLLS_MAX || polls > POLLS_MAX)) {
-                throw new NodeException(String.join("\n", report) + "\n" + advice);
+                return report;
             }
         }
+        return List.of();
     }
 
     private Stream<String> silentPeers(ClusterNode node, DaemonView view, long waitedMillis) {
-        return nodes.stream()
+        return silentAmong(nodes, node, view, waitedMillis);
+    }
+
+    private static Stream<String> silentAmong(
+            List<ClusterNode> peers, ClusterNode node, DaemonView view, long waitedMillis) {
+        return peers.stream()
                 .filter(it -> !it.equals(node))
                 .filter(
                         it ->

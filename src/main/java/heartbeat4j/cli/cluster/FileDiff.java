@@ -1,28 +1,17 @@
 package heartbeat4j.cli.cluster;
 
 import heartbeat4j.cli.agent.NodeFile;
+import heartbeat4j.cli.report.DiffMasker;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.regex.Pattern;
+import java.util.function.UnaryOperator;
 
 /** Describes the change of one file, without showing secrets. */
 final class FileDiff {
-    /** Group 1 is the text before a secret, here and in the next two patterns. */
-    private static final Pattern SECRET =
-            Pattern.compile(
-                    "(?i)((?:pass|pwd|secret|token|key|community)[\\w-]{0,30} *[=:]"
-                            + " *|--(?:pass|token|secret)\\S* +|Bearer +)"
-                            + "(?:\"[^\"]*\"|'[^']*'|\\S+)");
-
-    private static final Pattern URL_PASSWORD = Pattern.compile("(://[^/:\\s]*:)\\S+(?=@)");
-
-    private static final Pattern STONITH_PARAMETERS =
-            Pattern.compile("(stonith_host +\\S+ +\\S+ +).+");
-
     private FileDiff() {}
 
     static String describe(String name, NodeFile before, NodeFile after) {
@@ -40,7 +29,10 @@ final class FileDiff {
         if (isHidden(name, before) || isHidden(name, after)) {
             return text.add("(the contents are not shown)").toString();
         }
-        changedLines(before.text().lines().toList(), after.text().lines().toList())
+        List<String> nodes = HaCfText.of(before.text() + "\n" + after.text()).members();
+        UnaryOperator<String> display =
+                line -> ConfigText.printable(DiffMasker.mask(name, line.replace('\t', ' '), nodes));
+        changedLines(before.text().lines().toList(), after.text().lines().toList(), display)
                 .forEach(text::add);
         return text.toString();
     }
@@ -55,7 +47,8 @@ final class FileDiff {
     }
 
     /** At each difference, skips ahead in the file in which the other's line recurs sooner. */
-    private static List<String> changedLines(List<String> before, List<String> after) {
+    private static List<String> changedLines(
+            List<String> before, List<String> after, UnaryOperator<String> display) {
         List<String> lines = new ArrayList<>();
         int from = 0;
         int to = 0;
@@ -72,19 +65,11 @@ final class FileDiff {
                 from++;
                 to++;
             } else if (added < 0 || (removed > 0 && removed < added)) {
-                lines.add("- " + display(before.get(from++)));
+                lines.add("- " + display.apply(before.get(from++)));
             } else {
-                lines.add("+ " + display(after.get(to++)));
+                lines.add("+ " + display.apply(after.get(to++)));
             }
         }
         return lines;
-    }
-
-    private static String display(String line) {
-        String shown = line.replace('\t', ' ');
-        for (Pattern secret : List.of(SECRET, URL_PASSWORD, STONITH_PARAMETERS)) {
-            shown = secret.matcher(shown).replaceAll("$1***");
-        }
-        return ConfigText.printable(shown);
     }
 }

@@ -58,9 +58,7 @@ public final class InitCommand extends ClusterCommand {
 
     @Option(
             names = "--force",
-            description =
-                    "Continue despite existing files, a missing resource script, or storage"
-                            + " without fencing.")
+            description = "Continue despite a reported risk, such as existing files.")
     private boolean force;
 
     @Override

@@ -104,9 +104,9 @@ record InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<St
                 all.stream()
                         .map(it -> link + heartbeatAddress(it, ipv6).ip())
                         .collect(Collectors.joining("\n")),
-                // A needless takeover of storage costs more than a slow one.
+                // DRBD needs 15 s to notice a failure, and must do so before a takeover.
                 hasStorage()
-                        ? "keepalive 1\ndeadtime 10\ninitdead 60"
+                        ? "keepalive 1\ndeadtime 30\ninitdead 120"
                         : "keepalive 500ms\ndeadtime 3\ninitdead 30");
     }
 

@@ -33,9 +33,14 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
                             + " storage; add the node and its device to ha.cf here,"
                             + " and run the command again");
         }
+        risks.addAll(new ChangeReview(coordinator, nodes).run());
+        boolean running = members.stream().anyMatch(it -> it.daemon.isPresent());
+        if (running) {
+            risks.addAll(new FirewallCheck(coordinator, nodes).findRisks());
+        }
         coordinator.refuseUnlessForced(risks, force);
         coordinator.confirm();
-        if (members.stream().allMatch(it -> it.daemon.isEmpty())) {
+        if (!running) {
             rollout.run();
             coordinator.print("The cluster is not running, so " + name + " was not started");
             return;
@@ -48,7 +53,7 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
             new Rollout(coordinator, members).run();
             new Rollout(coordinator, List.of(newcomer)).runWithStartOf(List.of(newcomer));
         }
-        new Convergence(coordinator, nodes).exceptGroupsThatDidNotRun().awaitAgreement();
+        new Convergence(coordinator, nodes).awaitAgreement();
         coordinator.print("\n" + guarantee.labelledDescription());
     }
 

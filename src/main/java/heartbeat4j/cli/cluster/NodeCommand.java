@@ -29,8 +29,8 @@ public final class NodeCommand {
         @Option(
                 names = "--force",
                 description =
-                        "Continue although the node has other files, or lacks a resource"
-                                + " script or a fence device.")
+                        "Continue despite a reported risk, such as existing files or a missing"
+                                + " fence device.")
         private boolean force;
 
         @Override
@@ -52,9 +52,14 @@ public final class NodeCommand {
                 description = "The node, as in ha.cf.")
         private String name;
 
+        @Option(
+                names = "--force",
+                description = "Continue despite a reported risk, such as a refused login.")
+        private boolean force;
+
         @Override
         void run(Coordinator coordinator) {
-            new NodeRemoval(coordinator, nodeName(name)).run();
+            new NodeRemoval(coordinator, nodeName(name), force).run();
         }
     }
 }

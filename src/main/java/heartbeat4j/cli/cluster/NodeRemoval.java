@@ -6,6 +6,7 @@ import heartbeat4j.cli.agent.NodeNetwork;
 import heartbeat4j.cli.remote.HaCommands;
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.control.status.GroupStatus;
 import heartbeat4j.control.status.OpenEnum;
 
@@ -17,7 +18,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Removes a member: stops it, waits for the takeover, and only then changes the member list. */
-record NodeRemoval(Coordinator coordinator, String name) {
+record NodeRemoval(Coordinator coordinator, String name, boolean force) {
     void run() {
         List<String> names = coordinator.members().stream().filter(it -> !it.equals(name)).toList();
         if (names.isEmpty()) {
@@ -31,10 +32,54 @@ record NodeRemoval(Coordinator coordinator, String name) {
         } else {
             coordinator.print(
                     name + " is not a member; the members are " + String.join(", ", names));
+            retireFormerMember(names);
         }
         if (nodes.stream().allMatch(it -> it.daemon.isPresent())) {
-            new Convergence(coordinator, nodes).exceptGroupsThatDidNotRun().awaitAgreement();
+            new Convergence(coordinator, nodes).awaitAgreement();
         }
+    }
+
+    /** A node that was removed as dead may only have been cut off, and still run the groups. */
+    private void retireFormerMember(List<String> members) {
+        ClusterNode host;
+        try {
+            host = coordinator.connect(name);
+        } catch (NodeException e) {
+            coordinator.print(e.getMessage());
+            coordinator.print(
+                    "warning: if " + name + " was a member, make sure that heartbeat is off there");
+            return;
+        }
+        host.present.putAll(host.files.read(ClusterNode.THREE_FILES));
+        if (HaCfText.of(host.presentText(ConfigFiles.HA_CF)).members().stream()
+                .noneMatch(members::contains)) {
+            return;
+        }
+        if (keysOf(host).stream().noneMatch(keysOf(coordinator.local())::contains)) {
+            coordinator.print(
+                    "warning: "
+                            + name
+                            + " lists these members, but has another key; if it was a member,"
+                            + " stop and disable heartbeat there");
+            return;
+        }
+        coordinator.lock(host);
+        coordinator.print(
+                name + ": it has this cluster's files; heartbeat will be stopped and disabled");
+        coordinator.confirm();
+        stop(host);
+        retireFiles(host);
+    }
+
+    private static List<AuthKeys.Key> keysOf(ClusterNode node) {
+        return KeyFile.parse(node.presentText(ConfigFiles.AUTHKEYS))
+                .map(AuthKeys::keys)
+                .orElse(List.of());
+    }
+
+    private void stop(ClusterNode departing) {
+        departing.control.disableAndStop();
+        coordinator.print(name + ": stopped heartbeat");
     }
 
     private boolean listsDepartingNode(ClusterNode node) {
@@ -57,6 +102,14 @@ record NodeRemoval(Coordinator coordinator, String name) {
                                 + name
                                 + " still sends heartbeats; stop heartbeat there or power it"
                                 + " off, and run the command again");
+            }
+            if (e.kind() != NodeException.Kind.UNREACHABLE && !force) {
+                throw new NodeException(
+                        e.getMessage()
+                                + "\n"
+                                + name
+                                + " may still run groups; correct that or power it off, and run"
+                                + " the command again; --force treats it as dead");
             }
             coordinator.print(e.getMessage());
             coordinator.print(
@@ -106,18 +159,19 @@ record NodeRemoval(Coordinator coordinator, String name) {
                 .filter(_ -> nodes.size() > 1)
                 .ifPresent(it -> coordinator.print("The new " + it.labelledDescription()));
         risks.forEach(it -> coordinator.print("warning: " + it));
+        coordinator.refuseUnlessForced(new ChangeReview(coordinator, nodes).run(), force);
         departing.ifPresent(this::requireTakeoverPossible);
+        boolean mayBeNeeded = departing.filter(this::canRunGroups).isPresent();
+        departing.filter(_ -> mayBeNeeded).ifPresent(this::requireNoGroupDown);
         departing.ifPresent(
                 _ -> coordinator.print(name + ": heartbeat will be stopped and disabled"));
         coordinator.confirm();
-        departing.ifPresent(
-                it -> {
-                    it.control.disableAndStop();
-                    coordinator.print(name + ": stopped heartbeat");
-                });
+        departing.ifPresent(this::stop);
         if (first.daemon.isPresent()) {
             coordinator.print("Waiting until no group is left on " + name);
-            new Convergence(coordinator, nodes).exceptGroupsThatDidNotRun().awaitTakeoverFrom(name);
+            Convergence takeover = new Convergence(coordinator, nodes);
+            (mayBeNeeded && !force ? takeover : takeover.exceptGroupsThatDidNotRun())
+                    .awaitTakeoverFrom(name);
             reassignGroups(nodes, first.control.status());
         }
         // This node keeps its files to the end, because a repeated command needs them.
@@ -136,6 +190,25 @@ record NodeRemoval(Coordinator coordinator, String name) {
                 }
             }
         }
+    }
+
+    private boolean canRunGroups(ClusterNode departing) {
+        HaCfText file = HaCfText.of(departing.presentText(ConfigFiles.HA_CF));
+        return file.members().contains(name) && !file.namesOf("witness").contains(name);
+    }
+
+    private void requireNoGroupDown(ClusterNode departing) {
+        String risk = "%s: group %s is down, and may need this node; repair or disable the group";
+        coordinator.refuseUnlessForced(
+                departing.daemon.stream()
+                        .flatMap(it -> it.groups().stream())
+                        .filter(
+                                it ->
+                                        it.state() == GroupStatus.STOPPED
+                                                || it.state() == GroupStatus.FAILED)
+                        .map(it -> risk.formatted(name, it.name()))
+                        .toList(),
+                force);
     }
 
     private void requireTakeoverPossible(ClusterNode departing) {

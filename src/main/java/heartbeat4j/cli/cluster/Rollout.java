@@ -58,6 +58,7 @@ final class Rollout {
         for (ClusterNode node : nodes) {
             NodeFiles.Validation verdict = node.files.validate(node.wanted);
             verdicts.add(verdict);
+            node.links = verdict.links();
             verdict.errors().forEach(it -> errors.add(node.name + ": " + it));
             verdict.missing().forEach(it -> risks.add(node.name + ": " + it));
             verdict.warnings().stream()
@@ -183,6 +184,10 @@ final class Rollout {
                 }
                 Map<String, NodeFile> previous = new TreeMap<>(node.present);
                 previous.keySet().retainAll(node.changedFiles());
+                // The daemon stops a new resource only after the reload, and needs its files then.
+                if (reloaded.contains(node) && previous.values().removeIf(it -> !it.exists())) {
+                    coordinator.print(node.name + ": keeps the new scripts and parameter files");
+                }
                 node.files.install(node.wanted, previous);
                 if (reloaded.contains(node) && !coordinator.isLocal(node)) {
                     reload(node);

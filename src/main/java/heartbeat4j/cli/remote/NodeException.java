@@ -8,7 +8,7 @@ public final class NodeException extends RuntimeException {
     public enum Kind {
         /** The node reported the failure. */
         REFUSED,
-        /** There is no connection. A request that was under way may have been carried out. */
+        /** There is no answer. A request that was under way may have been carried out. */
         UNREACHABLE
     }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 
 /** Carries a session over the standard input and output of ssh or sudo. */
 final class ProcessTransport {
@@ -20,6 +21,12 @@ final class ProcessTransport {
 
     /** Only this much of the end of standard error is kept. */
     private static final int ERROR_CHARS_MAX = 2000;
+
+    /** After any other error of ssh, even a refused connection, the host may be running. */
+    private static final Pattern NO_ANSWER =
+            Pattern.compile(
+                    "(?i)no route to host|timed out|is unreachable|host is down"
+                            + "|could not resolve|no response");
 
     private static final int USAGE_ERROR = 2;
     private static final int NOT_FOUND = 127;
@@ -66,10 +73,10 @@ final class ProcessTransport {
         int code = closeAndAwaitExit();
         String output = errorText();
         if (code == SSH_ERROR) {
-            boolean answered =
-                    output.matches("(?is).*(permission denied|host key|authentication).*");
             return new NodeException(
-                    answered ? NodeException.Kind.REFUSED : NodeException.Kind.UNREACHABLE,
+                    NO_ANSWER.matcher(output).find()
+                            ? NodeException.Kind.UNREACHABLE
+                            : NodeException.Kind.REFUSED,
                     "%s: cannot log in: %s; check that \"ssh %s\" works"
                             .formatted(node, output, node));
         }

@@ -60,7 +60,7 @@ public final class Services implements AutoCloseable {
 
     record Call(String service, String method, List<JsonElement> arguments) {}
 
-    record Reply(JsonElement result, Optional<String> error) {}
+    record Reply(JsonElement result, Optional<String> error, NodeException.Kind kind) {}
 
     private static Type elementType(Type optional) {
         return ((ParameterizedType) optional).getActualTypeArguments()[0];
@@ -87,18 +87,21 @@ public final class Services implements AutoCloseable {
     /** Executes one encoded call and returns the encoded reply. */
     public String answer(String call) {
         String error;
+        NodeException.Kind kind = NodeException.Kind.REFUSED;
         try {
             Object result = invoke(JSON.fromJson(call, Call.class));
-            return JSON.toJson(new Reply(JSON.toJsonTree(result), Optional.empty()));
+            return JSON.toJson(new Reply(JSON.toJsonTree(result), Optional.empty(), kind));
         } catch (InvocationTargetException e) {
-            error =
-                    e.getCause() instanceof NodeException refusal
-                            ? refusal.getMessage()
-                            : String.valueOf(e.getCause());
+            if (e.getCause() instanceof NodeException failure) {
+                error = failure.getMessage();
+                kind = failure.kind();
+            } else {
+                error = String.valueOf(e.getCause());
+            }
         } catch (ReflectiveOperationException | JsonParseException _) {
             error = "unknown request; install the same version of heartbeat4j on all nodes";
         }
-        return JSON.toJson(new Reply(JsonNull.INSTANCE, Optional.of(error)));
+        return JSON.toJson(new Reply(JsonNull.INSTANCE, Optional.of(error), kind));
     }
 
     private Object invoke(Call call) throws ReflectiveOperationException {

@@ -58,7 +58,7 @@ public final class Session implements AutoCloseable {
             Services.Reply reply =
                     Services.JSON.fromJson(exchange.apply(call), Services.Reply.class);
             if (reply.error().isPresent()) {
-                throw new NodeException(node + ": " + reply.error().get());
+                throw new NodeException(reply.kind(), node + ": " + reply.error().get());
             }
             return method.getReturnType() == void.class
                     ? null

@@ -182,7 +182,7 @@ final class ConfigInventory {
     }
 
     /** Also recognises copies such as authkeys.old, whose secrets may still be in the logs. */
-    private static ConfigFormat formatOf(Path file) {
+    static ConfigFormat formatOf(Path file) {
         String name = file.getFileName().toString();
         if (isOcfParameters(file) || name.contains("floatip.conf")) {
             return ConfigFormat.ASSIGNMENTS;

@@ -92,7 +92,7 @@ public final class Masker {
         return masked;
     }
 
-    private static Span withoutComment(ConfigFormat format, Span line) {
+    static Span withoutComment(ConfigFormat format, Span line) {
         // A key may begin with "#".
         boolean key = format == ConfigFormat.AUTHKEYS && line.matcher(KEY_PREFIX).lookingAt();
         return key ? line : line.findAll(CODE).getFirst();
@@ -107,6 +107,11 @@ public final class Masker {
                 masked.set(argument.start(), argument.end());
             }
         }
+        return replace(text, masked, numberedMasks);
+    }
+
+    /** Replaces each marked part with its numbered mask, or else with the plain one. */
+    static String replace(String text, BitSet masked, Map<String, String> numberedMasks) {
         StringBuilder result = new StringBuilder();
         int end = 0;
         for (int start = masked.nextSetBit(0); start >= 0; start = masked.nextSetBit(end)) {
