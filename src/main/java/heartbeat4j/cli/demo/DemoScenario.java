@@ -40,7 +40,8 @@ final class DemoScenario {
             screen.printLine("Next");
             screen.printLine("  ha demo --keep    leaves the two hosts running for experiments");
             screen.printLine(
-                    "  two real hosts    six steps: \"Two hosts\" in " + DemoProgram.manualPath());
+                    "  two real hosts    three steps: \"Two hosts\" in "
+                            + DemoProgram.manualPath());
             return 0;
         } catch (IOException e) {
             screen.printLine("FAILED: " + e.getMessage());
