@@ -24,7 +24,7 @@ public interface NodeFiles {
             boolean needsMajority,
             boolean loaded) {}
 
-    /** Excludes other commands until this session ends; false if another one holds the lock. */
+    /** Excludes other commands until the connection closes; false if another holds the lock. */
     boolean tryLock();
 
     String directory();
