@@ -285,11 +285,13 @@ find_cards() { # the interfaces of every host
 
 networks=(198.51.100 192.0.2)
 
+# Without a MAC address of its own, a bridge adopts the lowest of its ports. A power cut could then
+# change it, and the other hosts would reply to the old one for seconds.
 wire_switch() {
     local link commands='link set lo up'
     for ((link = 0; link < LAB_LINKS; link++)); do
         commands+="
-            link add br$link type bridge forward_delay 0 mcast_snooping 0
+            link add br$link address 02:00:00:00:0$link:ff type bridge forward_delay 0 mcast_snooping 0
             addr add ${networks[link > 0]}.254/24 brd + dev br$link
             link set br$link up"
     done
@@ -510,10 +512,8 @@ lost() {
 seat() {
     local link=${1:-eth0} number
     number=${link#eth}
-    # Its port gets a high MAC address: the bridge adopts the lowest one and must not change its
-    # own.
     # It may be there already, or be made by another caller right now.
-    net_of switch ip link add "port$number" address fe:ff:ff:ff:ff:f0 \
+    net_of switch ip link add "port$number" \
         type veth peer name "seat$number" address "02:00:00:00:0$number:fe" 2>/dev/null
     net_of switch ip link set "seat$number" arp off addrgenmode none up &&
         net_of switch ip link set "port$number" addrgenmode none master "br$number" up ||
