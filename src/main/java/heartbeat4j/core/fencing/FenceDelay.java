@@ -69,18 +69,18 @@ final class FenceDelay {
      * @param ours the number of groups that this node has reported
      * @param theirs the number that the peer has reported
      */
-    Duration compute(FenceDevice device, OnlyPeer other, int ours, int theirs) {
+    Duration compute(Moment now, FenceDevice device, OnlyPeer other, int ours, int theirs) {
         int rank = fencingOrderRank(other, ours, theirs);
         if (rank == 0 || device.delay().isZero()) {
             return Duration.ZERO;
         }
-        return Durations.multiply(device.delay(), rank).plus(detectionLag(other, rank));
+        return Durations.multiply(device.delay(), rank).plus(detectionLag(now, other, rank));
     }
 
     /** With incomplete knowledge, both count from the latest time either could declare a death. */
-    private Duration detectionLag(OnlyPeer other, int rank) {
+    private Duration detectionLag(Moment now, OnlyPeer other, int rank) {
         Duration deadtimeHere = other.peer().deadtime();
-        Duration deadtimeOnPeer = deadtimeAppliedByPeer(other);
+        Duration deadtimeOnPeer = deadtimeAppliedByPeer(now, other);
         return rank == 1
                 ? health.detectionLag(
                         deadtimeHere, deadtimeOnPeer, other.peer().healthReport().health())
@@ -91,8 +91,13 @@ final class FenceDelay {
     }
 
     /** The deadtime that the peer may apply to this node, before its local health extends it. */
-    private Duration deadtimeAppliedByPeer(OnlyPeer other) {
-        return other.hasAcknowledgedSince(shortenedAt)
+    private Duration deadtimeAppliedByPeer(Moment now, OnlyPeer other) {
+        // A peer that has missed every heartbeat since then has declared this node dead by now.
+        boolean earlierHasExpired =
+                earlierDeadtimeMax.isPositive()
+                        && now.hasReached(
+                                shortenedAt.plus(LocalHealth.longestTimeout(earlierDeadtimeMax)));
+        return earlierHasExpired || other.hasAcknowledgedSince(shortenedAt)
                 ? advertisedDeadtime
                 : Durations.longer(advertisedDeadtime, earlierDeadtimeMax);
     }

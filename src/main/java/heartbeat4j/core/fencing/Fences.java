@@ -425,6 +425,7 @@ public final class Fences {
                         .map(
                                 it ->
                                         it.compute(
+                                                now,
                                                 device,
                                                 member.asOnlyPeer(),
                                                 heldGroups.size(),

@@ -142,6 +142,11 @@ public final class LocalHealth {
         return steps == 0 ? timeout : Durations.divide(Durations.multiply(timeout, 2 + steps), 2);
     }
 
+    /** The timeout that a node with the worst local health applies. */
+    public static Duration longestTimeout(Duration timeout) {
+        return extendTimeout(timeout, WORST);
+    }
+
     /**
      * How much later than this node a peer may declare a node dead, given this node's timeout and
      * the peer's timeout and score; never negative.
