@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import heartbeat4j.auth.Method;
 import heartbeat4j.config.DefaultPolicy;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.placement.PlacementFactory;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.GroupMoves;
@@ -479,7 +480,7 @@ final class Simulation {
             Duration pause = Duration.ofSeconds(world.clusterSetup().hasHeartbeat3() ? 35 : 20);
             world.scheduler().runUntil(world.now() + pause.toNanos());
         }
-        Optional<String> missing = world.verifier().unmetCondition(present);
+        Optional<String> missing = unsettledReason(present);
         while (missing.isPresent()) {
             if (world.now() >= end) {
                 throw new Violation(
@@ -488,7 +489,7 @@ final class Simulation {
             }
             world.machines().forEach(repairs::repair);
             world.scheduler().runUntil(world.now() + timing.keepalive().toNanos());
-            missing = world.verifier().unmetCondition(present);
+            missing = unsettledReason(present);
         }
         // A settled cluster must stay settled, except for a failback that was reported as delayed.
         boolean held =
@@ -511,6 +512,34 @@ final class Simulation {
                         text -> {
                             throw new Violation("did not stay settled: " + text);
                         });
+    }
+
+    /**
+     * A cluster has not settled while flap damping delays a failback, so that has to end within the
+     * bound too. Only a mixed pair may take longer.
+     */
+    private Optional<String> unsettledReason(List<Machine> present) {
+        Optional<String> unmet = world.verifier().unmetCondition(present);
+        if (unmet.isPresent()
+                || world.clusterSetup().hasHeartbeat3()
+                || world.failback() == Failback.OFF) {
+            return unmet;
+        }
+        return present.stream()
+                .filter(it -> runsForeignGroup(it, present) && hasDampedMove(it))
+                .findFirst()
+                .map(it -> it.name() + " still delays a failback");
+    }
+
+    /** Whether the machine runs a group that prefers another of the present ones. */
+    private boolean runsForeignGroup(Machine machine, List<Machine> present) {
+        List<NodeName> others =
+                present.stream().filter(it -> it != machine).map(Machine::name).toList();
+        return world.groups().stream()
+                .anyMatch(
+                        it ->
+                                others.contains(it.preferredNode())
+                                        && machine.scripts().runsAny(it.name()));
     }
 
     private static long failedStarts(List<Machine> machines) {
