@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.daemon.LinkDevices;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -22,6 +23,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Tests links on the loopback interface, without SO_BINDTODEVICE, which may need root. */
 class LinkSetTest {
@@ -165,6 +167,31 @@ class LinkSetTest {
             await(recorder.packets);
             LinkCounts counts = links.links().getFirst().packetCounts();
             assertEquals(0, counts.sendErrors() + counts.dropped());
+        }
+    }
+
+    /** With polling alone, these changes would not be noticed within the timeout. */
+    @Test
+    @Timeout(TIMEOUT_SECONDS)
+    void reportedNetworkChangeIsExaminedAtOnce() throws Exception {
+        AtomicBoolean exists = new AtomicBoolean(true);
+        Devices vanishing =
+                new UnboundDevices() {
+                    @Override
+                    public Optional<Device> findByName(String name) throws IOException {
+                        return super.findByName(name).filter(_ -> exists.get());
+                    }
+                };
+        try (LinkSet links = links(vanishing, new Medium.Ucast("lo", PEER, freePort()))) {
+            links.start();
+            for (int i = 0; i < TIMEOUT_SECONDS; i++) {
+                assertEquals("opened ucast lo " + PEER, await(recorder.states));
+                exists.set(false);
+                links.onNetworkChanged();
+                assertEquals("failed ucast lo " + PEER + " NO_INTERFACE", await(recorder.states));
+                exists.set(true);
+                links.onNetworkChanged();
+            }
         }
     }
 

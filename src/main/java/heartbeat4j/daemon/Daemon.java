@@ -93,6 +93,7 @@ public final class Daemon {
         createDirectories();
         NodeUuid uuid = loadUuid(configuration);
         DaemonContext context = new DaemonContext(options, configuration, process.journal());
+        context.prioritizeCurrentThread();
         DaemonComponents components = new DaemonComponents(context, process.systemd());
         RealEffects effects = new RealEffects(context, components);
         Generation generation =
@@ -113,13 +114,7 @@ public final class Daemon {
         // All slow steps come before the engine first reads the clock.
         enableRealtime(context);
         components.auxiliaryServices().watchdog().open();
-        NetworkEventDispatcher network =
-                new NetworkEventDispatcher(
-                        context,
-                        components.interfaces(),
-                        components.leases(),
-                        components.vipManager(),
-                        components.health());
+        NetworkEventDispatcher network = new NetworkEventDispatcher(context, components);
         process.closeOnExit(network);
         network.start();
         components.health().onConfigurationChanged();

@@ -8,6 +8,7 @@ import heartbeat4j.host.netlink.InterfaceAddress;
 import heartbeat4j.host.netlink.InterfaceState;
 import heartbeat4j.host.netlink.NetlinkMonitor;
 import heartbeat4j.host.netlink.NetworkEvent;
+import heartbeat4j.link.LinkSet;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.vip.KernelLeases;
 import heartbeat4j.vip.KnownInterfaces;
@@ -17,11 +18,13 @@ import heartbeat4j.vip.VipManager;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Distributes the kernel's address and interface events to the daemon's components. */
 final class NetworkEventDispatcher implements AutoCloseable {
     private final DaemonContext context;
+    private final Supplier<LinkSet> links;
     private final KnownInterfaces interfaces;
     private final KernelLeases leases;
     private final VipManager vips;
@@ -29,17 +32,13 @@ final class NetworkEventDispatcher implements AutoCloseable {
     private final StrandedAddresses stranded;
     private Optional<NetlinkMonitor> monitor = Optional.empty();
 
-    NetworkEventDispatcher(
-            DaemonContext context,
-            KnownInterfaces interfaces,
-            KernelLeases leases,
-            VipManager vips,
-            HealthManager health) {
+    NetworkEventDispatcher(DaemonContext context, DaemonComponents components) {
         this.context = context;
-        this.interfaces = interfaces;
-        this.leases = leases;
-        this.vips = vips;
-        this.health = health;
+        this.links = components::links;
+        this.interfaces = components.interfaces();
+        this.leases = components.leases();
+        this.vips = components.vipManager();
+        this.health = components.health();
         this.stranded = new StrandedAddresses(context, vips);
     }
 
@@ -108,6 +107,11 @@ final class NetworkEventDispatcher implements AutoCloseable {
         }
         vips.onNetworkEvent(event);
         health.onNetworkEvent(event);
+        // A takeover adds hundreds of virtual IPs, and none of them affects a link that works.
+        if (!(event instanceof NetworkEvent.AddressAdded(InterfaceAddress added)
+                && context.isVirtualIp(added.address()))) {
+            links.get().onNetworkChanged();
+        }
     }
 
     private void onAddressAdded(Engine engine, InterfaceAddress address) {

@@ -156,6 +156,11 @@ public final class Libc {
         }
     }
 
+    /** Gives the calling thread the priority that {@link #prioritizeOtherThreads} would. */
+    public static Outcome prioritizeCurrentThread() {
+        return setMinimumNiceValue(CALLING_THREAD);
+    }
+
     private static boolean hasDefaultSchedulingPolicy(int thread) {
         try {
             return NativeCalls.callChecked(

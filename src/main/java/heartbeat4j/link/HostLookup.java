@@ -48,6 +48,10 @@ final class HostLookup {
         return answer;
     }
 
+    boolean isLiteral() {
+        return parseLiteral().isPresent();
+    }
+
     /** Starts a new lookup; the previous result stays until it finishes. */
     synchronized void refresh() {
         Optional<InetAddress> literal = parseLiteral();

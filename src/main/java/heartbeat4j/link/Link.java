@@ -28,6 +28,11 @@ public final class Link {
     private static final long MONITOR_INTERVAL_MILLIS = 1_000;
 
     /**
+     * The interval of a working link that is told of changes; routing changes are not among them.
+     */
+    private static final long NOTIFIED_INTERVAL_MILLIS = 10_000;
+
+    /**
      * The interval of name lookups. It is short, because a peer that returns with another address
      * must get heartbeats before its initdead ends.
      */
@@ -54,6 +59,9 @@ public final class Link {
     private long nextLookupNanos = Long.MIN_VALUE;
     private volatile LinkSockets sockets;
     private volatile boolean closed;
+
+    /** Set by the first {@link #onNetworkChanged}, which shows that changes are reported. */
+    private volatile boolean notified;
 
     /**
      * The media share interface, port and kind. Only ucast has several, which share the sockets.
@@ -112,6 +120,12 @@ public final class Link {
         }
     }
 
+    /** Checks the interface now, on the monitor's thread. */
+    void onNetworkChanged() {
+        notified = true;
+        monitorWakeup.release();
+    }
+
     /** Asks the sender to exit after sending the queued packets. */
     void beginClose() {
         closed = true;
@@ -132,19 +146,27 @@ public final class Link {
 
     private void runMonitor() {
         try {
+            boolean working = false;
             while (!closed) {
-                long pause =
-                        sockets == null ? backOff.nextDelay().toMillis() : MONITOR_INTERVAL_MILLIS;
-                if (monitorWakeup.tryAcquire(pause, TimeUnit.MILLISECONDS)) {
+                if (monitorWakeup.tryAcquire(monitorPauseMillis(working), TimeUnit.MILLISECONDS)) {
                     monitorWakeup.drainPermits();
                 }
                 if (!closed) {
-                    checkAndReopenIfNeeded();
+                    working = checkAndReopenIfNeeded().isEmpty();
                 }
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private long monitorPauseMillis(boolean working) {
+        if (sockets == null) {
+            return backOff.nextDelay().toMillis();
+        }
+        return working && notified && !routing.hasHostNames()
+                ? NOTIFIED_INTERVAL_MILLIS
+                : MONITOR_INTERVAL_MILLIS;
     }
 
     private Optional<LinkFailure> checkAndReopenIfNeeded() {

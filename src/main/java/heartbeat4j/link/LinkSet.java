@@ -56,6 +56,14 @@ public final class LinkSet implements AutoCloseable {
         return unopened;
     }
 
+    /**
+     * Reports that an interface or one of its addresses has changed. After the first call the links
+     * rely on further ones, and poll their interfaces less often.
+     */
+    public void onNetworkChanged() {
+        links.forEach(Link::onNetworkChanged);
+    }
+
     public List<Link> links() {
         return links;
     }

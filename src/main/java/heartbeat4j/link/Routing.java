@@ -54,6 +54,11 @@ final class Routing {
         peers.forEach(peer -> peer.lookup().refresh());
     }
 
+    /** Whether a peer is given by a name, whose address may change without notice. */
+    boolean hasHostNames() {
+        return peers.stream().anyMatch(peer -> !peer.lookup().isLiteral());
+    }
+
     View resolveCurrentRoute() throws IOException {
         Device device = requireDeviceWithAddress();
         View view =

@@ -138,8 +138,9 @@ final class AsyncSink {
 
     private List<Entry> nextBatch() throws InterruptedException {
         List<Entry> batch = new ArrayList<>();
-        // Wake at least once a second to log the counts of suppressed lines.
-        Entry first = queue.poll(1, TimeUnit.SECONDS);
+        // The counts of suppressed and dropped lines are logged even if no other line follows.
+        boolean countsPending = suppressor.hasSuppressedLines() || dropping.get();
+        Entry first = countsPending ? queue.poll(1, TimeUnit.SECONDS) : queue.take();
         if (first != null) {
             batch.add(first);
             queue.drainTo(batch, BATCH_LINES_MAX - 1);

@@ -72,6 +72,11 @@ final class RepeatSuppressor {
         return out;
     }
 
+    /** Whether a count is waiting for the end of its period. */
+    boolean hasSuppressedLines() {
+        return runs.values().stream().anyMatch(run -> run.suppressed > 0);
+    }
+
     /** All counts, before the journal closes. */
     List<LogLine> takeAllSummaries(Instant now) {
         List<LogLine> out = new ArrayList<>();

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadFactory;
 import java.util.stream.Collectors;
 
 /**
@@ -97,6 +98,27 @@ public final class DaemonContext {
      */
     public void prioritizeOtherThreads() {
         priority.ifPresent(Libc::prioritizeOtherThreads);
+    }
+
+    /**
+     * Creates threads on which a takeover waits. With the default priority they would get a
+     * hundredth of the CPU time of the JIT compiler, and queue behind the host's busy programs.
+     */
+    public ThreadFactory prioritizedThreads(String name) {
+        ThreadFactory threads = Thread.ofPlatform().daemon().name(name).factory();
+        return work ->
+                threads.newThread(
+                        () -> {
+                            prioritizeCurrentThread();
+                            work.run();
+                        });
+    }
+
+    /**
+     * Gives the calling thread the highest priority below realtime, unless ha.cf turns that off.
+     */
+    public void prioritizeCurrentThread() {
+        priority.ifPresent(_ -> Libc.prioritizeCurrentThread());
     }
 
     public void logOrphanedScript(ScriptRunner.ReapedOrphan orphan) {

@@ -24,8 +24,8 @@ public final class NetlinkMonitor implements AutoCloseable {
     /** Holds a few thousand unread events. */
     private static final int BUFFER_BYTES = 1 << 21;
 
-    /** The receive timeout, which bounds how long {@link #close} waits for an idle reader. */
-    private static final Duration WAIT = Duration.ofMillis(200);
+    /** The thread exits within this time after {@link #close}. */
+    private static final Duration WAIT = Duration.ofSeconds(10);
 
     /** The pause after a failure. */
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -99,7 +99,7 @@ public final class NetlinkMonitor implements AutoCloseable {
     private void readEvents() {
         try {
             for (NetlinkMessage message : socket.receive()) {
-                tracker.applyAndDeriveEvents(message).forEach(consumer);
+                tracker.applyAndDeriveEvents(message).forEach(this::deliver);
             }
         } catch (NativeCallException e) {
             String reason =
@@ -129,10 +129,16 @@ public final class NetlinkMonitor implements AutoCloseable {
                     && netlink.listAddresses()
                             instanceof Success<List<InterfaceAddress>>(var addresses)) {
                 tracker = new NetworkStateTracker(interfaces, addresses);
-                consumer.accept(new NetworkEvent.Resync(reason, interfaces, addresses));
+                deliver(new NetworkEvent.Resync(reason, interfaces, addresses));
                 return;
             }
             sleepBeforeRetry();
+        }
+    }
+
+    private synchronized void deliver(NetworkEvent event) {
+        if (!closed) {
+            consumer.accept(event);
         }
     }
 
@@ -146,12 +152,7 @@ public final class NetlinkMonitor implements AutoCloseable {
 
     /** Returns after the last call of the consumer. */
     @Override
-    public void close() {
+    public synchronized void close() {
         closed = true;
-        try {
-            thread.join();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Cleans up the output files of finished scripts: removes unused ones, and copies those of running
@@ -27,24 +28,25 @@ final class OutputFileCleaner {
     private final Path directory;
     private final BlockingQueue<OutputFile> newFiles = new ArrayBlockingQueue<>(FILES_MAX);
 
+    /** Set with the first file; most script runners never run a script, and need no thread. */
+    private final AtomicBoolean started = new AtomicBoolean();
+
     /** The path must be absolute and match the one that /proc reports. */
     OutputFileCleaner(Path directory) {
         this.directory = directory;
-    }
-
-    /** Starts the cleaner, which also adopts the files of previous daemons. */
-    void start() {
-        adoptExistingFiles();
-        Thread.ofPlatform().daemon().name("script output").start(this::sweepPeriodically);
     }
 
     void add(OutputFile file) {
         if (!newFiles.offer(file)) {
             file.delete();
         }
+        if (!started.getAndSet(true)) {
+            Thread.ofPlatform().daemon().name("script output").start(this::sweepPeriodically);
+        }
     }
 
-    private void adoptExistingFiles() {
+    /** Adopts the files of previous daemons. */
+    void adoptExistingFiles() {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.{out,err}")) {
             for (Path file : files) {
                 add(new OutputFile(file, Optional.empty()));

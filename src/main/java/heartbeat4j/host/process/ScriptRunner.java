@@ -88,7 +88,7 @@ public final class ScriptRunner {
         this.reapedOrphans =
                 OrphanScriptReaper.reap(this.outputDirectory, killGrace, settings.unkillable());
         this.cleaner = new OutputFileCleaner(this.outputDirectory);
-        cleaner.start();
+        cleaner.adoptExistingFiles();
     }
 
     /** Returns the path of setsid(1), which runs a program in a new session. */
