@@ -125,5 +125,8 @@ class InheritanceIT {
         String threads = host.run("sh", "-c", THREADS).text();
         assertTrue(threads.matches("(?s).*\nVM Thread: \\S+ 2 2\n.*"), threads);
         assertTrue(threads.contains("client accept: -20 0 0\n"), threads);
+        cluster.lab.await(
+                "a thread that starts after the join has a high priority",
+                () -> host.run("sh", "-c", THREADS).text().contains("announcements: -20 0 0\n"));
     }
 }

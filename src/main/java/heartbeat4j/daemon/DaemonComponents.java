@@ -40,7 +40,6 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +75,7 @@ final class DaemonComponents implements LinkListener {
     private final HistoryService history;
 
     private final AtomicLong loopedBack = new AtomicLong();
-    private volatile Optional<byte[]> lastSent = Optional.empty();
+    private final RecentPackets sentPackets = new RecentPackets();
     private final SerialLinks serialLinks;
     private LinkSet links;
     private PingLinks pings;
@@ -211,7 +210,7 @@ final class DaemonComponents implements LinkListener {
     }
 
     void sendOnUdpLinks(byte[] packet) {
-        lastSent = Optional.of(packet);
+        sentPackets.add(packet);
         links.send(packet);
     }
 
@@ -246,7 +245,7 @@ final class DaemonComponents implements LinkListener {
     public void onPacket(Datagram packet) {
         byte[] bytes = packet.bytes();
         // Broadcasts loop back, and each would cost the event loop as much as a peer's packet.
-        if (lastSent.filter(sent -> Arrays.equals(sent, bytes)).isPresent()) {
+        if (sentPackets.contains(bytes)) {
             loopedBack.incrementAndGet();
             return;
         }

@@ -61,7 +61,8 @@ public final class NativeSocket implements AutoCloseable {
     private static final MethodHandle CLOSE =
             NativeCalls.bindWithErrno("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
 
-    private final int descriptor;
+    /** Invalid after {@link #close}, so that no call reaches a file that has reused the number. */
+    private volatile int descriptor;
 
     private NativeSocket(int descriptor) {
         this.descriptor = descriptor;
@@ -202,5 +203,6 @@ public final class NativeSocket implements AutoCloseable {
         } catch (NativeCallException _) {
             // The descriptor is released even on failure, and no data was pending.
         }
+        descriptor = -1;
     }
 }

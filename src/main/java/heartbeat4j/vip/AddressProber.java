@@ -13,6 +13,7 @@ import heartbeat4j.runtime.DaemonContext;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -28,17 +29,18 @@ final class AddressProber implements AutoCloseable {
     private static final int THREADS_MAX = 32;
 
     private final DaemonContext context;
-    private final ThreadPoolExecutor executor =
-            new ThreadPoolExecutor(
-                    THREADS_MAX,
-                    THREADS_MAX,
-                    1,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    Thread.ofPlatform().daemon().name("address probe").factory());
+    private final ThreadPoolExecutor executor;
 
     AddressProber(DaemonContext context) {
         this.context = context;
+        this.executor =
+                new ThreadPoolExecutor(
+                        THREADS_MAX,
+                        THREADS_MAX,
+                        1,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        context.prioritizedThreads("address probe"));
         executor.allowCoreThreadTimeOut(true);
     }
 
@@ -50,18 +52,25 @@ final class AddressProber implements AutoCloseable {
     void startProbe(AddressAction.Probe probe, List<AddressResource> addresses) {
         executor.execute(
                 () -> {
-                    List<ProbeResult> results = runProbes(probe, addresses);
+                    List<ProbeResult> results = runProbes(addresses, probe.time(), probe.sources());
                     AddressEvent event = new AddressEvent.Probed(probe, context.now(), results);
                     context.eventLoop().post(engine -> engine.onAddressEvent(context.now(), event));
                 });
     }
 
+    /**
+     * Runs a probe that sends nothing, so that the JVM links its code before the first takeover.
+     */
+    void warmUp(AddressResource address) {
+        executor.execute(() -> runProbes(List.of(address), Duration.ZERO, List.of()));
+    }
+
     /** Never throws, because starts wait for the results. */
     private static List<ProbeResult> runProbes(
-            AddressAction.Probe probe, List<AddressResource> addresses) {
+            List<AddressResource> addresses, Duration time, List<String> sources) {
         try {
-            List<InetAddress> hosts = VipManager.parseSourceAddresses(probe.sources());
-            var findings = ConflictSearch.find(addresses, probe.time(), hosts);
+            List<InetAddress> hosts = VipManager.parseSourceAddresses(sources);
+            var findings = ConflictSearch.find(addresses, time, hosts);
             return addresses.stream().map(it -> toResult(findings.get(it))).toList();
         } catch (RuntimeException e) {
             return Collections.nCopies(addresses.size(), new ProbeResult.Failed(e.toString()));

@@ -33,8 +33,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -51,9 +53,6 @@ final class AnnouncementScheduler implements AutoCloseable {
 
     /** How long to wait for a conflicting host's reply. */
     private static final Duration CONFLICT_TIMEOUT = Duration.ofMillis(150);
-
-    /** The retry delay of a postponed announcement. */
-    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     /** Announcements due within this time join the current round and share its netlink query. */
     private static final Duration BATCH_WINDOW = Duration.ofMillis(20);
@@ -72,6 +71,9 @@ final class AnnouncementScheduler implements AutoCloseable {
     private Moment nextRound = Moment.NEVER;
     private Optional<ScheduledFuture<?>> scheduledRound = Optional.empty();
     private final Map<String, AnnouncementState.View> views = new ConcurrentSkipListMap<>();
+
+    /** Set by a round that was not permitted; cleared by the next heartbeat, which repeats it. */
+    private final AtomicBoolean postponed = new AtomicBoolean();
 
     /**
      * The scheduler's inputs; they must be thread-safe.
@@ -96,7 +98,7 @@ final class AnnouncementScheduler implements AutoCloseable {
         void write(Notice.Level level, String line);
     }
 
-    AnnouncementScheduler(Inputs inputs) {
+    AnnouncementScheduler(Inputs inputs, ThreadFactory threads) {
         this.inputs = inputs;
         this.checkPool =
                 new ThreadPoolExecutor(
@@ -107,9 +109,7 @@ final class AnnouncementScheduler implements AutoCloseable {
                         new LinkedBlockingQueue<>(),
                         Thread.ofPlatform().daemon().name("neighbour question").factory());
         checkPool.allowCoreThreadTimeOut(true);
-        this.executor =
-                new ScheduledThreadPoolExecutor(
-                        1, Thread.ofPlatform().daemon().name("announcements").factory());
+        this.executor = new ScheduledThreadPoolExecutor(1, threads);
         executor.setRemoveOnCancelPolicy(true);
         // A check may still complete during shutdown.
         executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
@@ -136,6 +136,13 @@ final class AnnouncementScheduler implements AutoCloseable {
                     addresses.forEach(address -> removeAddressState(addressKey(address)));
                     callback.run();
                 });
+    }
+
+    /** Sends the announcements that were postponed for lack of a recent heartbeat. */
+    void onHeartbeatSent() {
+        if (postponed.getAndSet(false)) {
+            execute(() -> scheduleRound(inputs.clock().get()));
+        }
     }
 
     /** Stops announcing all other addresses. */
@@ -235,15 +242,19 @@ final class AnnouncementScheduler implements AutoCloseable {
                         .filter(it -> now.plus(BATCH_WINDOW).hasReached(it.getValue()))
                         .map(it -> states.get(it.getKey()))
                         .toList();
-        boolean allowed = inputs.mayAnnounce().getAsBoolean();
-        if (allowed && !ready.isEmpty()) {
+        if (!inputs.mayAnnounce().getAsBoolean()) {
+            ready.forEach(address -> publishStatus(addressKey(address.resource()), address));
+            postponed.set(true);
+            return;
+        }
+        if (!ready.isEmpty()) {
             announceAll(ready);
         }
         for (AnnouncementState address : ready) {
             String key = addressKey(address.resource());
             publishStatus(key, address);
             dueTimes.remove(key);
-            (allowed ? address.nextDelay(inputs.refresh().get()) : Optional.of(RETRY_DELAY))
+            address.nextDelay(inputs.refresh().get())
                     .ifPresent(delay -> dueTimes.put(key, now.plus(delay)));
         }
         dueTimes.values().stream().min(Comparator.naturalOrder()).ifPresent(this::scheduleRound);
@@ -299,17 +310,17 @@ final class AnnouncementScheduler implements AutoCloseable {
                     moveBehindHostAddresses(netlink, NetworkSnapshot.read(netlink), ready);
             HostAddresses hostAddresses =
                     new HostAddresses(network.interfaces(), network.addresses());
-            List<Runnable> checks = new ArrayList<>();
+            List<Runnable> followUps = new ArrayList<>();
             for (AnnouncementState address : ready) {
                 announceAddress(
                         announcer,
                         address,
                         network,
                         hostAddresses.findAssignedEntries(address.resource()),
-                        checks);
+                        followUps);
             }
-            // Announce all addresses before checking the first neighbour.
-            checks.forEach(checkPool::execute);
+            // Logging and neighbour checks wake other threads, which would delay the last address.
+            followUps.forEach(Runnable::run);
         } catch (IOException | RuntimeException e) {
             ready.forEach(address -> address.recordFailure(describeException(e)));
         }
@@ -320,13 +331,13 @@ final class AnnouncementScheduler implements AutoCloseable {
             AnnouncementState address,
             NetworkSnapshot network,
             List<InterfaceAddress> entries,
-            List<Runnable> checks) {
+            List<Runnable> followUps) {
         if (entries.isEmpty()) {
             address.recordFailure("the address is missing on this host; see \"ip addr\"");
         }
         try {
             for (InterfaceAddress entry : entries) {
-                announceOnInterface(announcer, address, network, entry).ifPresent(checks::add);
+                announceOnInterface(announcer, address, network, entry).ifPresent(followUps::add);
             }
         } catch (RuntimeException e) {
             address.recordFailure(describeException(e));
@@ -337,7 +348,7 @@ final class AnnouncementScheduler implements AutoCloseable {
         return e.getMessage() == null ? e.toString() : e.getMessage();
     }
 
-    /** Announces one address; returns the neighbour check if one is due. */
+    /** Announces one address; returns the work that follows if it has succeeded. */
     private Optional<Runnable> announceOnInterface(
             Announcer announcer,
             AnnouncementState address,
@@ -360,31 +371,30 @@ final class AnnouncementScheduler implements AutoCloseable {
                 instanceof Outcome.Failed(String reason)) {
             address.recordFailure(reason);
         } else {
-            boolean probeConflict = address.shouldProbeForConflict();
-            if (address.recordAnnouncement(inputs.clock().get(), iface.get().name())) {
-                logAnnouncement(entry.address(), iface.get());
-                inputs.onAnnounced().accept(address.resource());
-            }
-            Optional<Moment> roundsStartedAt = address.tryBeginNeighbourCheck();
-            if (roundsStartedAt.isPresent()) {
-                Runnable check =
-                        () ->
-                                checkNeighbours(
-                                        address,
-                                        roundsStartedAt.get(),
-                                        network,
-                                        entry,
-                                        iface.get(),
-                                        probeConflict);
-                return Optional.of(
-                        () ->
-                                runGuarded(
-                                        () ->
-                                                runNeighbourCheckGuarded(
-                                                        address, roundsStartedAt.get(), check)));
-            }
+            return Optional.of(() -> recordAnnouncement(address, network, entry, iface.get()));
         }
         return Optional.empty();
+    }
+
+    /** Also starts a neighbour check, unless the previous one is still running. */
+    private void recordAnnouncement(
+            AnnouncementState address,
+            NetworkSnapshot network,
+            InterfaceAddress entry,
+            InterfaceState iface) {
+        boolean probeConflict = address.shouldProbeForConflict();
+        if (address.recordAnnouncement(inputs.clock().get(), iface.name())) {
+            logAnnouncement(entry.address(), iface);
+            inputs.onAnnounced().accept(address.resource());
+        }
+        Optional<Moment> roundsStartedAt = address.tryBeginNeighbourCheck();
+        if (roundsStartedAt.isPresent()) {
+            Moment startedAt = roundsStartedAt.get();
+            Runnable check =
+                    () -> checkNeighbours(address, startedAt, network, entry, iface, probeConflict);
+            checkPool.execute(
+                    () -> runGuarded(() -> runNeighbourCheckGuarded(address, startedAt, check)));
+        }
     }
 
     /** Logs the first announcement only, as Heartbeat's scripts do. */

@@ -93,7 +93,8 @@ public final class VipManager implements AutoCloseable {
                                 this::pingAndPeerAddresses,
                                 context::isVirtualIp,
                                 address -> announced.accept(address.resource()),
-                                context::log));
+                                context::log),
+                        context.prioritizedThreads("announcements"));
         this.canAnnounce = Announcer.checkPermission() instanceof Outcome.Done;
     }
 
@@ -112,6 +113,7 @@ public final class VipManager implements AutoCloseable {
                         : List.of();
         nextScriptCheck = Moment.LONG_AGO;
         scheduleMacRefresh();
+        configured.stream().findFirst().ifPresent(prober::warmUp);
     }
 
     private void scheduleMacRefresh() {
@@ -287,6 +289,7 @@ public final class VipManager implements AutoCloseable {
     /** Called after each heartbeat of this node. */
     public void onHeartbeatSent() {
         lastHeartbeat = context.now();
+        announcements.onHeartbeatSent();
         if (lastHeartbeat.hasReached(nextScriptCheck)) {
             // Built-in addresses of one group start together; with one each, polling is pointless.
             boolean several =

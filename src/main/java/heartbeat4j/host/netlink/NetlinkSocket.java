@@ -38,15 +38,10 @@ final class NetlinkSocket implements AutoCloseable {
     /** The kernel fills 32 KiB at most. */
     private static final int RECEIVE_BYTES = 1 << 16;
 
-    private final Arena arena = Arena.ofShared();
-    private final MemorySegment buffer = arena.allocate(RECEIVE_BYTES, Long.BYTES);
-    private final MemorySegment sender = arena.allocate(ADDRESS_BYTES, Long.BYTES);
-    private final MemorySegment kernelAddress = arena.allocate(ADDRESS_BYTES, Long.BYTES);
     private final NativeSocket socket;
 
     private NetlinkSocket(NativeSocket socket) {
         this.socket = socket;
-        kernelAddress.set(JAVA_SHORT, 0, (short) AF_NETLINK);
     }
 
     /**
@@ -114,7 +109,11 @@ final class NetlinkSocket implements AutoCloseable {
     }
 
     void send(NetlinkMessage message) throws NativeCallException {
-        socket.send(message.encode(), 0, kernelAddress);
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment kernel = arena.allocate(ADDRESS_BYTES, Long.BYTES);
+            kernel.set(JAVA_SHORT, 0, (short) AF_NETLINK);
+            socket.send(message.encode(), 0, kernel);
+        }
     }
 
     /** Whether {@link #receive} would return or throw at once. */
@@ -124,18 +123,22 @@ final class NetlinkSocket implements AutoCloseable {
 
     /** Returns the messages of the next datagram; none on timeout. */
     List<NetlinkMessage> receive() throws NativeCallException {
-        OptionalInt length = socket.receive(buffer, sender);
-        // Other processes can send to this socket too; accept only the kernel's messages.
-        if (length.isEmpty() || sender.get(JAVA_INT, SENDER_AT) != 0) {
-            return List.of();
+        // Not one shared arena for the socket, because closing that interrupts every thread.
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment buffer = arena.allocate(RECEIVE_BYTES, Long.BYTES);
+            MemorySegment sender = arena.allocate(ADDRESS_BYTES, Long.BYTES);
+            OptionalInt length = socket.receive(buffer, sender);
+            // Other processes can send to this socket too; accept only the kernel's messages.
+            if (length.isEmpty() || sender.get(JAVA_INT, SENDER_AT) != 0) {
+                return List.of();
+            }
+            return NetlinkMessage.splitDatagram(
+                    buffer.asSlice(0, length.getAsInt()).toArray(JAVA_BYTE));
         }
-        return NetlinkMessage.splitDatagram(
-                buffer.asSlice(0, length.getAsInt()).toArray(JAVA_BYTE));
     }
 
     @Override
     public void close() {
         socket.close();
-        arena.close();
     }
 }

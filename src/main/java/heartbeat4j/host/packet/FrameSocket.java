@@ -76,9 +76,6 @@ public final class FrameSocket implements AutoCloseable {
     private static final ValueLayout.OfShort NETWORK_SHORT =
             JAVA_SHORT.withOrder(ByteOrder.BIG_ENDIAN);
 
-    private final Arena arena = Arena.ofShared();
-    private final MemorySegment buffer = arena.allocate(RECEIVE_BYTES);
-    private final MemorySegment sender = arena.allocate(ADDRESS_BYTES, Integer.BYTES);
     private final NativeSocket socket;
     private final int index;
     private final int protocol;
@@ -130,7 +127,8 @@ public final class FrameSocket implements AutoCloseable {
      */
     public static void checkPermission() throws IOException {
         try {
-            NativeSocket.open(AF_PACKET, NativeSocket.DATAGRAM, 0).close();
+            NativeSocket socket = NativeSocket.open(AF_PACKET, NativeSocket.DATAGRAM, 0);
+            CLOSER.execute(socket::close);
         } catch (NativeCallException e) {
             throw new IOException(describeOpenFailure("any interface", e), e);
         }
@@ -193,13 +191,17 @@ public final class FrameSocket implements AutoCloseable {
         if (!socket.awaitReadable(timeout.isNegative() ? Duration.ZERO : timeout)) {
             return Optional.empty();
         }
-        OptionalInt length = socket.receive(buffer, sender);
-        if (length.isEmpty() || sender.get(JAVA_BYTE, MAC_LENGTH_AT) != MacAddress.BYTES) {
-            return Optional.empty();
+        try (Arena local = Arena.ofConfined()) {
+            MemorySegment buffer = local.allocate(RECEIVE_BYTES);
+            MemorySegment sender = local.allocate(ADDRESS_BYTES, Integer.BYTES);
+            OptionalInt length = socket.receive(buffer, sender);
+            if (length.isEmpty() || sender.get(JAVA_BYTE, MAC_LENGTH_AT) != MacAddress.BYTES) {
+                return Optional.empty();
+            }
+            byte[] mac = sender.asSlice(MAC_AT, MacAddress.BYTES).toArray(JAVA_BYTE);
+            byte[] packet = buffer.asSlice(0, length.getAsInt()).toArray(JAVA_BYTE);
+            return Optional.of(new Frame(MacAddress.of(mac), packet));
         }
-        byte[] mac = sender.asSlice(MAC_AT, MacAddress.BYTES).toArray(JAVA_BYTE);
-        byte[] packet = buffer.asSlice(0, length.getAsInt()).toArray(JAVA_BYTE);
-        return Optional.of(new Frame(MacAddress.of(mac), packet));
     }
 
     @Override
@@ -211,10 +213,6 @@ public final class FrameSocket implements AutoCloseable {
         } catch (IOException _) {
             // The channel is closed even on failure.
         }
-        CLOSER.execute(
-                () -> {
-                    socket.close();
-                    arena.close();
-                });
+        CLOSER.execute(socket::close);
     }
 }
