@@ -472,7 +472,7 @@
           <trimStackTrace>false</trimStackTrace>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <environmentVariables>
-            <!-- Compiling at startup takes seconds of CPU time for each of some hundred daemons. -->
+            <!-- Compiling early takes a second of CPU time for each of some hundred daemons. -->
             <HEARTBEAT_LAZY_JIT>1</HEARTBEAT_LAZY_JIT>
           </environmentVariables>
           <systemPropertyVariables>
