@@ -1,6 +1,7 @@
 package heartbeat4j.live;
 
 import heartbeat4j.host.Ip;
+import heartbeat4j.host.Libc;
 import heartbeat4j.host.packet.EchoQuerier;
 
 import java.io.IOException;
@@ -54,6 +55,8 @@ final class EchoWatch implements AutoCloseable {
     private void begin(String name, Work work) {
         Runnable guarded =
                 () -> {
+                    // A real client has a CPU of its own, and does not wait for a daemon.
+                    Libc.prioritizeCurrentThread();
                     try {
                         work.run();
                     } catch (IOException | RuntimeException e) {
@@ -99,9 +102,9 @@ final class EchoWatch implements AutoCloseable {
         one.last = now;
     }
 
-    /** Discards all observations so far. */
-    synchronized void reset() {
-        seen.replaceAll((_, _) -> new Seen());
+    /** Discards the outages so far, but not the last replies, from which the next one counts. */
+    synchronized void resetGaps() {
+        seen.values().forEach(one -> one.gap = 0);
     }
 
     /** Whether all addresses are answered by that host of the lab, counted from 0. */

@@ -6,12 +6,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Measures the outage of virtual IPs that a client sees under each {@link Product}, with the
@@ -29,166 +30,150 @@ final class SpeedBench {
                     Trial.of(Course.SWITCH, 100, 1),
                     Trial.of(Course.COLD_START, 100, 1),
                     Trial.of(Course.COLD_START, 100, 50),
-                    Trial.of(Course.CABLE, 0, 1));
+                    Trial.of(Course.CABLE, 0, 1),
+                    Trial.of(Course.POWER_CUT, 100, 1).afterIdling(),
+                    Trial.of(Course.POWER_CUT, 100, 50).afterIdling(),
+                    Trial.of(Course.POWER_CUT, 10, 1).afterIdling(),
+                    Trial.of(Course.SWITCH, 100, 1).afterIdling());
 
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    /** Each round after idling needs hosts of its own, which all run at once; more are skipped. */
+    private static final int IDLED_ROUNDS_MAX = 5;
 
-    /** The ping interval per address; it is longer with many addresses, to limit the load. */
-    private static final Duration PING_INTERVAL = Duration.ofMillis(2);
-
-    private static final Duration PING_INTERVAL_MANY = Duration.ofMillis(10);
-
-    /** The timeout of each wait. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-    /** How long the cluster must have been stable before a round. */
+    /** How long the clusters must have been stable before a round. */
     private static final Duration REST = Duration.ofSeconds(4);
 
-    private final Trial trial;
-    private final Map<Product, Bench> benches = new EnumMap<>(Product.class);
-    private final Map<Product, List<Duration>> gaps = new EnumMap<>(Product.class);
+    /** The pause before each event, in which the previous product finishes its takeover. */
+    private static final Duration PAUSE = Duration.ofMillis(400);
 
-    /** Two hosts of one program, and their client. */
-    private record Bench(Lab lab, EchoWatch client) implements AutoCloseable {
-        LabHost owner() {
-            return lab.hosts().getFirst();
-        }
+    private final int roundCount;
+    private final int heartbeat3RoundCount;
+    private final Path directory;
+    private final Path logDirectory;
+    private final SpeedTable table = new SpeedTable();
+    private final List<Path> slowRounds = new ArrayList<>();
 
-        @Override
-        public void close() {
-            client.close();
-            lab.close();
-        }
-    }
-
-    private SpeedBench(Trial trial) {
-        this.trial = trial;
+    private SpeedBench(int roundCount, int heartbeat3RoundCount, Path directory) {
+        this.roundCount = roundCount;
+        this.heartbeat3RoundCount = heartbeat3RoundCount;
+        this.directory = directory;
+        this.logDirectory = directory.resolve("rounds-" + Instant.now().getEpochSecond());
     }
 
     /**
-     * Arguments: the number of rounds, the result directory, then trial numbers from 1 (default:
-     * all).
+     * Arguments: the number of rounds, in how many of them Heartbeat 3 takes part, the result
+     * directory, then trial numbers from 1 (default: all).
      */
-    public static void main(String[] arguments) throws IOException {
-        int rounds = Integer.parseInt(arguments[0]);
-        Path directory = Path.of(arguments[1]);
-        List<String> chosen = List.of(arguments).subList(2, arguments.length);
-        SpeedTable table = new SpeedTable();
-        for (int i = 0; i < TRIALS.size(); i++) {
-            if (chosen.isEmpty() || chosen.contains("" + (i + 1))) {
-                Trial trial = TRIALS.get(i);
-                table.add(trial, new SpeedBench(trial).run(rounds));
-                Files.writeString(directory.resolve("speed.json"), table.json());
-                Files.writeString(directory.resolve("speed.svg"), SpeedPlot.of(table));
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        List<String> rows = List.of(arguments).subList(3, arguments.length);
+        List<Trial> trials =
+                TRIALS.stream().filter(it -> rows.isEmpty() || rows.contains(rowOf(it))).toList();
+        new SpeedBench(
+                        Integer.parseInt(arguments[0]),
+                        Integer.parseInt(arguments[1]),
+                        Path.of(arguments[2]))
+                .run(trials);
+    }
+
+    private static String rowOf(Trial trial) {
+        return Integer.toString(TRIALS.indexOf(trial) + 1);
+    }
+
+    private void run(List<Trial> trials) throws IOException, InterruptedException {
+        for (Trial trial : trials) {
+            if (!trial.idled()) {
+                runOnYoungDaemons(trial);
             }
+        }
+        if (trials.stream().anyMatch(Trial::idled)) {
+            runOnIdledDaemons(trials.stream().filter(Trial::idled).toList());
         }
         System.out.print(table.text());
+        slowRounds.forEach(logs -> System.out.println("logs of a slow round: " + logs));
     }
 
-    private Map<Product, List<Duration>> run(int rounds) {
-        for (Product product : trial.products()) {
-            gaps.put(product, new ArrayList<>());
-        }
-        try {
-            for (int i = 0; i < rounds; i++) {
-                gaps.forEach((product, all) -> all.add(round(product)));
-                System.err.printf("%s: round %d of %d: %s%n", trial, i + 1, rounds, last());
+    /** The rounds share their hosts, so only the first shows a daemon's first takeover. */
+    private void runOnYoungDaemons(Trial trial) throws IOException, InterruptedException {
+        Rounds rounds = newRounds(trial);
+        Map<Product, TrialLab> labs = new EnumMap<>(Product.class);
+        for (int i = 0; i < roundCount; i++) {
+            for (Product product : trial.products()) {
+                if (takesPart(product, i)) {
+                    labs.computeIfAbsent(product, _ -> new TrialLab(trial, product));
+                }
             }
-        } finally {
-            benches.values().forEach(Bench::close);
-        }
-        return gaps;
-    }
-
-    private Map<Product, Long> last() {
-        Map<Product, Long> last = new TreeMap<>();
-        gaps.forEach((product, all) -> last.put(product, all.getLast().toMillis()));
-        return last;
-    }
-
-    /** Returns the outage, or {@link SpeedTable#NEVER} after a timeout. */
-    private Duration round(Product product) {
-        Bench bench = benches.computeIfAbsent(product, this::build);
-        boolean cold = trial.what() == Course.COLD_START;
-        Duration gap = SpeedTable.NEVER;
-        if (cold || awaitStable(product, bench)) {
-            long begin = System.nanoTime();
-            bench.client().reset();
-            inject(product, bench.owner());
-            if (cold) {
-                bench.lab().hosts().forEach(LabHost::startDaemon);
-                begin = System.nanoTime();
-            }
-            if (until(() -> bench.client().areAllAnsweredBy(cold ? 0 : 1))) {
-                gap =
-                        cold
-                                ? Duration.ofNanos(bench.client().movedAt() - begin)
-                                : bench.client().longestGap();
+            boolean cold = trial.what() == Course.COLD_START;
+            TrialLab.awaitStable(labs.values(), cold ? Duration.ZERO : REST);
+            for (Map.Entry<Product, Duration> outage : playRound(trial, labs, rounds).entrySet()) {
+                Product product = outage.getKey();
+                if (cold
+                        || outage.getValue().equals(SpeedTable.NEVER)
+                        || !takesPart(product, i + 1)) {
+                    labs.remove(product).close();
+                } else {
+                    labs.get(product).repair();
+                }
             }
         }
-        if (cold || gap.equals(SpeedTable.NEVER)) {
-            benches.remove(product).close();
-        } else {
-            repair(product, bench.owner());
-        }
-        return gap;
+        report(trial, rounds);
     }
 
-    private Bench build(Product product) {
-        Lab lab = product.build(trial.settings());
-        EchoWatch client =
-                EchoWatch.start(
-                        lab,
-                        trial.virtualIps(),
-                        trial.addresses() == 1 ? PING_INTERVAL : PING_INTERVAL_MANY);
-        if (trial.what() != Course.COLD_START) {
-            lab.hosts().forEach(LabHost::startDaemon);
-        }
-        return new Bench(lab, client);
+    private boolean takesPart(Product product, int round) {
+        return round < roundCount && (product != Product.HEARTBEAT || round < heartbeat3RoundCount);
     }
 
-    private void inject(Product product, LabHost owner) {
-        switch (trial.what()) {
-            case POWER_CUT -> Fault.POWER.inject(owner);
-            case CABLE -> Fault.SERVICE_CUT.inject(owner);
-            case SWITCH -> product.handOver(owner);
-            case COLD_START -> {}
-        }
-    }
-
-    private void repair(Product product, LabHost owner) {
-        switch (trial.what()) {
-            case POWER_CUT -> Fault.POWER.repair(owner);
-            case CABLE -> Fault.SERVICE_CUT.repair(owner);
-            case SWITCH -> product.takeBack(owner);
-            case COLD_START -> {}
-        }
-    }
-
-    private static boolean awaitStable(Product product, Bench bench) {
-        long[] since = {System.nanoTime()};
-        return until(
-                () -> {
-                    if (!bench.client().areAllAnsweredBy(0) || !product.isStable(bench.lab())) {
-                        since[0] = System.nanoTime();
-                    }
-                    return System.nanoTime() - since[0] > REST.toNanos();
-                });
-    }
-
-    private static boolean until(BooleanSupplier holds) {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (!holds.getAsBoolean()) {
-            if (System.nanoTime() - end > 0) {
-                return false;
-            }
-            try {
-                Thread.sleep(PAUSE);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError("interrupted", e);
+    /** Every round is the first takeover of its daemons. */
+    private void runOnIdledDaemons(List<Trial> trials) throws IOException, InterruptedException {
+        Map<Trial, List<Map<Product, TrialLab>>> waiting = new LinkedHashMap<>();
+        for (Trial trial : trials) {
+            for (int i = 0; i < Math.min(roundCount, IDLED_ROUNDS_MAX); i++) {
+                Map<Product, TrialLab> labs = new EnumMap<>(Product.class);
+                trial.products().forEach(it -> labs.put(it, new TrialLab(trial, it)));
+                waiting.computeIfAbsent(trial, _ -> new ArrayList<>()).add(labs);
+                // Many simultaneous starts would stall the daemons that already run.
+                Thread.sleep(REST.dividedBy(2));
             }
         }
-        return true;
+        System.err.printf("the daemons idle for %d minutes%n", Trial.IDLE_TIME.toMinutes());
+        Thread.sleep(Trial.IDLE_TIME);
+        for (Trial trial : trials) {
+            Rounds rounds = newRounds(trial);
+            for (Map<Product, TrialLab> labs : waiting.get(trial)) {
+                TrialLab.awaitStable(labs.values(), PAUSE);
+                playRound(trial, labs, rounds);
+                labs.values().forEach(TrialLab::close);
+            }
+            report(trial, rounds);
+        }
+    }
+
+    private Rounds newRounds(Trial trial) {
+        return new Rounds(logDirectory.resolve("row-" + rowOf(trial)));
+    }
+
+    private static Map<Product, Duration> playRound(
+            Trial trial, Map<Product, TrialLab> labs, Rounds rounds)
+            throws IOException, InterruptedException {
+        Map<Product, Duration> outages = new EnumMap<>(Product.class);
+        for (Map.Entry<Product, TrialLab> lab : labs.entrySet()) {
+            // Fixed waits would tie the event to one point between two heartbeats.
+            long phase = ThreadLocalRandom.current().nextLong(trial.beat().toNanos() + 1);
+            Thread.sleep(PAUSE.plusNanos(phase));
+            outages.put(lab.getKey(), lab.getValue().measureOutage());
+        }
+        StringBuilder progress = new StringBuilder("row " + rowOf(trial) + ", ms:");
+        for (Map.Entry<Product, Duration> outage : outages.entrySet()) {
+            Product product = outage.getKey();
+            rounds.add(product, outage.getValue(), labs.get(product).collectLogs());
+            progress.append("  %s %d".formatted(product, outage.getValue().toMillis()));
+        }
+        System.err.println(progress);
+        return outages;
+    }
+
+    private void report(Trial trial, Rounds rounds) throws IOException {
+        table.add(trial, rounds.outages());
+        slowRounds.addAll(rounds.keepSlowRounds());
+        Files.writeString(directory.resolve("speed.json"), table.json());
+        Files.writeString(directory.resolve("speed.svg"), SpeedPlot.of(table));
     }
 }

@@ -38,7 +38,9 @@ final class SpeedPlot {
         table.trials()
                 .forEach(
                         (trial, gaps) -> {
-                            if (trial.what() == Course.POWER_CUT && trial.addresses() == 1) {
+                            if (trial.what() == Course.POWER_CUT
+                                    && trial.addresses() == 1
+                                    && !trial.idled()) {
                                 gaps.forEach(
                                         (product, all) ->
                                                 lines.computeIfAbsent(product, _ -> new TreeMap<>())

@@ -11,8 +11,11 @@ import java.util.stream.IntStream;
  * @param what the event to measure
  * @param beat the interval between heartbeats or advertisements; zero for the default timing
  * @param addresses the number of virtual IPs, each of which can move independently
+ * @param idled the daemons have done nothing for {@link #IDLE_TIME} before the event
  */
-record Trial(Course what, Duration beat, int addresses) {
+record Trial(Course what, Duration beat, int addresses, boolean idled) {
+    static final Duration IDLE_TIME = Duration.ofMinutes(10);
+
     /** keepalived's backup takes over after this many intervals without an advertisement. */
     private static final double SILENT_BEATS = 3.6;
 
@@ -36,12 +39,16 @@ record Trial(Course what, Duration beat, int addresses) {
     }
 
     static Trial of(Course what, long beatMillis, int addresses) {
-        return new Trial(what, Duration.ofMillis(beatMillis), addresses);
+        return new Trial(what, Duration.ofMillis(beatMillis), addresses, /* idled= */ false);
     }
 
-    /** The products that support this interval. */
+    Trial afterIdling() {
+        return new Trial(what, beat, addresses, /* idled= */ true);
+    }
+
+    /** The products that support this interval; Heartbeat 3 is measured only while young. */
     Set<Product> products() {
-        return beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0
+        return !idled && (beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0)
                 ? Set.of(Product.values())
                 : Set.of(Product.HEARTBEAT4J, Product.KEEPALIVED);
     }
@@ -80,6 +87,7 @@ record Trial(Course what, Duration beat, int addresses) {
                         : "a beat each %d ms, death after %d ms"
                                 .formatted(beat.toMillis(), deadtimeMillis());
         String count = addresses == 1 ? "1 address" : addresses + " addresses, the last one";
-        return "%s; %s; %s".formatted(what.text, count, times);
+        String age = idled ? "; after %d idle minutes".formatted(IDLE_TIME.toMinutes()) : "";
+        return "%s; %s; %s%s".formatted(what.text, count, times, age);
     }
 }
