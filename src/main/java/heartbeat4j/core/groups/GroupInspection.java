@@ -108,10 +108,7 @@ record GroupInspection(
      */
     private GroupCondition monitoredCondition(Moment now) {
         GroupCondition condition = monitors.groupCondition();
-        // Checks run only while the group is wanted.
-        if (condition != GroupCondition.RUNNING
-                || target != TargetState.WANTED
-                || !monitors.awaitsConfirmation()) {
+        if (condition != GroupCondition.RUNNING || !monitors.awaitsConfirmation()) {
             return condition;
         }
         Duration grace = monitors.longestGraceUpTo(line.current().resources().size() - 1);

@@ -321,6 +321,9 @@ public final class GroupRunner {
     /** Starts the next script, if one is due. */
     void evaluate(Moment now) {
         resourceMonitors.expireFailures(now, mayBeRunning());
+        if (target == TargetState.UNDECIDED || target == TargetState.ISOLATED) {
+            resourceMonitors.recordMissedChecks(now);
+        }
         if (!isWanted() || runState.is(GroupState.FAILED) || (truncated && !mayBeRunning())) {
             resourcesRun = List.of();
         } else if (runState.is(GroupState.RUNNING) && runState.areAllResourcesStarted()) {

@@ -123,6 +123,13 @@ final class MonitoredService {
         confirmationAt = now.plus(Durations.shorter(halfInterval, CONFIRMATION_DELAY_MAX));
     }
 
+    /** The last result is outdated once a check is due and cannot run; that check confirms anew. */
+    void recordMissedCheck(Moment now) {
+        if (now.hasReached(nextCheckAt)) {
+            confirmationAt = Moment.earlier(confirmationAt, nextCheckAt);
+        }
+    }
+
     /** When the next status call is due; never, until one is scheduled. */
     Moment nextCheckAt() {
         return Moment.earlier(nextCheckAt, confirmationAt);
@@ -133,7 +140,7 @@ final class MonitoredService {
         return confirmationAt.compareTo(nextCheckAt) < 0;
     }
 
-    /** Whether no check has shown yet how its start went. */
+    /** Whether no check has shown yet how its start went, or a check was missed. */
     boolean awaitsConfirmation() {
         return !confirmationAt.equals(Moment.NEVER);
     }

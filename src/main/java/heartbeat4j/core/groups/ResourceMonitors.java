@@ -79,6 +79,11 @@ final class ResourceMonitors {
         services.forEach(service -> service.scheduleFirstCheck(now));
     }
 
+    /** Called while the group is on hold, when no check runs. */
+    void recordMissedChecks(Moment now) {
+        services.forEach(service -> service.recordMissedCheck(now));
+    }
+
     /** The resource whose check is most overdue; the leftmost on a tie. */
     Optional<MonitoredService> mostOverdueService(Moment now) {
         return services.stream()
