@@ -515,10 +515,14 @@ final class Simulation {
     }
 
     /**
-     * A cluster has not settled while flap damping delays a failback, so that has to end within the
-     * bound too. Only a mixed pair may take longer.
+     * A cluster has not settled while a node is being fenced, or while flap damping delays a
+     * failback, so these have to end within the bound too. Only the failback of a mixed pair may
+     * take longer.
      */
     private Optional<String> unsettledReason(List<Machine> present) {
+        if (world.fences().filter(it -> it.isInProgress(present)).isPresent()) {
+            return Optional.of("a node is still being fenced");
+        }
         Optional<String> unmet = world.verifier().unmetCondition(present);
         if (unmet.isPresent()
                 || world.clusterSetup().hasHeartbeat3()
