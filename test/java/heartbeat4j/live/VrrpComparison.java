@@ -83,13 +83,22 @@ final class VrrpComparison {
         return compare("the notifications", it -> notificationsToCompare(it, unit));
     }
 
+    /**
+     * If the report says so, an imported instance may begin with one more FAULT than keepalived's.
+     */
     private Map<String, List<String>> notificationsToCompare(VrrpHost host, Unit unit) {
         Map<String, List<String>> calls =
                 host.notifications(unit, !isReported(unit, "the last argument"));
-        if (isReported(unit, "FAULT at startup")) {
+        if (imported.contains(host) && isReported(unit, "FAULT at startup")) {
+            Map<String, List<String>> expected =
+                    notificationsToCompare(original.get(imported.indexOf(host)), unit);
             calls.replaceAll(
                     (command, roles) ->
-                            command.startsWith("INSTANCE") && roles.getFirst().startsWith("FAULT")
+                            command.startsWith("INSTANCE")
+                                            && roles.getFirst().startsWith("FAULT")
+                                            && roles.size()
+                                                    > expected.getOrDefault(command, List.of())
+                                                            .size()
                                     ? roles.subList(1, roles.size())
                                     : roles);
             calls.values().removeIf(List::isEmpty);
