@@ -36,9 +36,6 @@ final class SpeedBench {
                     Trial.of(Course.POWER_CUT, 10, 1).afterIdling(),
                     Trial.of(Course.SWITCH, 100, 1).afterIdling());
 
-    /** Each round after idling needs hosts of its own, which all run at once; more are skipped. */
-    private static final int IDLED_ROUNDS_MAX = 5;
-
     /** How long the clusters must have been stable before a round. */
     private static final Duration REST = Duration.ofSeconds(4);
 
@@ -81,7 +78,7 @@ final class SpeedBench {
     private void run(List<Trial> trials) throws IOException, InterruptedException {
         for (Trial trial : trials) {
             if (!trial.idled()) {
-                runOnYoungDaemons(trial);
+                runRounds(trial, new EnumMap<>(Product.class));
             }
         }
         if (trials.stream().anyMatch(Trial::idled)) {
@@ -92,9 +89,9 @@ final class SpeedBench {
     }
 
     /** The rounds share their hosts, so only the first shows a daemon's first takeover. */
-    private void runOnYoungDaemons(Trial trial) throws IOException, InterruptedException {
-        Rounds rounds = newRounds(trial);
-        Map<Product, TrialLab> labs = new EnumMap<>(Product.class);
+    private void runRounds(Trial trial, Map<Product, TrialLab> labs)
+            throws IOException, InterruptedException {
+        Rounds rounds = new Rounds(logDirectory.resolve("row-" + rowOf(trial)));
         for (int i = 0; i < roundCount; i++) {
             for (Product product : trial.products()) {
                 if (takesPart(product, i)) {
@@ -121,33 +118,21 @@ final class SpeedBench {
         return round < roundCount && (product != Product.HEARTBEAT || round < heartbeat3RoundCount);
     }
 
-    /** Every round is the first takeover of its daemons. */
+    /** The labs of all trials idle at the same time. */
     private void runOnIdledDaemons(List<Trial> trials) throws IOException, InterruptedException {
-        Map<Trial, List<Map<Product, TrialLab>>> waiting = new LinkedHashMap<>();
+        Map<Trial, Map<Product, TrialLab>> waiting = new LinkedHashMap<>();
         for (Trial trial : trials) {
-            for (int i = 0; i < Math.min(roundCount, IDLED_ROUNDS_MAX); i++) {
-                Map<Product, TrialLab> labs = new EnumMap<>(Product.class);
-                trial.products().forEach(it -> labs.put(it, new TrialLab(trial, it)));
-                waiting.computeIfAbsent(trial, _ -> new ArrayList<>()).add(labs);
-                // Many simultaneous starts would stall the daemons that already run.
-                Thread.sleep(REST.dividedBy(2));
-            }
+            Map<Product, TrialLab> labs = new EnumMap<>(Product.class);
+            trial.products().forEach(it -> labs.put(it, new TrialLab(trial, it)));
+            waiting.put(trial, labs);
+            // Many simultaneous starts would stall the daemons that already run.
+            Thread.sleep(REST);
         }
         System.err.printf("the daemons idle for %d minutes%n", Trial.IDLE_TIME.toMinutes());
         Thread.sleep(Trial.IDLE_TIME);
         for (Trial trial : trials) {
-            Rounds rounds = newRounds(trial);
-            for (Map<Product, TrialLab> labs : waiting.get(trial)) {
-                TrialLab.awaitStable(labs.values(), PAUSE);
-                playRound(trial, labs, rounds);
-                labs.values().forEach(TrialLab::close);
-            }
-            report(trial, rounds);
+            runRounds(trial, waiting.get(trial));
         }
-    }
-
-    private Rounds newRounds(Trial trial) {
-        return new Rounds(logDirectory.resolve("row-" + rowOf(trial)));
     }
 
     private static Map<Product, Duration> playRound(

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  * @param what the event to measure
  * @param beat the interval between heartbeats or advertisements; zero for the default timing
  * @param addresses the number of virtual IPs, each of which can move independently
- * @param idled the daemons have done nothing for {@link #IDLE_TIME} before the event
+ * @param idled the daemons have done nothing for {@link #IDLE_TIME} before the first round
  */
 record Trial(Course what, Duration beat, int addresses, boolean idled) {
     static final Duration IDLE_TIME = Duration.ofMinutes(10);
