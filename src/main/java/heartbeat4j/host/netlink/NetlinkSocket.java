@@ -70,10 +70,7 @@ final class NetlinkSocket implements AutoCloseable {
             trySetOption(socket, ERROR_TEXTS, enabled);
             setBufferSize(socket, arena.allocateFrom(JAVA_INT, bufferBytes));
             socket.setReceiveTimeout(timeout);
-            MemorySegment address = arena.allocate(ADDRESS_BYTES, Long.BYTES);
-            address.set(JAVA_SHORT, 0, (short) AF_NETLINK);
-            address.set(JAVA_INT, GROUPS_AT, groups);
-            socket.bind(address);
+            socket.bind(toSockaddr(arena, groups));
             return new NetlinkSocket(socket);
         } catch (NativeCallException e) {
             socket.close();
@@ -110,10 +107,16 @@ final class NetlinkSocket implements AutoCloseable {
 
     void send(NetlinkMessage message) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment kernel = arena.allocate(ADDRESS_BYTES, Long.BYTES);
-            kernel.set(JAVA_SHORT, 0, (short) AF_NETLINK);
-            socket.send(message.encode(), 0, kernel);
+            socket.send(message.encode(), 0, toSockaddr(arena, NO_GROUPS));
         }
+    }
+
+    /** The port ID is 0: a message goes to the kernel, and bind lets the kernel choose one. */
+    private static MemorySegment toSockaddr(Arena arena, int groups) {
+        MemorySegment address = arena.allocate(ADDRESS_BYTES, Long.BYTES);
+        address.set(JAVA_SHORT, 0, (short) AF_NETLINK);
+        address.set(JAVA_INT, GROUPS_AT, groups);
+        return address;
     }
 
     /** Whether {@link #receive} would return or throw at once. */
