@@ -123,7 +123,7 @@ final class MonitoredService {
         confirmationAt = now.plus(Durations.shorter(halfInterval, CONFIRMATION_DELAY_MAX));
     }
 
-    /** The last result is outdated once a check is due and cannot run; that check confirms anew. */
+    /** A check that is due and cannot run leaves the service unconfirmed until it has run. */
     void recordMissedCheck(Moment now) {
         if (now.hasReached(nextCheckAt)) {
             confirmationAt = Moment.earlier(confirmationAt, nextCheckAt);
