@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.control.status.StatusProblem.Code;
+import heartbeat4j.control.status.StatusProblems;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
@@ -93,6 +96,15 @@ class MemberProcedureTest {
     private List<Kind> obstacles(String node) {
         return EditedCluster.obstacles(cluster.machine(node)).stream()
                 .map(MemberObstacle::kind)
+                .toList();
+    }
+
+    private List<Code> problems(String node) {
+        return StatusProblems.of(Verdicts.document(cluster.machine(node)).orElseThrow())
+                .list()
+                .stream()
+                .map(StatusProblem::code)
+                .distinct()
                 .toList();
     }
 
@@ -461,6 +473,76 @@ class MemberProcedureTest {
         cluster.run(40);
         assertEquals(List.of("carol"), hosts(DISK));
         assertEquals(List.of(), obstacles("carol"));
+    }
+
+    /** Alice is removed while she runs DISK, and her daemon crashes before it has stopped it. */
+    private void crashRemovedOwner() {
+        start("alice bob carol dave", DISK);
+        load("bob carol dave", "bob", "carol", "dave");
+        cluster.machine("alice").crashDaemon();
+        cluster.run(60);
+        assertEquals(List.of("alice", "bob"), hosts(DISK));
+    }
+
+    @Test
+    void removedOwnerThatFallsSilentIsReportedUntilItIsConfirmedOff() {
+        crashRemovedOwner();
+        cluster.machine("carol").powerCut();
+        cluster.machine("carol").start();
+        cluster.run(30);
+        assertTrue(problems("carol").contains(Code.REMOVED_NODE_SILENT));
+
+        cluster.machine("alice").powerCut();
+        OperatorCommand confirm = new OperatorCommand.ConfirmFence(name("alice"));
+        cluster.machine("carol").submitCommand(confirm);
+        cluster.run(3);
+        assertEquals(List.of(Code.PEER_PROBLEM), problems("carol"));
+        cluster.machine("bob").submitCommand(confirm);
+        cluster.machine("dave").submitCommand(confirm);
+        cluster.run(3);
+        assertEquals(List.of(), problems("carol"));
+    }
+
+    @Test
+    void removedOwnerIsNoProblemOnceItHasReportedAStop() {
+        crashRemovedOwner();
+        cluster.machine("alice").start();
+        cluster.run(40);
+        assertEquals(List.of("bob"), hosts(DISK));
+        assertEquals(List.of(), problems("bob"));
+    }
+
+    @Test
+    void nodeThatWasRemovedWhileSilentIsAProblemOnlyAfterItHasReportedAGroup() {
+        start("alice bob carol dave", DISK);
+        Machine alice = cluster.machine("alice");
+        alice.crashDaemon();
+        cluster.run(20);
+        List.of("bob", "carol", "dave").forEach(it -> reload("bob carol dave", it));
+        cluster.run(15);
+        assertEquals(List.of(), problems("bob"));
+
+        alice.start();
+        cluster.run(3);
+        alice.crashDaemon();
+        cluster.run(60);
+        assertTrue(problems("bob").contains(Code.REMOVED_NODE_SILENT));
+    }
+
+    @Test
+    void newDaemonListensForARemovedOwnerBeforeItStartsAGroup() {
+        crashRemovedOwner();
+        Machine alice = cluster.machine("alice");
+        Cuts.partition(cluster.world(), List.of(alice), cluster.world().others(alice));
+        alice.start();
+        cluster.machine("carol").crashDaemon();
+        cluster.machine("carol").start();
+        cluster.run(2);
+        cluster.machine("bob").shutdown();
+        cluster.run(2);
+        assertEquals(List.of("alice"), hosts(DISK));
+        cluster.run(40);
+        assertEquals(List.of("carol"), hosts(DISK));
     }
 
     /** The restarts make both nodes forget that bob took over. */

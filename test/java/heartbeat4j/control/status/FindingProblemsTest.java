@@ -89,6 +89,7 @@ class FindingProblemsTest {
         assertEquals(Code.PING_NODE_DEAD.id(), HostProblem.PING_NODE_DEAD.code());
         assertEquals(Code.CHECK_FAILING.id(), HostProblem.CHECK_FAILING.code());
         assertEquals(Code.RESOURCE_UNKNOWN.id(), HostProblem.RESOURCE_UNKNOWN.code());
+        assertEquals(Code.REMOVED_NODE_SILENT.id(), HostProblem.REMOVED_NODE_SILENT.code());
         assertEquals(Code.RELOAD_INCOMPLETE.id(), HostProblem.RELOAD_INCOMPLETE.code());
     }
 

@@ -118,6 +118,10 @@ public record StatusProblem(Code code, Severity severity, String subject, String
                 SubjectType.NODE,
                 "no group starts, because the removed node %s is alive",
                 "stop and disable heartbeat on %s"),
+        REMOVED_NODE_SILENT(
+                SubjectType.NODE,
+                "a group may run twice, because the removed node %s has not reported a stop",
+                "power %s off, then on this node run ha fence-confirm %s"),
         NODE_UNACCOUNTED(
                 SubjectType.NODE,
                 "no group starts, because %s may run groups under other cluster settings",

@@ -33,6 +33,7 @@ public record StatusProblems(List<StatusProblem> list) {
                     Code.CONFIGURATION_DIFFERS,
                     Code.MEMBERS_DIFFER,
                     Code.REMOVED_NODE_ALIVE,
+                    Code.REMOVED_NODE_SILENT,
                     Code.NODE_UNACCOUNTED,
                     Code.OMITTED_BY_PEER,
                     Code.MEMBER_CHANGE_PENDING,

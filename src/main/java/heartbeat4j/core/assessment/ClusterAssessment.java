@@ -5,6 +5,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.admin.Administration;
 import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.LocalServices;
+import heartbeat4j.core.memberchange.MemberChange;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PingMonitor;
@@ -41,6 +42,7 @@ public final class ClusterAssessment {
     private final OwnershipView ownership;
     private final Administration admin;
     private final ConfigConsistency consistency;
+    private final MemberChange memberChange;
     private final LocalServices services;
     private final LocalReporter localReporter;
     private Policy policy;
@@ -63,6 +65,7 @@ public final class ClusterAssessment {
         this.ownership = ownership;
         this.admin = context.condition().admin();
         this.consistency = context.consistency();
+        this.memberChange = context.condition().memberChange();
         this.services = context.resources().localServices();
         this.localReporter = new LocalReporter(services, context.condition(), ownership, pings);
         this.policy = policy;
@@ -171,6 +174,7 @@ public final class ClusterAssessment {
             configDifferenceFinding(peer, report).ifPresent(findings::add);
             report.problem().ifPresent(it -> findings.add(peerProblemFinding(peer.name(), it)));
         }
+        memberChange.silentOrphanedNodes().forEach(it -> findings.add(removedNodeFinding(it)));
         incompleteReloadReason(now, groups)
                 .map(text -> new Finding(Kind.RELOAD_INCOMPLETE, policy.self().text(), text))
                 .ifPresent(findings::add);
@@ -265,5 +269,12 @@ public final class ClusterAssessment {
                 problem.critical() ? Kind.PEER_CRITICAL : Kind.PEER_WARNING,
                 peer.text(),
                 "node %s reports the problem %s".formatted(peer, problem.code()));
+    }
+
+    private static Finding removedNodeFinding(NodeName node) {
+        return new Finding(
+                Kind.REMOVED_NODE_SILENT,
+                node.text(),
+                "the removed node %s fell silent before it had stopped its groups".formatted(node));
     }
 }

@@ -84,7 +84,9 @@ final class LocalReporter {
                 layout.checksChecksum(),
                 groups,
                 scripts.subList(0, Math.min(scripts.size(), ServiceReport.SCRIPTS_MAX)),
-                host.problem().or(() -> findCheckOrResourceProblem(now, policy)));
+                host.problem()
+                        .or(this::findRemovedNodeProblem)
+                        .or(() -> findCheckOrResourceProblem(now, policy)));
     }
 
     /** Whether this node could take over any group. */
@@ -122,6 +124,12 @@ final class LocalReporter {
         }
         return new ServiceReport.Script(
                 group, index, script.verb(), now.since(script.launchedAt()).toSeconds());
+    }
+
+    private Optional<HostProblem> findRemovedNodeProblem() {
+        return condition.memberChange().silentOrphanedNodes().isEmpty()
+                ? Optional.empty()
+                : Optional.of(HostProblem.REMOVED_NODE_SILENT);
     }
 
     private Optional<HostProblem> findCheckOrResourceProblem(Moment now, Policy policy) {

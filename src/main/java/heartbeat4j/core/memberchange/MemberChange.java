@@ -157,7 +157,10 @@ public final class MemberChange {
     private void markTimedOutNodesSilent() {
         for (NodeName node : unaccountedNodes()) {
             if (ledger.isSilenceProofOfStop(node) && view.hasTimedOut(now, node)) {
-                ledger.putPeerRecord(node, ledger.peerRecord(node).withActivity(Activity.SILENT));
+                PeerRecord known = ledger.peerRecord(node);
+                boolean orphaned = ledger.isRemoved(node) && known.activity() == Activity.FOREIGN;
+                ledger.putPeerRecord(
+                        node, known.withActivity(orphaned ? Activity.ORPHANED : Activity.SILENT));
             }
         }
     }
@@ -385,12 +388,16 @@ public final class MemberChange {
 
     /** Whether the node is not in ha.cf, but may still run groups. */
     public boolean awaitsRemovedNode(NodeName node) {
-        return ledger.tracks(node) && ledger.isRemoved(node) && isUnaccounted(node);
+        return ledger.isOrphaned(node)
+                || (ledger.tracks(node) && ledger.isRemoved(node) && isUnaccounted(node));
     }
 
     /** Applies an operator's confirmation that a removed node is off. */
     public CommandResult confirmRemovedNodeOff(NodeName node) {
-        if (view.liveHeartbeat(node).filter(it -> isWithinHoldTime(it.receivedAt())).isPresent()) {
+        if (view.unlistedOwners().contains(node)
+                || view.liveHeartbeat(node)
+                        .filter(it -> isWithinHoldTime(it.receivedAt()))
+                        .isPresent()) {
             return CommandResult.refused(
                     "%s is still sending heartbeats; stop heartbeat there".formatted(node));
         }
@@ -468,7 +475,20 @@ public final class MemberChange {
     public boolean blocksStarts() {
         return report.stage() != Stage.SETTLED
                 || view.hasMemberWithMismatch()
-                || isWithinHoldTime(view.lastBackedAt());
+                || isWithinHoldTime(view.lastBackedAt())
+                || listensForOrphanedNodes();
+    }
+
+    /** M6: a new generation cannot know yet whether a removed owner is still sending heartbeats. */
+    private boolean listensForOrphanedNodes() {
+        return !now.hasReached(view.firstVoteTimeoutEnd()) && !silentOrphanedNodes().isEmpty();
+    }
+
+    /** The removed nodes that fell silent before they had reported their groups as stopped. */
+    public List<NodeName> silentOrphanedNodes() {
+        List<NodeName> nodes = ledger.orphanedNodes();
+        nodes.removeAll(view.unlistedOwners());
+        return nodes;
     }
 
     /** Whether the node may run groups that neither votes nor this node's settings protect. */
@@ -594,6 +614,9 @@ public final class MemberChange {
 
     public Moment wakeAt() {
         Moment wake = hasChangeOrMismatch() ? view.wakeAt(now) : Moment.NEVER;
+        if (listensForOrphanedNodes()) {
+            wake = Moment.earlier(wake, view.firstVoteTimeoutEnd());
+        }
         Moment backedAt = view.lastBackedAt();
         return isWithinHoldTime(backedAt)
                 ? Moment.earlier(wake, backedAt.plus(policy.voteHoldTime()))

@@ -83,7 +83,9 @@ final class MemberLedger {
         // M5: once fencing is configured, a timeout no longer proves that a node has stopped,
         // because it may only be hung.
         for (NodeName node : trackedNodes()) {
-            if (peerRecord(node).activity() == Activity.SILENT && !isSilenceProofOfStop(node)) {
+            Activity activity = peerRecord(node).activity();
+            boolean timedOut = activity == Activity.SILENT || activity == Activity.ORPHANED;
+            if (timedOut && !isSilenceProofOfStop(node)) {
                 putPeerRecord(node, peerRecord(node).withActivity(Activity.FOREIGN));
             }
         }
@@ -150,7 +152,12 @@ final class MemberLedger {
         protections.retainAll(configuredProtections);
         omittingPeers.removeIf(node -> !mustBeListedBy(node));
         // A member that has missed the change will ask whether the removed nodes have stopped.
-        peers.entrySet().removeIf(it -> isRemoved(it.getKey()) && !isStopped(it.getValue()));
+        peers.entrySet()
+                .removeIf(
+                        it ->
+                                isRemoved(it.getKey())
+                                        && !isStopped(it.getValue())
+                                        && !isOrphaned(it.getKey()));
         peers.entrySet().stream()
                 .filter(it -> isRemoved(it.getKey()))
                 .sorted((a, b) -> b.getValue().generation().compareTo(a.getValue().generation()))
@@ -166,6 +173,17 @@ final class MemberLedger {
 
     boolean isRemoved(NodeName node) {
         return !configured.nodes().contains(node);
+    }
+
+    /** See {@link Activity#ORPHANED}; a node that ha.cf lists again is an ordinary silent peer. */
+    boolean isOrphaned(NodeName node) {
+        return peerRecord(node).activity() == Activity.ORPHANED && isRemoved(node);
+    }
+
+    List<NodeName> orphanedNodes() {
+        List<NodeName> nodes = new ArrayList<>(peers.keySet());
+        nodes.removeIf(node -> !isOrphaned(node));
+        return nodes;
     }
 
     /** Whether the node is a peer in ha.cf or in a stored list, or may still run groups. */

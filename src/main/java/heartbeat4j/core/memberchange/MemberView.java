@@ -114,10 +114,31 @@ final class MemberView {
                 ledger.stoppedGeneration(heartbeat.sender())
                         .filter(it -> it.compareTo(heartbeat.generation()) >= 0)
                         .isPresent();
-        if (!ended
-                && heartbeat.memberReport().isPresent()
-                && !heartbeat.omitsMember(policy.self())) {
-            unlisted.onHeartbeat(heartbeat, heartbeat.receivedAt().plus(voteTimeout()));
+        if (ended
+                || heartbeat.memberReport().isEmpty()
+                || heartbeat.omitsMember(policy.self())
+                || !unlisted.acceptIfNewest(heartbeat)) {
+            return;
+        }
+        NodeName sender = heartbeat.sender();
+        // A daemon that is still probing its resources does not report on its groups.
+        boolean running =
+                heartbeat.status().ownership().isPresent()
+                        ? heartbeat.reportsRunningGroups()
+                        : ledger.isOrphaned(sender);
+        if (running) {
+            unlisted.add(sender, heartbeat.receivedAt().plus(voteTimeout()));
+        } else {
+            unlisted.remove(sender);
+        }
+        if ((running || ledger.isOrphaned(sender))
+                && !isGenerationSuperseded(sender, heartbeat.generation())) {
+            ledger.putPeerRecord(
+                    sender,
+                    new PeerRecord(
+                            running ? Activity.ORPHANED : Activity.IDLE,
+                            heartbeat.generation(),
+                            heartbeat.hasAnyFencing()));
         }
     }
 
@@ -216,7 +237,7 @@ final class MemberView {
     }
 
     private void recordStoppedIfRemoved(NodeName node, Generation generation) {
-        if (ledger.tracks(node) && ledger.isRemoved(node)) {
+        if (ledger.isOrphaned(node) || (ledger.tracks(node) && ledger.isRemoved(node))) {
             recordStopped(node, generation);
         }
     }
@@ -266,6 +287,11 @@ final class MemberView {
     /** Whether a heartbeat of every live peer should have arrived since this generation began. */
     boolean hasListenedLongEnough(Moment now) {
         return now.hasReached(startedAt.plus(policy.timing().keepaliveIntervals(2)));
+    }
+
+    /** When this generation has been receiving heartbeats for one vote timeout. */
+    Moment firstVoteTimeoutEnd() {
+        return startedAt.plus(voteTimeout());
     }
 
     private Moment initialWaitEnd() {

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 
 /**
  * Tracks the nodes that report running groups after their removal is complete. Without fencing, a
- * hung owner is removed after a timeout, and may resume later. Such a node gets no backing and is
- * not stored: it only delays starts while its heartbeats arrive.
+ * hung owner is removed after a timeout, and may resume later. Such a node gets no backing: it only
+ * delays starts while its heartbeats arrive.
  */
 final class UnlistedOwners {
     /** More than a cluster has nodes; further senders are ignored. */
@@ -23,21 +23,25 @@ final class UnlistedOwners {
     /** For each node that runs groups, when its report expires. */
     private final Map<NodeName, Moment> expiries = new TreeMap<>();
 
-    void onHeartbeat(MemberHeartbeat heartbeat, Moment expiry) {
+    /** Returns false for a heartbeat that must be ignored. */
+    boolean acceptIfNewest(MemberHeartbeat heartbeat) {
         MemberHeartbeat last = newest.get(heartbeat.sender());
         boolean accepted =
                 last == null
                         ? newest.size() < SENDERS_MAX
                         : last.precedes(heartbeat.generation(), heartbeat.sequence());
-        if (!accepted) {
-            return;
+        if (accepted) {
+            newest.put(heartbeat.sender(), heartbeat);
         }
-        newest.put(heartbeat.sender(), heartbeat);
-        if (heartbeat.reportsRunningGroups()) {
-            expiries.put(heartbeat.sender(), expiry);
-        } else if (heartbeat.status().ownership().isPresent()) {
-            expiries.remove(heartbeat.sender());
-        }
+        return accepted;
+    }
+
+    void add(NodeName node, Moment expiry) {
+        expiries.put(node, expiry);
+    }
+
+    void remove(NodeName node) {
+        expiries.remove(node);
     }
 
     void expire(Moment now) {

@@ -28,6 +28,8 @@ public record Finding(Kind kind, String subject, String text) {
         CONFIGURATION_DIFFERS,
         /** The subject is this node, whose resources do not match its haresources yet. */
         RELOAD_INCOMPLETE,
+        /** The subject is a removed node that has not reported its groups as stopped. */
+        REMOVED_NODE_SILENT,
         /** The subject is a peer that reports a {@link HostProblem}. */
         PEER_WARNING,
         /** The same, if that problem is critical. */

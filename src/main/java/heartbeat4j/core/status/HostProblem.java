@@ -14,4 +14,7 @@ public record HostProblem(String code, boolean critical) {
             new HostProblem("resource_unknown", /* critical= */ false);
     public static final HostProblem RELOAD_INCOMPLETE =
             new HostProblem("reload_incomplete", /* critical= */ false);
+
+    public static final HostProblem REMOVED_NODE_SILENT =
+            new HostProblem("removed_node_silent", /* critical= */ false);
 }

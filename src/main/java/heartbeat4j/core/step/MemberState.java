@@ -37,6 +37,11 @@ public record MemberState(
         FOREIGN,
         /** It timed out without any fencing; it becomes foreign if this node adds a protection. */
         SILENT,
+        /**
+         * It may have run groups when it was last heard, after its removal from ha.cf. Like a
+         * silent node, it is not waited for, but the status reports it.
+         */
+        ORPHANED,
         /** It has reported that it holds nothing, or was silent long enough to prove that. */
         IDLE,
         /** Its generation has shut down cleanly or is confirmed off. */
