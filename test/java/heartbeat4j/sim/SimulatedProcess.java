@@ -25,6 +25,7 @@ import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.RequestId;
 import heartbeat4j.core.step.StateChange;
+import heartbeat4j.core.step.TakeoverWaits;
 import heartbeat4j.engine.AddressEffects;
 import heartbeat4j.engine.Engine;
 
@@ -403,9 +404,9 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public void storeTakeoverWait(Duration wait) {
+    public void storeTakeoverWait(TakeoverWaits waits) {
         if (machine.directories().isWritable()) {
-            machine.watchdog().storeWait(wait);
+            machine.watchdog().storeWait(waits);
         }
     }
 
@@ -423,7 +424,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     }
 
     @Override
-    public Duration storedTakeoverWait() {
+    public TakeoverWaits storedTakeoverWait() {
         return machine.watchdog().storedWait();
     }
 

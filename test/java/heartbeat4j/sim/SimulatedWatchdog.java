@@ -4,6 +4,7 @@ import heartbeat4j.core.Durations;
 import heartbeat4j.core.policy.Timing;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.TakeoverWaits;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -30,7 +31,7 @@ final class SimulatedWatchdog {
     private long expiresAt;
     private long suspendedAt;
     private OptionalLong stoppedAt = OptionalLong.empty();
-    private Duration storedWait = Duration.ZERO;
+    private TakeoverWaits storedWait = TakeoverWaits.NONE;
 
     SimulatedWatchdog(World world, Machine machine) {
         this.world = world;
@@ -43,7 +44,7 @@ final class SimulatedWatchdog {
         switch (words[2]) {
             case "on", "off" -> configure(words[2].equals("on"));
             case "broken", "repaired" -> setBroken(words[2].equals("broken"));
-            case "forget" -> storeWait(Duration.ZERO);
+            case "forget" -> storeWait(TakeoverWaits.NONE);
             case "timeout" -> fixTimeout(Integer.parseInt(words[3]));
             case "deadtime" -> setDeadtime(Duration.ofSeconds(Integer.parseInt(words[3])));
             default -> throw new IllegalArgumentException("no such watchdog command: " + words[2]);
@@ -197,12 +198,12 @@ final class SimulatedWatchdog {
         }
     }
 
-    /** The file takeover_wait, which survives a power cut. */
-    Duration storedWait() {
+    /** The files takeover_wait and peer_waits, which survive a power cut. */
+    TakeoverWaits storedWait() {
         return storedWait;
     }
 
-    void storeWait(Duration wait) {
+    void storeWait(TakeoverWaits wait) {
         storedWait = wait;
     }
 }

@@ -24,6 +24,7 @@ import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.RequestId;
 import heartbeat4j.core.step.StateChange;
+import heartbeat4j.core.step.TakeoverWaits;
 import heartbeat4j.daemon.resource.ResourceExecutor;
 import heartbeat4j.engine.AddressEffects;
 import heartbeat4j.engine.DropReason;
@@ -44,7 +45,6 @@ import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.wire.Field;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -213,14 +213,14 @@ final class RealEffects implements Effects {
     }
 
     @Override
-    public void storeTakeoverWait(Duration wait) {
-        if (takeoverWaitFile().write(wait) instanceof Outcome.Failed(String reason)) {
+    public void storeTakeoverWait(TakeoverWaits waits) {
+        if (takeoverWaitFile().write(waits) instanceof Outcome.Failed(String reason)) {
             context.log(Notice.Level.ERROR, reason);
         }
     }
 
     @Override
-    public Duration storedTakeoverWait() {
+    public TakeoverWaits storedTakeoverWait() {
         return takeoverWaitFile().read();
     }
 

@@ -18,9 +18,9 @@ import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.RequestId;
 import heartbeat4j.core.step.StateChange;
+import heartbeat4j.core.step.TakeoverWaits;
 import heartbeat4j.wire.Field;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -100,11 +100,11 @@ public interface Effects {
     }
 
     /** See {@link Action.StoreTakeoverWait}. */
-    default void storeTakeoverWait(Duration wait) {}
+    default void storeTakeoverWait(TakeoverWaits waits) {}
 
     /** The wait that a former daemon has stored. */
-    default Duration storedTakeoverWait() {
-        return Duration.ZERO;
+    default TakeoverWaits storedTakeoverWait() {
+        return TakeoverWaits.NONE;
     }
 
     /** See {@link Action.StoreMembers}. */

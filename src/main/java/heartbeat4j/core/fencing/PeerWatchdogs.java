@@ -10,6 +10,7 @@ import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.policy.WatchdogTiming;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.TakeoverWaits;
 import heartbeat4j.core.voting.ClaimState;
 import heartbeat4j.core.voting.Electorate;
 import heartbeat4j.core.voting.PeerOwnershipState;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -37,39 +39,41 @@ final class PeerWatchdogs {
     /** The peers whose vote timeout is advertised, not just assumed. */
     private final Set<NodeName> peersWithReport = new TreeSet<>();
 
-    private Duration inheritedWait = Duration.ZERO;
-    private Duration lastStoredWait = Duration.ZERO;
+    private TakeoverWaits inheritedWait = TakeoverWaits.NONE;
+    private TakeoverWaits lastStoredWait = TakeoverWaits.NONE;
 
     PeerWatchdogs(Moment startedAt, Outbox outbox) {
         this.startedAt = startedAt;
         this.outbox = outbox;
     }
 
-    void restoreTakeoverWait(Duration storedWait) {
+    void restoreTakeoverWait(TakeoverWaits storedWait) {
         inheritedWait = storedWait;
         lastStoredWait = storedWait;
     }
 
     /** The longest wait that the former daemon or generation had promised, or asked for. */
     Duration inheritedTakeoverWait() {
-        return inheritedWait;
+        return inheritedWait.longest();
     }
 
-    Duration storedTakeoverWait() {
+    TakeoverWaits storedTakeoverWait() {
         return lastStoredWait;
     }
 
     /** The wait for a peer that has sent no heartbeat: it may still rely on a forgotten vote. */
-    Duration initialTakeoverWait(Policy policy) {
+    Duration initialTakeoverWait(Policy policy, NodeName peer) {
+        Duration promised = inheritedWait.forPeer(peer);
         return policy.quorum().selfFence()
-                ? Durations.longer(inheritedWait, WatchdogTiming.of(policy.timing()).takeoverWait())
-                : inheritedWait;
+                ? Durations.longer(promised, WatchdogTiming.of(policy.timing()).takeoverWait())
+                : promised;
     }
 
     /** Stores a changed wait before the heartbeat that promises it is sent. */
     void updateStoredTakeoverWait(
             Moment now, Policy policy, Electorate electorate, Duration ownWait) {
-        Duration longest = ownWait;
+        Duration longest = Durations.longer(ownWait, unlessElapsed(now, inheritedWait.longest()));
+        SortedMap<NodeName, Duration> byPeer = new TreeMap<>(inheritedWait.shorter());
         for (PeerOwnershipState member : electorate.peers()) {
             if (selfFenceState(member) != SelfFenceState.OFF) {
                 unconfigured.remove(member.name());
@@ -82,17 +86,25 @@ final class PeerWatchdogs {
                             || (policy.requiresMajority()
                                     && hasLongerVoteTimeout(now, electorate, member));
             // A peer that has never reported has received no vote, so nothing was promised to it.
-            if (promised && peersWithReport.contains(member.name())) {
-                longest = Durations.longer(longest, member.voteTimeout());
+            if (peersWithReport.contains(member.name())) {
+                Duration wait =
+                        Durations.longer(
+                                promised ? member.voteTimeout() : Duration.ZERO,
+                                unlessElapsed(now, inheritedWait.forPeer(member.name())));
+                byPeer.put(member.name(), wait);
+                longest = Durations.longer(longest, wait);
             }
         }
-        if (!now.hasReached(startedAt.plus(inheritedWait))) {
-            longest = Durations.longer(longest, inheritedWait);
+        TakeoverWaits waits = new TakeoverWaits(longest, byPeer);
+        if (!waits.equals(lastStoredWait)) {
+            lastStoredWait = waits;
+            outbox.addBeforeExitOrRejoin(new Action.StoreTakeoverWait(waits));
         }
-        if (!longest.equals(lastStoredWait)) {
-            lastStoredWait = longest;
-            outbox.addBeforeExitOrRejoin(new Action.StoreTakeoverWait(longest));
-        }
+    }
+
+    /** An inherited wait counts from the start of this generation. */
+    private Duration unlessElapsed(Moment now, Duration inherited) {
+        return now.hasReached(startedAt.plus(inherited)) ? Duration.ZERO : inherited;
     }
 
     /**

@@ -6,6 +6,7 @@ import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.message.SelfFenceState;
@@ -15,6 +16,7 @@ import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.TakeoverWaits;
 import heartbeat4j.core.voting.ClaimState;
 import heartbeat4j.core.voting.Electorate;
 import heartbeat4j.core.voting.PeerOwnershipState;
@@ -86,7 +88,7 @@ public final class SelfFence implements WatchdogGuard {
     }
 
     /** Takes over from the former daemon or generation; called before the rules are built. */
-    public void restorePreviousState(List<Group> leftRunning, Duration storedWait) {
+    public void restorePreviousState(List<Group> leftRunning, TakeoverWaits storedWait) {
         heldGroups.addLeftRunning(leftRunning);
         peerWatchdogs.restoreTakeoverWait(storedWait);
     }
@@ -380,12 +382,12 @@ public final class SelfFence implements WatchdogGuard {
     }
 
     @Override
-    public Duration initialTakeoverWait() {
-        return peerWatchdogs.initialTakeoverWait(policy);
+    public Duration initialTakeoverWait(NodeName peer) {
+        return peerWatchdogs.initialTakeoverWait(policy, peer);
     }
 
     /** The value of the last {@link Action.StoreTakeoverWait}. */
-    public Duration storedTakeoverWait() {
+    public TakeoverWaits storedTakeoverWait() {
         return peerWatchdogs.storedTakeoverWait();
     }
 }

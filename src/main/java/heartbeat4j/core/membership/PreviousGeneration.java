@@ -2,6 +2,7 @@ package heartbeat4j.core.membership;
 
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.message.AddressReport;
+import heartbeat4j.core.step.TakeoverWaits;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -14,12 +15,12 @@ import java.util.TreeMap;
  *
  * @param joined the node had joined, so deadtime applies to silent peers instead of initdead
  * @param peers the peers from which heartbeats were received
- * @param takeoverWait the longest wait for a self-fencing node; it outlives the daemon too
+ * @param takeoverWait the waits for silent peers; they outlive the daemon too
  */
 public record PreviousGeneration(
-        boolean joined, SortedMap<NodeName, PeerMemory> peers, Duration takeoverWait) {
+        boolean joined, SortedMap<NodeName, PeerMemory> peers, TakeoverWaits takeoverWait) {
     /** The daemon has just started. */
-    public static final PreviousGeneration NONE = ofStoredTakeoverWait(Duration.ZERO);
+    public static final PreviousGeneration NONE = ofStoredTakeoverWait(TakeoverWaits.NONE);
 
     /**
      * What a peer last advertised; a planned restart lengthens its deadtime and lease.
@@ -33,7 +34,7 @@ public record PreviousGeneration(
     }
 
     /** The daemon has just started, and has read this wait from the disk. */
-    public static PreviousGeneration ofStoredTakeoverWait(Duration takeoverWait) {
+    public static PreviousGeneration ofStoredTakeoverWait(TakeoverWaits takeoverWait) {
         return new PreviousGeneration(/* joined= */ false, new TreeMap<>(), takeoverWait);
     }
 }

@@ -109,7 +109,7 @@ public sealed interface Action {
     record EndSelfFence() implements Action {}
 
     /** Store durably how long the next daemon must wait for a node that sends no heartbeat. */
-    record StoreTakeoverWait(Duration length) implements Action {}
+    record StoreTakeoverWait(TakeoverWaits waits) implements Action {}
 
     /**
      * Store the member lists and what is known about each peer.

@@ -64,6 +64,6 @@ final class StartupWait {
         if (!peer.wasSeenByAnyGeneration() && !policy.probesAddresses() && lease.isPresent()) {
             wait = Durations.longer(wait, AddressLease.worstCaseExpiryDelay(lease.getAsInt()));
         }
-        return Durations.longer(wait, watchdog.initialTakeoverWait());
+        return Durations.longer(wait, watchdog.initialTakeoverWait(peer.name()));
     }
 }

@@ -1,6 +1,7 @@
 package heartbeat4j.core.voting;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -33,5 +34,5 @@ public interface WatchdogGuard {
     Duration advertisedTakeoverWait();
 
     /** The wait for a peer that has sent no heartbeat: it may still rely on a forgotten vote. */
-    Duration initialTakeoverWait();
+    Duration initialTakeoverWait(NodeName peer);
 }
