@@ -10,10 +10,12 @@ import heartbeat4j.core.message.OwnershipReport.Entry;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.Protection;
 import heartbeat4j.core.resource.AddressArgument;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.step.MemberState;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,10 +48,11 @@ final class ModelClaims {
     /** The names whose acquisition was checked, until a heartbeat reports them otherwise. */
     private final Set<GroupName> acquired = new LinkedHashSet<>();
 
-    /** The model's {@code lists}. */
-    private List<MemberList> storedLists;
+    /** The model's {@code lists}, and the protections that are in force. */
+    private MemberState stored;
 
-    private boolean lastSettled = true;
+    /** The lines that a reload has assigned to another node, as they were before. */
+    private final Map<GroupName, Group> reassigned = new LinkedHashMap<>();
 
     /** Whether this generation has reloaded haresources. */
     private boolean reloaded;
@@ -60,11 +63,11 @@ final class ModelClaims {
         this.votes = votes;
         this.host = host;
         this.checked = checked;
-        this.storedLists = host.storedLists();
+        this.stored = host.storedMembers();
     }
 
-    void onListsStored(List<MemberList> lists) {
-        storedLists = lists;
+    void onMembersStored(MemberState state) {
+        stored = state;
     }
 
     void onHeartbeatSent(long sequence) {
@@ -74,8 +77,19 @@ final class ModelClaims {
         sentAt.add(view.now());
     }
 
-    void onLinesChanged() {
+    /** Call before the view has the new lines. */
+    void onLinesChanged(List<Group> lines) {
         reloaded = true;
+        for (Group former : view.policy().groups()) {
+            if (lines.stream()
+                    .anyMatch(
+                            it ->
+                                    it.name().equals(former.name())
+                                            && !it.preferredNode()
+                                                    .equals(former.preferredNode()))) {
+                reassigned.put(former.name(), former);
+            }
+        }
     }
 
     /** M1: a request does not survive a change of the settings. */
@@ -98,9 +112,27 @@ final class ModelClaims {
      */
     void checkAcquisition(List<GroupName> lines, boolean found) {
         List<GroupName> names =
-                lines.stream().flatMap(it -> names(host.line(it)).stream()).distinct().toList();
+                lines.stream()
+                        .map(it -> found ? lineAsReported(it) : host.line(it))
+                        .flatMap(it -> names(it).stream())
+                        .distinct()
+                        .toList();
         acquired.addAll(names);
         checked.accept(found ? checkAdoption(names, lines) : checkElection(names, lines));
+    }
+
+    /**
+     * In a pair, a running line stays in its former bundle until both nodes have reloaded. Its
+     * adoption then needs the votes for that bundle.
+     */
+    private Group lineAsReported(GroupName name) {
+        Group line = host.line(name);
+        Group former = reassigned.getOrDefault(name, line);
+        return isReportedFound(names(former)) && !isReportedFound(names(line)) ? former : line;
+    }
+
+    private boolean isReportedFound(List<GroupName> names) {
+        return names.stream().anyMatch(it -> stance(it) == Stance.FOUND);
     }
 
     private ModelStep checkElection(List<GroupName> names, List<GroupName> lines) {
@@ -131,7 +163,7 @@ final class ModelClaims {
         if (unopposed && requiredVotes(names).isPresent()) {
             return ModelStep.ADOPTED;
         }
-        boolean reportedFound = names.stream().anyMatch(it -> stance(it) == Stance.FOUND);
+
         // Backing starts nothing, so it does not wait for the first report of a restarted owner.
         boolean taken =
                 view.peers().stream()
@@ -140,7 +172,7 @@ final class ModelClaims {
         if (!taken && isBacked(names)) {
             return ModelStep.ADOPTED_BACKED;
         }
-        if (unopposed && reportedFound && !policy.requiresMajority()) {
+        if (unopposed && isReportedFound(names) && !policy.requiresMajority()) {
             return ModelStep.ADOPTED_UNOPPOSED;
         }
         if (reloaded
@@ -200,10 +232,10 @@ final class ModelClaims {
     /** M4: the model's {@code KEEPS_BY} for every stored list, while the settings differ. */
     private boolean isBacked(List<GroupName> names) {
         MemberList own = MemberList.of(view.policy());
-        List<MemberList> lists = storedLists.isEmpty() ? List.of(own) : storedLists;
+        List<MemberList> lists = stored.lists().isEmpty() ? List.of(own) : stored.lists();
         boolean differs =
                 !lists.equals(List.of(own))
-                        || !lastSettled
+                        || !Protection.of(view.policy()).containsAll(stored.protections())
                         || view.peers().stream().anyMatch(this::backs);
         return differs
                 && lists.stream()
@@ -246,7 +278,6 @@ final class ModelClaims {
      * @param settled the heartbeat reports no change of the settings
      */
     void checkHeartbeat(long sequence, List<Entry> reported, boolean settled, Body.Status status) {
-        lastSettled = settled;
         Map<GroupName, Entry> before = entries;
         entries = new LinkedHashMap<>();
         reported.forEach(it -> entries.put(it.group(), it));

@@ -4,12 +4,12 @@ import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.ownership.RestartRules;
-import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.StateChange;
 
 import java.util.Collection;
@@ -145,8 +145,8 @@ final class ModelConformance {
         }
 
         @Override
-        public List<MemberList> storedLists() {
-            return machine.members().lists();
+        public MemberState storedMembers() {
+            return machine.members();
         }
 
         @Override

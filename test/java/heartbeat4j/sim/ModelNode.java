@@ -18,6 +18,7 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.OwnershipReason;
 import heartbeat4j.core.step.StateChange;
 
@@ -45,8 +46,8 @@ final class ModelNode {
         /** The highest generation that the node has really begun. */
         Generation newestGeneration(NodeName node);
 
-        /** The member lists on this node's disk. */
-        List<MemberList> storedLists();
+        /** The member lists and protections on this node's disk. */
+        MemberState storedMembers();
 
         /** False while the daemon uses the Heartbeat 3 protocol, which has no votes. */
         boolean usesVoting();
@@ -102,7 +103,7 @@ final class ModelNode {
         apply(input, actions);
         for (Action action : actions) {
             if (action instanceof Action.StoreMembers it) {
-                claims.onListsStored(it.state().lists());
+                claims.onMembersStored(it.state());
             }
         }
         if (!changes.isEmpty()) {
@@ -181,7 +182,7 @@ final class ModelNode {
             claims.onSettingsChanged();
         }
         if (!policy.groups().equals(view.policy().groups())) {
-            claims.onLinesChanged();
+            claims.onLinesChanged(policy.groups());
         }
         view.setPolicy(policy);
         compactor.setPolicy(policy);

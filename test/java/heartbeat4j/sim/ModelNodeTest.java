@@ -24,14 +24,15 @@ import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.message.OwnershipReport.Echo;
 import heartbeat4j.core.message.OwnershipReport.Entry;
 import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.Protection;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.OwnershipReason;
 import heartbeat4j.core.step.StateChange;
 
@@ -47,6 +48,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Tests that each precondition rejects a crafted trace of alice's daemon. */
 class ModelNodeTest {
@@ -224,6 +226,57 @@ class ModelNodeTest {
         receives(BOB, OWNING);
 
         assertRejected("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
+    }
+
+    @Test
+    void reassignedLineIsAdoptedInTheBundleInWhichItWasReported() {
+        alice = begin(PAIR);
+        name = new GroupName("@alice");
+        sends(FOUND);
+        step(new Event.PolicyChanged(policy(PAIR, World.group("bob", "web"))));
+        grants(BOB, sent);
+        acquires(OwnershipReason.ALREADY_RUNNING);
+        assertEquals(List.of(ModelStep.ADOPTED), checked);
+    }
+
+    @Test
+    void reassignedLineIsNotAdoptedWithTheVotesForItsFutureBundle() {
+        alice = begin(PAIR);
+        Entry found = new Entry(new GroupName("@alice"), FOUND, Optional.empty(), Optional.empty());
+        Entry asking = new Entry(new GroupName("@bob"), ASKING, Optional.empty(), Optional.empty());
+        sends(heartbeat(List.of(found, asking), 0));
+        step(new Event.PolicyChanged(policy(PAIR, World.group("bob", "web"))));
+        Entry owning = new Entry(found.group(), OWNING, Optional.of(BOB), Optional.empty());
+        Entry granted = new Entry(asking.group(), IDLE, Optional.of(ALICE), Optional.empty());
+        receives(BOB, heartbeat(List.of(owning, granted), sent));
+        assertRejected("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
+    }
+
+    @Test
+    void holdingStartsPermitsNoAdoptionButDroppingAProtectionDoes() {
+        alice = begin(PAIR);
+        name = new GroupName("@alice");
+        var stored =
+                new MemberState(
+                        List.of(PAIR.members()),
+                        Protection.of(policy(PAIR)),
+                        new TreeMap<>(),
+                        new TreeSet<>());
+        step(new Event.TimePassed(), new Action.StoreMembers(stored, true));
+        var holding =
+                new MemberReport(
+                        PAIR.members(),
+                        MemberReport.Stage.HOLDING,
+                        new TreeSet<>(),
+                        List.of(),
+                        new TreeMap<>());
+        sends(heartbeat(IDLE, Optional.empty(), 0).withMembers(holding));
+        assertRejected("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
+
+        sends(FOUND);
+        step(new Event.PolicyChanged(policy(UNFENCED.withNodes(PAIR.nodes()))));
+        acquires(OwnershipReason.ALREADY_RUNNING);
+        assertEquals(List.of(ModelStep.ADOPTED_BACKED), checked);
     }
 
     @Test
@@ -420,13 +473,13 @@ class ModelNodeTest {
     }
 
     private Body.Status heartbeat(Stance stance, Optional<NodeName> vote, long acknowledged) {
+        return heartbeat(List.of(new Entry(name, stance, vote, Optional.empty())), acknowledged);
+    }
+
+    private static Body.Status heartbeat(List<Entry> entries, long acknowledged) {
         var report =
                 new OwnershipReport(
-                        true,
-                        true,
-                        WAIT,
-                        List.of(new Echo(ALICE, FIRST, acknowledged)),
-                        List.of(new Entry(name, stance, vote, Optional.empty())));
+                        true, true, WAIT, List.of(new Echo(ALICE, FIRST, acknowledged)), entries);
         return new Body.Status(
                 "active", OptionalLong.empty(), true, Optional.empty(), Optional.of(report));
     }
@@ -456,12 +509,16 @@ class ModelNodeTest {
     }
 
     private static Policy policy(ClusterFile file) {
+        return policy(file, WEB);
+    }
+
+    private static Policy policy(ClusterFile file, Group line) {
         var cluster =
                 new EditedCluster(
                         new Random(1),
                         Faults.NONE,
                         file,
-                        List.of(WEB),
+                        List.of(line),
                         Sabotage.NONE,
                         World.NO_TRANSCRIPT);
         return cluster.world().engineConfig(0).policy();
@@ -476,7 +533,7 @@ class ModelNodeTest {
 
         @Override
         public Group line(GroupName group) {
-            return WEB;
+            return alice.policy().groups().getFirst();
         }
 
         @Override
@@ -485,8 +542,8 @@ class ModelNodeTest {
         }
 
         @Override
-        public List<MemberList> storedLists() {
-            return List.of();
+        public MemberState storedMembers() {
+            return MemberState.NONE;
         }
 
         @Override
