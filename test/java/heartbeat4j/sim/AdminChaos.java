@@ -97,7 +97,10 @@ final class AdminChaos {
                         kind, target, set, time, "root", world.wallSeconds()));
     }
 
-    /** The operator ends what any node shows, until no disk has a setting left. */
+    /**
+     * The operator ends what any node shows, until no disk has a setting left. That must still hold
+     * one heartbeat interval after the last command, because an earlier heartbeat may be in flight.
+     */
     void heal(long bound) {
         healed = true;
         manualMoves.ifPresent(ManualMoves::heal);
@@ -105,11 +108,14 @@ final class AdminChaos {
                 bound,
                 "the settings do not end",
                 () -> {
+                    boolean noneShown =
+                            world.machines().stream().allMatch(it -> settings(it).isEmpty());
                     for (Machine machine : world.machines()) {
                         settings(machine).forEach(it -> end(machine, it));
                     }
-                    return world.machines().stream()
-                            .allMatch(it -> it.admin().activeSettings().isEmpty());
+                    return noneShown
+                            && world.machines().stream()
+                                    .allMatch(it -> it.admin().activeSettings().isEmpty());
                 });
     }
 

@@ -73,6 +73,21 @@ final class SimulatedChecks {
         return false;
     }
 
+    /** When every check that has recovered has had the good results that its {@code rise} needs. */
+    long risenAt() {
+        long last = 0;
+        for (Check check : checks()) {
+            for (Machine machine : world.machines()) {
+                Long recovered = recoveredAt.get(new CheckKey(machine.index(), check.name()));
+                last =
+                        recovered == null
+                                ? last
+                                : Math.max(last, recovered + interval * check.rise());
+            }
+        }
+        return last;
+    }
+
     HealthRules rules() {
         return rules;
     }

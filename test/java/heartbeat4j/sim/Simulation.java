@@ -326,11 +326,13 @@ final class Simulation {
     }
 
     /**
-     * A fence attempt, or a crash that was detected late, can outlast the recovery of the groups.
+     * A fence attempt, a crash that was detected late, or the good results that a health check
+     * needs can outlast the recovery of the groups.
      */
     private void requireNoAlarm() {
         long end = world.now() + livenessBound();
         while (serviceChaos.isFailureReported()
+                || world.now() <= world.checks().risenAt() + timing.keepalive().toNanos()
                 || world.fences().filter(it -> it.isInProgress(world.machines())).isPresent()) {
             Verifier.require(world.now() < end, "the cluster does not become healthy");
             serviceChaos.awaitFailuresCleared();
