@@ -223,6 +223,8 @@ arrange_disk() {
     mkdir -p /run/lock /run/heartbeat/rsctmp /run/heartbeat/ccm /run/heartbeat/dopd /run/resource-agents
     chown -R hacluster:haclient /run/heartbeat 2>/dev/null || true
     if [ -S /dev/log ] && [ ! -L /dev/log ]; then mount --bind /dev/null /dev/log; fi
+    # Without syslog, keepalived logs to the console. A VM's serial console can block a CPU for seconds.
+    if [ -c /dev/console ]; then mount --bind /dev/null /dev/console; fi
 }
 
 # Mounts the machine's /etc at DISK/etc, with all changes going to DISK/etc.upper. That is much cheaper

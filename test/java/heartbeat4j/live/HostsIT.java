@@ -48,6 +48,14 @@ class HostsIT {
     }
 
     @Test
+    void hostCannotWriteToTheConsoleOfTheMachine() {
+        try (Lab lab = Lab.up(Pair.underTest(), 1, "primary", "secondary")) {
+            String isDiscarded = "[ ! -c /dev/console ] || [ /dev/console -ef /dev/null ]";
+            assertEquals(0, lab.host("primary").run("bash", "-c", isDiscarded).exit());
+        }
+    }
+
+    @Test
     void powerCutTakesProcessesAndAddressesAndKeepsTheDisk() {
         try (Lab lab = Lab.up(Pair.underTest(), 2, "primary", "secondary")) {
             LabHost primary = lab.host("primary");
