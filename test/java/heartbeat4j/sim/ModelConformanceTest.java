@@ -1,10 +1,12 @@
 package heartbeat4j.sim;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.NodeName;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -35,6 +37,25 @@ class ModelConformanceTest {
         Coverage coverage = runFor(step);
 
         assertTrue(coverage.modelSteps().containsKey(step), coverage::toString);
+    }
+
+    /** A known false alarm: bob has won his own bundle, which is empty until alice has reloaded. */
+    @Test
+    void modelRejectsAnElectionWithinOneStepForTheFutureBundleOfALine() {
+        String scenario =
+                """
+                group alice web
+                auto_failback off
+                > start bob
+                > run 15s
+                > crash bob
+                > start bob
+                > run 3s
+                > reload bob with bob web
+                > run 15s
+                """;
+        String message = assertThrows(Violation.class, () -> play(scenario)).getMessage();
+        assertTrue(message.startsWith("model, rule 2: bob reports that it owns @bob"), message);
     }
 
     private static Coverage runFor(ModelStep step) throws IOException {
