@@ -21,6 +21,7 @@ record GroupInspection(
         GroupRunState runState,
         GroupScripts scripts,
         ResourceMonitors monitors,
+        GroupProbe probe,
         TargetState target,
         boolean lost) {
     Status.GroupView view() {
@@ -91,8 +92,10 @@ record GroupInspection(
             return GroupCondition.PARTIAL;
         }
         if (target == TargetState.UNMANAGED) {
-            // No script is called in maintenance, so nothing more can be known.
-            return GroupCondition.RUNNING;
+            // In maintenance, only the probe at its end calls scripts.
+            return probe.firstStoppedOrFailed().filter(wanted::contains).isPresent()
+                    ? GroupCondition.PARTIAL
+                    : GroupCondition.RUNNING;
         }
         if (lost) {
             return GroupCondition.PARTIAL;

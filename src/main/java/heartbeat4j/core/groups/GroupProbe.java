@@ -51,6 +51,11 @@ final class GroupProbe {
         begun = false;
     }
 
+    /** Call when the group is started, which outdates the results. */
+    void discardResults() {
+        results.clear();
+    }
+
     boolean isPending() {
         return requested.isPresent();
     }

@@ -515,6 +515,7 @@ public final class GroupRunner {
         unconfirmed = false;
         addressesWithdrawn = false;
         withdrawn.clear();
+        probe.discardResults();
         change.syncMonitorsWithLine();
         resourceMonitors.suspend();
         runState.transitionTo(GroupState.STARTING, reason);
@@ -740,6 +741,7 @@ public final class GroupRunner {
     }
 
     GroupInspection inspect() {
-        return new GroupInspection(line, runState, scripts, resourceMonitors, target, resourceLost);
+        return new GroupInspection(
+                line, runState, scripts, resourceMonitors, probe, target, resourceLost);
     }
 }
