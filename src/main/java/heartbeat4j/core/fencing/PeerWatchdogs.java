@@ -63,17 +63,21 @@ final class PeerWatchdogs {
 
     /** The wait for a peer that has sent no heartbeat: it may still rely on a forgotten vote. */
     Duration initialTakeoverWait(Policy policy, NodeName peer) {
-        Duration promised = inheritedWait.forPeer(peer);
+        return Durations.longer(inheritedWait.forPeer(peer), configuredWait(policy));
+    }
+
+    private static Duration configuredWait(Policy policy) {
         return policy.quorum().selfFence()
-                ? Durations.longer(promised, WatchdogTiming.of(policy.timing()).takeoverWait())
-                : promised;
+                ? WatchdogTiming.of(policy.timing()).takeoverWait()
+                : Duration.ZERO;
     }
 
     /** Stores a changed wait before the heartbeat that promises it is sent. */
     void updateStoredTakeoverWait(
             Moment now, Policy policy, Electorate electorate, Duration ownWait) {
         Duration longest = Durations.longer(ownWait, unlessElapsed(now, inheritedWait.longest()));
-        SortedMap<NodeName, Duration> byPeer = new TreeMap<>(inheritedWait.shorter());
+        SortedMap<NodeName, Duration> byPeer = new TreeMap<>();
+        Duration configured = configuredWait(policy);
         for (PeerOwnershipState member : electorate.peers()) {
             if (selfFenceState(member) != SelfFenceState.OFF) {
                 unconfigured.remove(member.name());
@@ -85,15 +89,14 @@ final class PeerWatchdogs {
                     selfFenceState(member) != SelfFenceState.OFF
                             || (policy.requiresMajority()
                                     && hasLongerVoteTimeout(now, electorate, member));
+            Duration wait = unlessElapsed(now, inheritedWait.forPeer(member.name()));
             // A peer that has never reported has received no vote, so nothing was promised to it.
-            if (peersWithReport.contains(member.name())) {
-                Duration wait =
-                        Durations.longer(
-                                promised ? member.voteTimeout() : Duration.ZERO,
-                                unlessElapsed(now, inheritedWait.forPeer(member.name())));
-                byPeer.put(member.name(), wait);
+            if (promised && peersWithReport.contains(member.name())) {
+                wait = Durations.longer(wait, member.voteTimeout());
                 longest = Durations.longer(longest, wait);
             }
+            // The configured wait applies anyway; including it saves a write at each first report.
+            byPeer.put(member.name(), Durations.longer(wait, configured));
         }
         TakeoverWaits waits = new TakeoverWaits(longest, byPeer);
         if (!waits.equals(lastStoredWait)) {
