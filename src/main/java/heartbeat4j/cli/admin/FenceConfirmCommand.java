@@ -23,7 +23,7 @@ import java.util.concurrent.Callable;
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:the takeover has started",
+            " 0:the confirmation was accepted",
             " 1:refused, or heartbeat is not running",
             " 2:invalid arguments",
             "12:the daemon did not respond within 5 s"
@@ -32,7 +32,7 @@ public final class FenceConfirmCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "NODE",
             completionCandidates = CompletionPlaceholders.Nodes.class,
-            description = "Name of the powered-off node, as in ha.cf.")
+            description = "Name of the powered-off member or removed node.")
     private String node;
 
     @Spec private CommandSpec spec;

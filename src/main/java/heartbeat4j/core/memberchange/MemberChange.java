@@ -453,6 +453,7 @@ public final class MemberChange {
     private boolean mayAnyNodeBypassVotes() {
         return ledger.hasOwnerWithOtherSettings()
                 || !view.unlistedOwners().isEmpty()
+                || listensForOrphanedNodes()
                 || !ledger.peersOmittingThisNode().isEmpty();
     }
 
@@ -475,8 +476,7 @@ public final class MemberChange {
     public boolean blocksStarts() {
         return report.stage() != Stage.SETTLED
                 || view.hasMemberWithMismatch()
-                || isWithinHoldTime(view.lastBackedAt())
-                || listensForOrphanedNodes();
+                || isWithinHoldTime(view.lastBackedAt());
     }
 
     /** M6: a new generation cannot know yet whether a removed owner is still sending heartbeats. */

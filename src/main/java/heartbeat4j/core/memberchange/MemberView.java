@@ -121,11 +121,11 @@ final class MemberView {
             return;
         }
         NodeName sender = heartbeat.sender();
-        // A daemon that is still probing its resources does not report on its groups.
+        // A node that ran groups is cleared only by a report that it holds none.
         boolean running =
-                heartbeat.status().ownership().isPresent()
-                        ? heartbeat.reportsRunningGroups()
-                        : ledger.isOrphaned(sender);
+                ledger.isOrphaned(sender)
+                        ? heartbeat.mayHoldGroups()
+                        : heartbeat.reportsRunningGroups();
         if (running) {
             unlisted.add(sender, heartbeat.receivedAt().plus(voteTimeout()));
         } else {
