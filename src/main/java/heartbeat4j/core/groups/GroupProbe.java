@@ -51,7 +51,7 @@ final class GroupProbe {
         begun = false;
     }
 
-    /** Call when the group is started, which outdates the results. */
+    /** The results are kept only while the group runs as the probe has found it. */
     void discardResults() {
         results.clear();
     }

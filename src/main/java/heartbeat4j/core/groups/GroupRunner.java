@@ -399,6 +399,9 @@ public final class GroupRunner {
         } else {
             resourceMonitors.suspend();
         }
+        if (!runState.is(GroupState.RUNNING)) {
+            probe.discardResults();
+        }
     }
 
     /** The cluster did not start the group here, but an operator may have. */
