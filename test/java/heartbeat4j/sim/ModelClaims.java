@@ -51,7 +51,7 @@ final class ModelClaims {
     /** The model's {@code lists}, and the protections that are in force. */
     private MemberState stored;
 
-    /** The lines that a reload has assigned to another node, as they were before. */
+    /** The former lines of groups that a reload has reassigned while they awaited adoption. */
     private final Map<GroupName, Group> reassigned = new LinkedHashMap<>();
 
     /** Whether this generation has reloaded haresources. */
@@ -286,6 +286,7 @@ final class ModelClaims {
                 requireStopped(was.group(), status);
             }
         }
+        reassigned.values().removeIf(former -> !isReportedFound(names(former)));
         requestedFrom.keySet().removeIf(group -> !stance(group).holdsVotes());
         for (Entry entry : reported) {
             GroupName group = entry.group();

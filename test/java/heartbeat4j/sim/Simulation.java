@@ -331,8 +331,11 @@ final class Simulation {
      */
     private void requireNoAlarm() {
         long end = world.now() + livenessBound();
+        long risenAndReported = world.checks().risenAt() + timing.keepalive().toNanos();
+        if (world.now() < risenAndReported) {
+            world.scheduler().runUntil(risenAndReported);
+        }
         while (serviceChaos.isFailureReported()
-                || world.now() <= world.checks().risenAt() + timing.keepalive().toNanos()
                 || world.fences().filter(it -> it.isInProgress(world.machines())).isPresent()) {
             Verifier.require(world.now() < end, "the cluster does not become healthy");
             serviceChaos.awaitFailuresCleared();
