@@ -96,13 +96,13 @@ final class GroupChange {
     }
 
     /** Adopts a running resource from another group. */
-    void adoptFromOtherGroup(Resource resource, GroupChange from) {
+    void adoptFromOtherGroup(Resource resource, GroupChange from, List<Resource> configured) {
         boolean onlyResource = !runState.mayBeRunning();
         scripts.resourceStates().assumeActive(resource);
         if (onlyResource) {
             line.adoptAsOnlyResource(resource, from.line.current().order());
         } else {
-            line.adoptResource(resource);
+            line.adoptResource(resource, configured);
         }
         boolean started =
                 from.runState.areAllResourcesStarted() && !from.line.isUnstarted(resource);
@@ -116,9 +116,9 @@ final class GroupChange {
     }
 
     /** Adopts a resource of the line that an operator has started, so that a stop includes it. */
-    void adoptManuallyStarted(Resource resource) {
+    void adoptManuallyStarted(Resource resource, List<Resource> configured) {
         scripts.resourceStates().assumeActive(resource);
-        line.adoptResource(resource);
+        line.adoptResource(resource, configured);
         runState.setAllResourcesStarted(false);
         recordGroupHeld();
     }

@@ -279,11 +279,22 @@ final class GroupLine {
         return !rest.isEmpty();
     }
 
-    /** Adopts a running resource from another line, as a further member. */
-    void adoptResource(Resource resource) {
+    /**
+     * Adopts a running resource as a further member. It goes to the left of the members that depend
+     * on it, because the group may be stopped before it adopts its wanted line.
+     *
+     * @param configured the group's resources in haresources
+     */
+    void adoptResource(Resource resource, List<Resource> configured) {
         List<Resource> all = new ArrayList<>(current.resources());
         if (all.stream().noneMatch(resource::isSameAs)) {
-            all.add(resource);
+            List<Resource> dependents =
+                    configured.stream().dropWhile(it -> !it.isSameAs(resource)).toList();
+            long index =
+                    all.stream()
+                            .takeWhile(it -> dependents.stream().noneMatch(it::isSameAs))
+                            .count();
+            all.add((int) index, resource);
         }
         applyAdoptedResources(all, current.order());
     }

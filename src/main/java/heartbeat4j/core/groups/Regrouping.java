@@ -218,7 +218,9 @@ final class Regrouping {
             }
             GroupRunner to = runners.get(target);
             if (from.groupChange().isIdle() && to.groupChange().isIdle()) {
-                to.groupChange().adoptFromOtherGroup(resource, from.groupChange());
+                to.groupChange()
+                        .adoptFromOtherGroup(
+                                resource, from.groupChange(), configuredResources(target));
                 shared.addUser(resource, target);
                 markOwnershipUnconfirmed(target);
                 moved.add(resource);
