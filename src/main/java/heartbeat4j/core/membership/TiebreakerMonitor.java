@@ -17,6 +17,11 @@ public final class TiebreakerMonitor {
     private final Map<NodeName, Moment> replied = new LinkedHashMap<>();
     private Policy policy;
 
+    /** Whether this generation has ended because it reached neither its peer nor a tie-breaker. */
+    private boolean endedIsolated;
+
+    private boolean beganIsolated;
+
     public TiebreakerMonitor(Policy policy, Outbox outbox) {
         this.outbox = outbox;
         setPolicy(policy);
@@ -57,5 +62,18 @@ public final class TiebreakerMonitor {
     /** The send time of the newest request that was answered. */
     public Moment lastReachedAt() {
         return replied.values().stream().reduce(Moment.LONG_AGO, Moment::later);
+    }
+
+    public void recordIsolation() {
+        endedIsolated = true;
+    }
+
+    public void continueFrom(TiebreakerMonitor previous) {
+        beganIsolated = previous.endedIsolated;
+    }
+
+    /** Whether the previous generation ended in isolation, and no tie-breaker has replied since. */
+    public boolean isUnansweredSinceIsolation() {
+        return beganIsolated && replied.isEmpty();
     }
 }

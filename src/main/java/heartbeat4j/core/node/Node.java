@@ -614,6 +614,7 @@ public final class Node implements ClusterView {
         resources.continueFrom(previous.resources);
         assessment.continueFrom(previous.assessment);
         roleNotifier.continueFrom(previous.roleNotifier);
+        condition.tiebreaker().continueFrom(previous.condition.tiebreaker());
     }
 
     /** The last actions of a daemon that exits because it cannot begin its next generation. */

@@ -441,7 +441,13 @@ public final class VotingOwnership implements OwnershipProtocol {
     /** An isolated node releases the groups that its peer may take over. */
     private void evaluateTiebreak() {
         if (tiebreak.isIsolated(now) && holdsAnything()) {
+            context.condition().tiebreaker().recordIsolation();
             releaseAndRejoin(tiebreak.isolationReason());
+        } else if (phase() instanceof Phase.Init && tiebreak.isStillIsolated()) {
+            // The peer's wait is already running, so what a probe finds now gets no hold time.
+            resources.groupNames(Holdings.ALL).stream()
+                    .filter(resources::isRunning)
+                    .forEach(resources::requestGroupStop);
         }
         electorate.onlyPeer().ifPresent(it -> it.setAwaitsTiebreak(tiebreak.blocksTakeover(now)));
         tiebreak.updateTakeoverDelay(now);

@@ -95,6 +95,13 @@ public final class Tiebreak {
         return Moment.later(lastContactAt, startedAt).plus(holdTime());
     }
 
+    /** Whether the isolation that ended the previous generation continues. */
+    public boolean isStillIsolated() {
+        return isEnabled()
+                && monitor.isUnansweredSinceIsolation()
+                && !onlyPeer.orElseThrow().lastContactAt().hasReached(startedAt);
+    }
+
     public String isolationReason() {
         return "neither %s nor a tie-breaker has been reachable for %s"
                 .formatted(onlyPeer.orElseThrow().name(), Formats.seconds(holdTime()));
