@@ -19,6 +19,7 @@ import heartbeat4j.core.step.MemberState;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,7 +52,7 @@ final class ModelClaims {
     /** The model's {@code lists}, and the protections that are in force. */
     private MemberState stored;
 
-    /** The former lines of groups that a reload has reassigned while they awaited adoption. */
+    /** For a line with reassigned resources, their former line while it awaits adoption. */
     private final Map<GroupName, Group> reassigned = new LinkedHashMap<>();
 
     /** Whether this generation has reloaded haresources. */
@@ -81,13 +82,11 @@ final class ModelClaims {
     void onLinesChanged(List<Group> lines) {
         reloaded = true;
         for (Group former : view.policy().groups()) {
-            if (lines.stream()
-                    .anyMatch(
-                            it ->
-                                    it.name().equals(former.name())
-                                            && !it.preferredNode()
-                                                    .equals(former.preferredNode()))) {
-                reassigned.put(former.name(), former);
+            for (Group line : lines) {
+                if (!line.preferredNode().equals(former.preferredNode())
+                        && !Collections.disjoint(line.resources(), former.resources())) {
+                    reassigned.put(line.name(), former);
+                }
             }
         }
     }
