@@ -35,7 +35,7 @@ final class StartupWait {
         for (PeerOwnershipState member : electorate.peers()) {
             Peer peer = member.peer();
             if ((policy.requiresMajority() || policy.fenceDevice().isEmpty())
-                    && isFirstReportAwaited(member)
+                    && hasAssumedVoteTimeout(member, policy)
                     && !peer.isStartupWaitLimited()
                     && electorate.anyPeerMatches(
                             other -> hasJoined(other) && other.missesHeartbeatsOf(peer.name()))) {
@@ -46,12 +46,19 @@ final class StartupWait {
         }
     }
 
-    /** A peer that died while it probed its resources has sent heartbeats, but no report. */
-    private static boolean isFirstReportAwaited(PeerOwnershipState member) {
+    /**
+     * A peer that died while it probed its resources has sent heartbeats, but no report. The
+     * timeout of a peer that has missed initdead still matters, because a reload waits for the
+     * longest one.
+     */
+    private static boolean hasAssumedVoteTimeout(PeerOwnershipState member, Policy policy) {
         Peer peer = member.peer();
+        boolean assumesInitdead =
+                !peer.wasSeenByAnyGeneration()
+                        && member.voteTimeout().equals(policy.timing().initdead());
         return peer.hasBeenSeen()
                 ? peer.isDead() && !member.hasAdvertisedVoteTimeout()
-                : !peer.isDead();
+                : !peer.isDead() || assumesInitdead;
     }
 
     private static boolean hasJoined(PeerOwnershipState member) {
