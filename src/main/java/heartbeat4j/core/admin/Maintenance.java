@@ -111,13 +111,11 @@ final class Maintenance {
     private void advanceProbeStage(String id, List<PeerReport> peers) {
         SortedSet<GroupName> groups = scopes.affectedGroups(List.of(id));
         groups.removeAll(scopes.affectedGroups(targetIdsInStage(it -> it == Stage.ON)));
-        if (stages.get(id) == Stage.ENDED && resources.isInitialProbeDone()) {
-            groups.stream()
-                    .filter(
-                            it ->
-                                    resources.mayHoldResourcesOf(it)
-                                            || resources.hasIncomingResources(it))
-                    .forEach(resources::requestProbe);
+        // A resource that changed its group between two probes would be missed by both.
+        if (stages.get(id) == Stage.ENDED
+                && resources.isInitialProbeDone()
+                && groups.stream().noneMatch(resources::hasIncomingResources)) {
+            groups.stream().filter(resources::mayHoldResourcesOf).forEach(resources::requestProbe);
             stages.put(id, Stage.PROBING_OWNED);
         }
         if (stages.get(id) == Stage.PROBING_OWNED && areProbed(groups)) {
