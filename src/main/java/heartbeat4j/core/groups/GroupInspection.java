@@ -21,7 +21,6 @@ record GroupInspection(
         GroupRunState runState,
         GroupScripts scripts,
         ResourceMonitors monitors,
-        GroupProbe probe,
         TargetState target,
         boolean lost) {
     Status.GroupView view() {
@@ -92,10 +91,11 @@ record GroupInspection(
             return GroupCondition.PARTIAL;
         }
         if (target == TargetState.UNMANAGED) {
-            // In maintenance, only the probe at its end calls scripts.
-            return probe.firstStoppedOrFailed().filter(wanted::contains).isPresent()
-                    ? GroupCondition.PARTIAL
-                    : GroupCondition.RUNNING;
+            // In maintenance, only the probes at a daemon's start and at the end call scripts.
+            boolean foundDown =
+                    !runState.areAllResourcesStarted()
+                            && wanted.stream().anyMatch(scripts.resourceStates()::wasReportedDown);
+            return foundDown ? GroupCondition.PARTIAL : GroupCondition.RUNNING;
         }
         if (lost) {
             return GroupCondition.PARTIAL;

@@ -55,11 +55,6 @@ final class GroupProbe {
         begun = false;
     }
 
-    /** The results are kept only while the group runs as the probe has found it. */
-    void discardResults() {
-        results.clear();
-    }
-
     boolean isPending() {
         return requested.isPresent();
     }

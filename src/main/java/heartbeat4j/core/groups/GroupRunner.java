@@ -399,9 +399,6 @@ public final class GroupRunner {
         } else {
             resourceMonitors.suspend();
         }
-        if (!runState.is(GroupState.RUNNING)) {
-            probe.discardResults();
-        }
     }
 
     /** The cluster did not start the group here, but an operator may have. */
@@ -518,7 +515,6 @@ public final class GroupRunner {
         unconfirmed = false;
         addressesWithdrawn = false;
         withdrawn.clear();
-        probe.discardResults();
         change.syncMonitorsWithLine();
         resourceMonitors.suspend();
         runState.transitionTo(GroupState.STARTING, reason);
@@ -744,7 +740,6 @@ public final class GroupRunner {
     }
 
     GroupInspection inspect() {
-        return new GroupInspection(
-                line, runState, scripts, resourceMonitors, probe, target, resourceLost);
+        return new GroupInspection(line, runState, scripts, resourceMonitors, target, resourceLost);
     }
 }

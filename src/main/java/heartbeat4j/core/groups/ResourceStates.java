@@ -35,6 +35,7 @@ final class ResourceStates {
     private final Map<Resource, State> states = new LinkedHashMap<>();
 
     private final Set<Resource> unknown = new LinkedHashSet<>();
+    private final Set<Resource> reportedDown = new LinkedHashSet<>();
 
     ResourceStates(Outbox outbox) {
         this.outbox = outbox;
@@ -55,6 +56,7 @@ final class ResourceStates {
     }
 
     void recordScriptResult(Resource resource, Verb verb, ScriptResult result) {
+        reportedDown.remove(resource);
         switch (verb) {
             case START -> recordStart(resource, result);
             case STOP -> recordStop(resource, result);
@@ -84,6 +86,9 @@ final class ResourceStates {
 
     private void recordStatus(Resource resource, ScriptResult result) {
         ResourceStatus status = ResourceStatus.of(resource, result);
+        if (status == ResourceStatus.STOPPED || status == ResourceStatus.FAILED) {
+            reportedDown.add(resource);
+        }
         boolean wasUnknown = unknown.remove(resource);
         if (status == ResourceStatus.UNKNOWN) {
             unknown.add(resource);
@@ -104,6 +109,11 @@ final class ResourceStates {
 
     boolean isPossiblyActive(Resource resource) {
         return states.containsKey(resource);
+    }
+
+    /** Whether its last script call was a status that reported it as stopped or failed. */
+    boolean wasReportedDown(Resource resource) {
+        return reportedDown.stream().anyMatch(resource::isSameAs);
     }
 
     boolean isStarted(Resource resource) {
@@ -131,5 +141,6 @@ final class ResourceStates {
     void retainResources(List<Resource> resources) {
         states.keySet().retainAll(resources);
         unknown.retainAll(resources);
+        reportedDown.retainAll(resources);
     }
 }
