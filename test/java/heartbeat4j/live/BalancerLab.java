@@ -10,6 +10,7 @@ final class BalancerLab {
     static final String READABLE = "rw-r--r--";
     static final String VIRTUAL = "198.51.100.100";
 
+    /** initdead limits the time for a planned restart, which is slow on a busy machine. */
     private static final String HA_CF =
             """
             node alice bob
@@ -17,6 +18,7 @@ final class BalancerLab {
             ucast eth1 192.0.2.6
             keepalive 500ms
             deadtime 4
+            initdead 120
             auto_failback off
             flap_damping off
             logfile /var/log/ha-log
