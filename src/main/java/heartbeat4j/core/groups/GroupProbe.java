@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Calls the status of every resource of a group, one after the other, after maintenance. */
@@ -24,7 +24,7 @@ final class GroupProbe {
     private Optional<Predicate<Resource>> requested = Optional.empty();
     private final List<Resource> doubtful = new ArrayList<>();
     private List<Resource> configured = List.of();
-    private BiConsumer<Resource, List<Resource>> adopt = (_, _) -> {};
+    private Consumer<Resource> adopt = _ -> {};
     private boolean begun;
     private boolean found;
     private boolean inconclusive;
@@ -37,13 +37,9 @@ final class GroupProbe {
      * The result of a call that is still running is not used.
      *
      * @param line the resources in haresources; a reload may have added some that the group lacks
-     * @param additional receives those of them that may be running, and the line, when the probe
-     *     ends
+     * @param additional receives those of them that may be running, when the probe ends
      */
-    void request(
-            List<Resource> line,
-            Predicate<Resource> included,
-            BiConsumer<Resource, List<Resource>> additional) {
+    void request(List<Resource> line, Predicate<Resource> included, Consumer<Resource> additional) {
         configured = line;
         adopt = additional;
         requested = Optional.of(included.and(it -> !isOfKind(it, ResourceIdentity.Kind.STATELESS)));
@@ -107,9 +103,7 @@ final class GroupProbe {
         if (runNextStatus(line, index + 1, timeout)) {
             return true;
         }
-        results.keySet().stream()
-                .filter(it -> !GroupLine.contains(current, it))
-                .forEach(it -> adopt.accept(it, configured));
+        results.keySet().stream().filter(it -> !GroupLine.contains(current, it)).forEach(adopt);
         return false;
     }
 

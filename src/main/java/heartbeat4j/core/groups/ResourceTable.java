@@ -272,6 +272,14 @@ public final class ResourceTable {
         findRunner(name).ifPresent(runner -> runner.setTarget(TargetState.UNWANTED));
     }
 
+    /** Calls {@link #requestGroupStop} for each running group that matches. */
+    public void requestStopOfRunningGroups(Predicate<GroupName> filter) {
+        groupNames(Holdings.ALL).stream()
+                .filter(filter)
+                .filter(this::isRunning)
+                .forEach(this::requestGroupStop);
+    }
+
     /**
      * Call before {@link #setTargetStates}: a running resource may have changed its group or
      * resource set.
@@ -419,15 +427,17 @@ public final class ResourceTable {
 
     /** Calls the status of each resource, and takes the result as the state of the group. */
     public void requestProbe(GroupName name) {
+        findRunner(name).ifPresent(this::requestProbe);
+    }
+
+    private void requestProbe(GroupRunner runner) {
+        List<Resource> configured = regrouping.configuredResources(runner.group().name());
         // A service that runs for another group says nothing about this one.
-        findRunner(name)
-                .ifPresent(
-                        runner ->
-                                runner.groupProbe()
-                                        .request(
-                                                regrouping.configuredResources(name),
-                                                it -> runner.mayBeRunning() || !isInUse(it),
-                                                runner.groupChange()::adoptManuallyStarted));
+        runner.groupProbe()
+                .request(
+                        configured,
+                        it -> runner.mayBeRunning() || !isInUse(it),
+                        it -> runner.groupChange().adoptManuallyStarted(it, configured));
     }
 
     /** Whether a reload is about to move a running resource into the group. */

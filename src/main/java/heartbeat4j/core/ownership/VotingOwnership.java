@@ -445,9 +445,7 @@ public final class VotingOwnership implements OwnershipProtocol {
             releaseAndRejoin(tiebreak.isolationReason());
         } else if (phase() instanceof Phase.Init && tiebreak.isStillIsolated()) {
             // The peer's wait is already running, so what a probe finds now gets no hold time.
-            resources.groupNames(Holdings.ALL).stream()
-                    .filter(resources::isRunning)
-                    .forEach(resources::requestGroupStop);
+            resources.requestStopOfRunningGroups(_ -> true);
         }
         electorate.onlyPeer().ifPresent(it -> it.setAwaitsTiebreak(tiebreak.blocksTakeover(now)));
         tiebreak.updateTakeoverDelay(now);

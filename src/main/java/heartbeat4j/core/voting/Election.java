@@ -2,7 +2,6 @@ package heartbeat4j.core.voting;
 
 import static heartbeat4j.core.Invariants.check;
 
-import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.message.OwnershipReport;
@@ -110,10 +109,7 @@ public final class Election {
             if (resources.isInitialProbeDone() && electorate.onlyPeer().isEmpty()) {
                 candidacies.all().forEach(each -> each.stopIfPeerOwnsAtStartup(now));
             }
-            resources.groupNames(Holdings.ALL).stream()
-                    .filter(voting.adminRules()::mustStopForRequiredCheck)
-                    .filter(resources::isRunning)
-                    .forEach(resources::requestGroupStop);
+            resources.requestStopOfRunningGroups(voting.adminRules()::mustStopForRequiredCheck);
             return;
         }
         // A node that shuts down stops everything that runs here, whichever node owned it.
