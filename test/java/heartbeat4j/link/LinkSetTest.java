@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Tests links on the loopback interface, without SO_BINDTODEVICE, which may need root. */
 class LinkSetTest {
@@ -55,6 +56,26 @@ class LinkSetTest {
         public void joinMulticastGroup(DatagramChannel socket, InetAddress group, Device device)
                 throws IOException {
             real.joinMulticastGroup(socket, group, device);
+        }
+    }
+
+    /** Gives the interface another address at every lookup. */
+    private static final class AlternatingSource extends UnboundDevices {
+        private final AtomicInteger lookups = new AtomicInteger();
+
+        @Override
+        public Optional<Device> findByName(String name) {
+            InetAddress own =
+                    InetAddress.ofLiteral("127.0.0." + (2 + lookups.incrementAndGet() % 50));
+            return Optional.of(
+                    new Device(
+                            1, name, true, List.of(new Device.Address(own, 8, Optional.empty()))));
+        }
+
+        /** Excludes the source address that the kernel would select. */
+        @Override
+        public boolean isVirtualIp(InetAddress address) {
+            return address.equals(InetAddress.ofLiteral("127.0.0.1"));
         }
     }
 
@@ -191,6 +212,27 @@ class LinkSetTest {
                 assertEquals("failed ucast lo " + PEER + " NO_INTERFACE", await(recorder.states));
                 exists.set(true);
                 links.onNetworkChanged();
+            }
+        }
+    }
+
+    /** For example, an IPv6 link-local address becomes usable shortly after the link has opened. */
+    @Test
+    void changeOfTheSourceAddressLosesNoPacket() throws Exception {
+        var devices = new AlternatingSource();
+        try (LinkSet links = links(devices, new Medium.Ucast("lo", PEER, freePort()))) {
+            links.start();
+            InetAddress source = InetAddress.getLoopbackAddress();
+            for (int number = 0, changes = 0; changes < 100; number++) {
+                assertTrue(number < 1_000_000, "the source address does not change");
+                byte[] sent = {(byte) number};
+                links.onNetworkChanged();
+                links.send(sent);
+
+                Datagram received = await(recorder.packets);
+                assertArrayEquals(sent, received.bytes());
+                changes += received.sender().equals(source) ? 0 : 1;
+                source = received.sender();
             }
         }
     }

@@ -175,8 +175,14 @@ public final class Link {
         try {
             Routing.View view = routing.resolveCurrentRoute();
             LinkSockets current = sockets;
-            if (current == null || !current.route().equals(view.route()) || !current.areOpen()) {
+            if (current == null
+                    || !current.areOpen()
+                    || current.route().interfaceIndex() != view.route().interfaceIndex()) {
                 reopen(view);
+            } else if (!current.route().equals(view.route())) {
+                // In this order, the sender always finds open sockets.
+                sockets = current.withRoute(view.device(), view.route());
+                current.closeSendChannels();
             }
             backOff.reset();
             failure = view.partialFailure();
@@ -254,27 +260,38 @@ public final class Link {
         listener.onThreadStart();
         try {
             for (byte[] packet = queue.take(); packet != END; packet = queue.take()) {
-                LinkSockets currentSockets = sockets;
-                if (currentSockets == null) {
-                    counters.dropped.increment();
-                } else {
-                    sendToAllDestinations(packet, currentSockets);
-                }
+                sendOrDrop(packet);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void sendToAllDestinations(byte[] packet, LinkSockets currentSockets) {
+    /**
+     * Repeats the packet if the monitor replaces the sockets meanwhile. Peers ignore duplicates.
+     */
+    private void sendOrDrop(byte[] packet) {
+        LinkSockets tried = null;
+        for (LinkSockets current = sockets;
+                current != null && !current.equals(tried);
+                current = sockets) {
+            if (sendToAllDestinations(packet, current)) {
+                return;
+            }
+            tried = current;
+        }
+        counters.dropped.increment();
+    }
+
+    /** Returns false if the sockets have been closed. */
+    private boolean sendToAllDestinations(byte[] packet, LinkSockets currentSockets) {
         Optional<LinkFailure> failure = Optional.empty();
         for (LinkDestinations.Destination destination : currentSockets.route().destinations()) {
             try {
                 currentSockets.send(packet, destination);
                 counters.sent.increment();
             } catch (ClosedChannelException _) {
-                counters.dropped.increment();
-                return;
+                return false;
             } catch (IOException | RuntimeException e) {
                 counters.sendErrors.increment();
                 String address = destination.to().getAddress().getHostAddress();
@@ -286,5 +303,6 @@ public final class Link {
             monitorWakeup.release();
         }
         stateTracker.recordSendResult(failure);
+        return true;
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The current destinations of a link's packets; a change requires new sockets.
+ * The current destinations of a link's packets; a change requires new sending sockets.
  *
  * @param interfaceIndex changes when the interface is deleted and recreated
  * @param destinations empty if the only configured peer is this host

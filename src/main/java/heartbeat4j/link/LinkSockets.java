@@ -32,29 +32,54 @@ final class LinkSockets implements Closeable {
     private final DatagramChannel receiveChannel;
     private final Map<Optional<InetAddress>, DatagramChannel> sendChannels = new LinkedHashMap<>();
 
-    private LinkSockets(Medium medium, Device device, Devices devices, LinkDestinations route)
-            throws IOException {
+    private LinkSockets(
+            Medium medium,
+            Device device,
+            Devices devices,
+            LinkDestinations route,
+            DatagramChannel receiveChannel) {
         this.medium = medium;
         this.device = device;
         this.devices = devices;
         this.route = route;
-        this.receiveChannel = DatagramChannel.open(medium.family());
+        this.receiveChannel = receiveChannel;
     }
 
     static LinkSockets open(Medium medium, Device device, LinkDestinations route, Devices devices)
             throws IOException {
-        LinkSockets sockets = new LinkSockets(medium, device, devices, route);
+        LinkSockets sockets =
+                new LinkSockets(
+                        medium, device, devices, route, DatagramChannel.open(medium.family()));
         try {
             sockets.openForReceiving();
-            for (LinkDestinations.Destination destination : route.destinations()) {
-                if (!sockets.sendChannels.containsKey(destination.from())) {
-                    sockets.openForSending(destination.from());
-                }
-            }
+            sockets.openSendChannels();
             return sockets;
         } catch (IOException | RuntimeException e) {
             sockets.close();
             throw e;
+        }
+    }
+
+    /**
+     * Opens sending sockets for other addresses on the same interface. The result shares the
+     * receiving socket, so that no incoming packet is lost.
+     */
+    LinkSockets withRoute(Device current, LinkDestinations changed) throws IOException {
+        LinkSockets sockets = new LinkSockets(medium, current, devices, changed, receiveChannel);
+        try {
+            sockets.openSendChannels();
+            return sockets;
+        } catch (IOException | RuntimeException e) {
+            sockets.closeSendChannels();
+            throw e;
+        }
+    }
+
+    private void openSendChannels() throws IOException {
+        for (LinkDestinations.Destination destination : route.destinations()) {
+            if (!sendChannels.containsKey(destination.from())) {
+                openForSending(destination.from());
+            }
         }
     }
 
@@ -129,9 +154,13 @@ final class LinkSockets implements Closeable {
     @Override
     public void close() throws IOException {
         try (receiveChannel) {
-            for (DatagramChannel channel : sendChannels.values()) {
-                channel.close();
-            }
+            closeSendChannels();
+        }
+    }
+
+    void closeSendChannels() throws IOException {
+        for (DatagramChannel channel : sendChannels.values()) {
+            channel.close();
         }
     }
 }
