@@ -41,7 +41,7 @@ public final class LocalServices {
      */
     public GroupCondition groupCondition(Moment now, Group line) {
         List<Resource> wanted = regrouping.enabledResources(line);
-        GroupCondition condition = runners.get(line.name()).inspect().condition(now, wanted);
+        GroupCondition condition = inspect(line.name()).condition(now, wanted);
         if (!condition.isActive() && strayChecks.hasFoundAny(line.resources())) {
             return GroupCondition.STRAY;
         }
@@ -56,7 +56,13 @@ public final class LocalServices {
 
     /** The script for which a start or a stop of the group is waiting. */
     public Optional<RunningScript> runningTransitionScript(GroupName group) {
-        return runners.get(group).inspect().runningTransitionScript();
+        return inspect(group).runningTransitionScript();
+    }
+
+    /** A line is not stopped while one of its resources is active in its former group. */
+    private GroupInspection inspect(GroupName group) {
+        GroupRunner own = runners.get(group);
+        return (own.mayBeRunning() ? own : regrouping.formerRunnerOf(group).orElse(own)).inspect();
     }
 
     /** The restarts by the group's monitors that have neither expired nor been cleared. */

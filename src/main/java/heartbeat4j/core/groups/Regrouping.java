@@ -41,6 +41,9 @@ final class Regrouping {
     private final Set<GroupName> barred = new TreeSet<>();
     private final Set<String> leavingResources = new TreeSet<>();
 
+    /** For each line that a running resource has yet to move to, the group that still holds it. */
+    private final Map<GroupName, GroupName> formerGroups = new TreeMap<>();
+
     /** Groups with active resources that this node has not been voted the owner of. */
     private final Set<GroupName> unconfirmed = new TreeSet<>();
 
@@ -162,6 +165,13 @@ final class Regrouping {
     /** Whether a resource is about to move into the group. */
     boolean hasIncomingResources(GroupName group) {
         return receiving.contains(group);
+    }
+
+    /** The runner that still holds a resource which a reload has assigned to that group. */
+    Optional<GroupRunner> formerRunnerOf(GroupName group) {
+        return Optional.ofNullable(formerGroups.get(group))
+                .map(runners::get)
+                .filter(GroupRunner::mayBeRunning);
     }
 
     /** Why the group, or the rest of its line, is not started, as a sentence. */
@@ -324,6 +334,7 @@ final class Regrouping {
     /** Finds the running resources that must stop because their line no longer names them. */
     private void updateLeavingResources() {
         leavingResources.clear();
+        formerGroups.clear();
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
             if (runner.groupChange().mayHoldResources()) {
@@ -332,8 +343,16 @@ final class Regrouping {
                                 each ->
                                         !lines.containsKey(name)
                                                 || !GroupLine.contains(lines.get(name), each))
-                        .forEach(each -> leavingResources.add(ResourceIdentity.of(each).name()));
+                        .forEach(each -> recordLeavingResource(name, each));
             }
+        }
+    }
+
+    private void recordLeavingResource(GroupName from, Resource resource) {
+        leavingResources.add(ResourceIdentity.of(resource).name());
+        GroupName to = groupByResource.get(resource.key());
+        if (to != null) {
+            formerGroups.putIfAbsent(to, from);
         }
     }
 }
