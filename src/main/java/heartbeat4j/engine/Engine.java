@@ -515,7 +515,7 @@ public final class Engine implements EventLoop.Driven {
                 markEnded();
                 addresses.extendLeasesForRestart(until);
                 performAddressActions(now);
-                effects.storeRestartState(node.restartRules().captureState(now, until));
+                effects.storeRestartState(node.captureRestartState(now, until));
                 effects.exitLeavingResourcesRunning(until);
             }
             case Action.Exit(String reason) -> exit(reason);

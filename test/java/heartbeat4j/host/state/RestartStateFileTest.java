@@ -7,6 +7,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.RestartState;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Role;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,8 @@ class RestartStateFileTest {
                             new GroupName("web"),
                             Moment.NEVER,
                             new GroupName("IPaddr::192.0.2.10/24"),
-                            new Moment(700)));
+                            new Moment(700)),
+                    Map.of(new GroupName("web"), Role.MASTER, new GroupName("mail"), Role.BACKUP));
 
     @TempDir private Path directory;
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -46,6 +47,20 @@ public final class RoleNotifier {
     public void continueFrom(RoleNotifier previous) {
         notified.putAll(previous.notified);
         involved.addAll(previous.involved);
+    }
+
+    public Map<GroupName, Role> notifiedRoles() {
+        return new TreeMap<>(notified);
+    }
+
+    /**
+     * Takes the previous daemon's roles for the groups that haresources no longer has, so that they
+     * end with STOP. The other groups get an initial notification.
+     */
+    public void inheritRemovedGroups(Map<GroupName, Role> previous) {
+        Map<GroupName, Role> removed = new TreeMap<>(previous);
+        policy.groups().forEach(group -> removed.remove(group.name()));
+        notified.putAll(removed);
     }
 
     public void setPolicy(Policy changed) {

@@ -4,6 +4,7 @@ import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Role;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -12,18 +13,21 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a daemon knows about absent peers and manual moves when it exits for a planned restart. It
- * is valid only for the daemon that directly follows on the same host, without a reboot.
+ * What a daemon knows about absent peers, manual moves and its roles when it exits for a planned
+ * restart. It is valid only for the daemon that directly follows on the same host, without a
+ * reboot.
  *
  * @param until the end of the announced restart, after which peers may have taken over
  * @param majorityDecided ownership required the votes of a majority
  * @param manualMoves the groups that an operator has moved here, and when each may fail back
+ * @param roles the role last notified for each group
  */
 public record RestartState(
         Moment until,
         boolean majorityDecided,
         List<AbsentPeer> peers,
-        Map<GroupName, Moment> manualMoves) {
+        Map<GroupName, Moment> manualMoves,
+        Map<GroupName, Role> roles) {
     /** Why an absent peer is known to run nothing. */
     public enum Reason {
         /** It announced that it had stopped all resources. */
@@ -56,5 +60,6 @@ public record RestartState(
     public RestartState {
         peers = List.copyOf(peers);
         manualMoves = Collections.unmodifiableMap(new TreeMap<>(manualMoves));
+        roles = Collections.unmodifiableMap(new TreeMap<>(roles));
     }
 }

@@ -253,6 +253,11 @@ public final class Node implements ClusterView {
     public void resumeAfterPlannedRestart(RestartState state) {
         restartRules().restoreState(state);
         pingMonitor.skipInitialTimeout();
+        roleNotifier.inheritRemovedGroups(state.roles());
+    }
+
+    public RestartState captureRestartState(Moment now, Moment until) {
+        return restartRules().captureState(now, until, roleNotifier.notifiedRoles());
     }
 
     public RestartRules restartRules() {
@@ -606,7 +611,7 @@ public final class Node implements ClusterView {
      */
     public void adoptGroupsFrom(Moment now, Node previous) {
         resources.adoptGroups(previous.resources);
-        resumeAfterPlannedRestart(previous.restartRules().captureState(now, now));
+        resumeAfterPlannedRestart(previous.captureRestartState(now, now));
     }
 
     /** Continues the role notifications and checks of this process's previous generation. */

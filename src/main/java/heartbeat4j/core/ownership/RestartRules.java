@@ -13,6 +13,7 @@ import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Role;
 import heartbeat4j.core.voting.Candidacies;
 import heartbeat4j.core.voting.Candidacy;
 import heartbeat4j.core.voting.Electorate;
@@ -165,7 +166,7 @@ public final class RestartRules {
     // ---- inheritance ----
 
     /** The state for the next daemon, which is due by {@code until}. */
-    public RestartState captureState(Moment now, Moment until) {
+    public RestartState captureState(Moment now, Moment until, Map<GroupName, Role> roles) {
         // Without a live peer, "until" counts from the first announcement, but a peer that boots
         // now waits from the last one.
         boolean alone = !electorate.anyPeerMatches(PeerOwnershipState::isLiveMember);
@@ -181,7 +182,8 @@ public final class RestartRules {
                                                 .map(reason -> toAbsentPeer(it, reason))
                                                 .stream())
                         .toList(),
-                manualMoveEndTimes());
+                manualMoveEndTimes(),
+                roles);
     }
 
     private Map<GroupName, Moment> manualMoveEndTimes() {

@@ -6,6 +6,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.RestartState;
 import heartbeat4j.core.membership.RestartState.AbsentPeer;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Role;
 import heartbeat4j.host.DurableFile;
 import heartbeat4j.host.Outcome;
 
@@ -24,8 +25,8 @@ import java.util.regex.Pattern;
 
 /**
  * Passes a {@link RestartState} to the next daemon. The first line is "BOOT GENERATION UNTIL
- * MAJORITY", and each further line describes one peer or, as "move UNTIL GROUP", a manual move;
- * times are nanoseconds since the boot.
+ * MAJORITY", and each further line describes one peer, a manual move ("move UNTIL GROUP") or a
+ * notified role ("role ROLE GROUP"); times are nanoseconds since the boot.
  */
 public final class RestartStateFile {
     private static final Pattern HEADER = Pattern.compile("\\d+ \\d{1,18} \\d{1,18} (true|false)");
@@ -33,6 +34,8 @@ public final class RestartStateFile {
             Pattern.compile("\\S+ (SHUT_DOWN|OFF|IDLE|TIMED_OUT)( \\d{1,18}){5}");
 
     private static final Pattern MOVE = Pattern.compile("move (never|\\d{1,18}) (\\S+)");
+
+    private static final Pattern ROLE = Pattern.compile("role (MASTER|BACKUP|FAULT|STOP) \\S+");
 
     private final Path file;
     private final String boot;
@@ -75,6 +78,9 @@ public final class RestartStateFile {
                                                                 ? "never"
                                                                 : end.nanos(),
                                                         group)));
+        state.roles()
+                .forEach(
+                        (group, role) -> text.append("role %s %s\n".formatted(role.name(), group)));
         try {
             DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
             return new Outcome.Done();
@@ -107,6 +113,7 @@ public final class RestartStateFile {
         }
         List<AbsentPeer> peers = new ArrayList<>();
         Map<GroupName, Moment> moves = new TreeMap<>();
+        Map<GroupName, Role> roles = new TreeMap<>();
         for (String line : lines.subList(1, lines.size())) {
             String[] fields = line.split(" ", -1);
             if (MOVE.matcher(line).matches()) {
@@ -115,6 +122,8 @@ public final class RestartStateFile {
                         fields[1].equals("never")
                                 ? Moment.NEVER
                                 : new Moment(Long.parseLong(fields[1])));
+            } else if (ROLE.matcher(line).matches()) {
+                roles.put(new GroupName(fields[2]), Role.valueOf(fields[1]));
             } else if (PEER.matcher(line).matches() && NodeName.isValid(fields[0])) {
                 peers.add(parsePeer(fields));
             } else {
@@ -122,7 +131,8 @@ public final class RestartStateFile {
             }
         }
         Moment until = new Moment(Long.parseLong(header[2]));
-        return Optional.of(new RestartState(until, Boolean.parseBoolean(header[3]), peers, moves));
+        return Optional.of(
+                new RestartState(until, Boolean.parseBoolean(header[3]), peers, moves, roles));
     }
 
     private static AbsentPeer parsePeer(String[] fields) {
