@@ -639,6 +639,21 @@ class MemberProcedureTest {
         assertTrue(message.matches("row QUORUM: carol starts disk .* active on alice"), message);
     }
 
+    /** A known false alarm: alice's watchdog has expired before the settings change. */
+    @Test
+    void modelRejectsAVoteAfterALostSelfFencingOwnerHasBecomeAWitness() {
+        start("alice bob carol dave self_fence", DISK);
+        cluster.machine("alice").powerCut();
+        cluster.run(60);
+        load("witness:alice bob carol dave self_fence", "bob", "carol", "dave");
+        cluster.machine("bob").shutdown();
+        cluster.run(10);
+        cluster.machine("bob").start();
+
+        String message = assertThrows(Violation.class, () -> cluster.run(60)).getMessage();
+        assertTrue(message.startsWith("model, rule M1:"), message);
+    }
+
     /** The paused generation must notice its stall before the next one inherits from it. */
     @Test
     void reloadRightAfterAStallViolatesNoVotingRule() {

@@ -290,6 +290,8 @@ final class Scenario {
             case "seen" -> reportHostEvidence(words);
             // remove RESOURCE on MACHINE: an operator removes the address by hand
             case "remove" -> machine(words[3]).leases().remove(new GroupName(words[1]));
+            case "lie" -> world().breakStatusScript(new GroupName(words[1]));
+            case "expect-recovery" -> expectRecovery();
             case "run" -> run(words[1]);
             case "status" -> world().machines().forEach(this::showStatus);
             case "verdict" ->
@@ -314,6 +316,13 @@ final class Scenario {
                         time,
                         "root",
                         world().wallSeconds()));
+    }
+
+    private void expectRecovery() {
+        world().repairStatusScripts();
+        new RecoveryCheck(world(), new RestartChaos(world(), 1, Machine::start))
+                .expectServiceFrom(
+                        world().machines().stream().filter(Machine::daemonRuns).toList());
     }
 
     private void startByHand(Resource resource, Machine machine) {

@@ -471,6 +471,10 @@ final class World {
         return unreliableStatusGroups.contains(group);
     }
 
+    void breakStatusScript(GroupName group) {
+        unreliableStatusGroups.add(group);
+    }
+
     void repairStatusScripts() {
         unreliableStatusGroups.clear();
     }
