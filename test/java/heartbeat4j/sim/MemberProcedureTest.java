@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.control.status.StatusProblem;
 import heartbeat4j.control.status.StatusProblem.Code;
 import heartbeat4j.control.status.StatusProblems;
+import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
@@ -417,6 +418,36 @@ class MemberProcedureTest {
         cluster.run(30);
 
         assertEquals(List.of("alice"), hosts(World.group("carol", "disk")));
+    }
+
+    /** A witness is never fenced, so it must also give up a group that it owns but does not run. */
+    @Test
+    void ownerOfAStoppedGroupDoesNotStartItAfterBecomingAWitness() {
+        start("alice bob carol fence", DISK);
+        Machine alice = cluster.machine("alice");
+        alice.submitCommand(
+                new OperatorCommand.Move(DISK.name(), name("carol"), Duration.ofHours(1), ""));
+        cluster.run(10);
+        assertEquals(List.of("carol"), hosts(DISK));
+        setDisabled(DISK, true);
+
+        load("alice bob witness:carol fence", "alice", "bob", "carol");
+        setDisabled(DISK, false);
+
+        assertEquals(List.of("alice"), hosts(DISK));
+    }
+
+    private void setDisabled(Group group, boolean disabled) {
+        cluster.machine("alice")
+                .submitCommand(
+                        new OperatorCommand.Administer(
+                                AdminSetting.Kind.DISABLED,
+                                group.name().text(),
+                                disabled,
+                                Optional.empty(),
+                                "root",
+                                cluster.world().wallSeconds()));
+        cluster.run(10);
     }
 
     /** Bob is removed from the pair, and then starts with its old ha.cf. */

@@ -61,7 +61,8 @@ public final class MemberChange {
     private List<MemberObstacle> loggedObstacles = List.of();
 
     /**
-     * Derived by {@link #evaluate}: this node is to become a witness once its groups have stopped.
+     * Derived by {@link #evaluate}: this node is a witness, or becomes one once its groups have
+     * stopped.
      */
     private boolean evictsGroups;
 
@@ -135,7 +136,10 @@ public final class MemberChange {
         boolean agreed =
                 acceptedByOperator
                         || (ledger.isChanging() && local != LocalState.IN_TRANSITION && isAgreed());
-        evictsGroups = agreed && !ledger.configuredList().mayOwnGroups(policy.self());
+        // An idle node completes the change at once, but may still own groups that are stopped.
+        evictsGroups =
+                (agreed || !ledger.isChanging())
+                        && !ledger.configuredList().mayOwnGroups(policy.self());
         if (agreed && (!evictsGroups || local == LocalState.IDLE)) {
             complete();
         }
@@ -275,7 +279,6 @@ public final class MemberChange {
         acceptedByOperator = false;
         ledger.completeChange();
         view.setPolicy(policy);
-        evictsGroups = false;
         outbox.logDecision(
                 INFO,
                 "The changed cluster settings are in force: " + ledger.configuredList(),

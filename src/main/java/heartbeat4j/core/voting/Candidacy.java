@@ -283,7 +283,7 @@ public final class Candidacy {
             release(now, chooseHandover(now), OwnershipReason.STANDBY, "this node is in standby");
         } else if (electorate.memberChange().mustReleaseAllGroups()) {
             releaseWithoutHandover(
-                    now, OwnershipReason.CONFIGURATION, "this node is becoming a witness");
+                    now, OwnershipReason.CONFIGURATION, "ha.cf makes this node a witness");
         } else if (voting.eligibility().isBarred(now, electorate.self(), claim)) {
             release(
                     now,
