@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -174,6 +175,25 @@ class RoleNotifierTest {
 
         carolsNotifier.notifyChanges(false);
         assertEquals(List.of(), outbox.drainActions());
+    }
+
+    @Test
+    void roleEndsIfTheNodeHasBecomeIneligibleDuringARestart() {
+        RoleNotifier carolsNotifier =
+                new RoleNotifier(threeNodePolicy(NodeName.of("carol")), resources, checks, outbox);
+        driveTo(TargetState.UNWANTED);
+
+        carolsNotifier.inheritRoles(Map.of(WEB, Role.BACKUP));
+        carolsNotifier.notifyChanges(false);
+
+        assertEquals(
+                List.of(
+                        new Action.NotifyRole(
+                                WEB,
+                                Role.STOP,
+                                Optional.empty(),
+                                "this node is not an allowed owner")),
+                outbox.drainActions());
     }
 
     private Policy threeNodePolicy(NodeName self) {

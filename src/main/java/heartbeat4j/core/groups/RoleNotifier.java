@@ -54,13 +54,16 @@ public final class RoleNotifier {
     }
 
     /**
-     * Takes the previous daemon's roles for the groups that haresources no longer has, so that they
-     * end with STOP. The other groups get an initial notification.
+     * Ensures that the previous daemon's roles end with STOP, even for a group that has been
+     * removed or that this node may no longer own.
      */
-    public void inheritRemovedGroups(Map<GroupName, Role> previous) {
-        Map<GroupName, Role> removed = new TreeMap<>(previous);
-        policy.groups().forEach(group -> removed.remove(group.name()));
-        notified.putAll(removed);
+    public void inheritRoles(Map<GroupName, Role> previous) {
+        Map<GroupName, Role> open = new TreeMap<>(previous);
+        open.values().removeIf(Role.STOP::equals);
+        involved.addAll(open.keySet());
+        // A configured group gets an initial notification, even if its role is unchanged.
+        policy.groups().forEach(group -> open.remove(group.name()));
+        notified.putAll(open);
     }
 
     public void setPolicy(Policy changed) {

@@ -253,7 +253,7 @@ public final class Node implements ClusterView {
     public void resumeAfterPlannedRestart(RestartState state) {
         restartRules().restoreState(state);
         pingMonitor.skipInitialTimeout();
-        roleNotifier.inheritRemovedGroups(state.roles());
+        roleNotifier.inheritRoles(state.roles());
     }
 
     public RestartState captureRestartState(Moment now, Moment until) {
