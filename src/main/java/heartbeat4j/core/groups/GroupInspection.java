@@ -48,6 +48,14 @@ record GroupInspection(
                 : Optional.empty();
     }
 
+    boolean mayBeActive(Resource resource) {
+        return runState.mayBeRunning()
+                && (scripts.resourceStates().isPossiblyActive(resource)
+                        || runningTransitionScript()
+                                .filter(it -> it.resource().isSameAs(resource))
+                                .isPresent());
+    }
+
     /**
      * Compares what runs with what should run.
      *

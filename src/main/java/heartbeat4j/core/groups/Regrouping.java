@@ -41,8 +41,11 @@ final class Regrouping {
     private final Set<GroupName> barred = new TreeSet<>();
     private final Set<String> leavingResources = new TreeSet<>();
 
-    /** For each line that a running resource has yet to move to, the group that still holds it. */
-    private final Map<GroupName, GroupName> formerGroups = new TreeMap<>();
+    /** A resource that a reload has assigned to another line, and the group that still has it. */
+    private record PendingMove(GroupName from, Resource resource) {}
+
+    /** By the line to which the resources move. */
+    private final Map<GroupName, List<PendingMove>> pendingMoves = new TreeMap<>();
 
     /** Groups with active resources that this node has not been voted the owner of. */
     private final Set<GroupName> unconfirmed = new TreeSet<>();
@@ -167,11 +170,15 @@ final class Regrouping {
         return receiving.contains(group);
     }
 
-    /** The runner that still holds a resource which a reload has assigned to that group. */
+    /** The runner in which a resource is still active that a reload has assigned to that group. */
     Optional<GroupRunner> formerRunnerOf(GroupName group) {
-        return Optional.ofNullable(formerGroups.get(group))
-                .map(runners::get)
-                .filter(GroupRunner::mayBeRunning);
+        for (PendingMove move : pendingMoves.getOrDefault(group, List.of())) {
+            GroupRunner runner = runners.get(move.from());
+            if (runner != null && runner.inspect().mayBeActive(move.resource())) {
+                return Optional.of(runner);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Why the group, or the rest of its line, is not started, as a sentence. */
@@ -334,7 +341,7 @@ final class Regrouping {
     /** Finds the running resources that must stop because their line no longer names them. */
     private void updateLeavingResources() {
         leavingResources.clear();
-        formerGroups.clear();
+        pendingMoves.clear();
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
             if (runner.groupChange().mayHoldResources()) {
@@ -352,7 +359,9 @@ final class Regrouping {
         leavingResources.add(ResourceIdentity.of(resource).name());
         GroupName to = groupByResource.get(resource.key());
         if (to != null) {
-            formerGroups.putIfAbsent(to, from);
+            pendingMoves
+                    .computeIfAbsent(to, _ -> new ArrayList<>())
+                    .add(new PendingMove(from, resource));
         }
     }
 }
