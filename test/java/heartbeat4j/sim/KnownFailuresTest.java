@@ -67,6 +67,7 @@ class KnownFailuresTest {
                 tiebreaker 192.0.2.251
                 group alice web
                 > start alice
+                > run 20s
                 > start bob
                 > run 5s
                 > cut alice bob
@@ -76,6 +77,27 @@ class KnownFailuresTest {
                 > run 30s
                 > thaw bob
                 > run 10s
+                """);
+    }
+
+    /** alice's new daemon keeps the address for initdead, so the others find it in use. */
+    @Test
+    void recoveryCheckRejectsTheWaitForAnAddressThatAnIsolatedNewDaemonHasFound() {
+        assertViolation(
+                "row QUORUM: 192.0.2.10 is still down .*",
+                """
+                nodes alice bob carol
+                initdead 60
+                group alice 192.0.2.10
+                > start alice
+                > start bob
+                > start carol
+                > run 5s
+                > crash alice
+                > isolate alice
+                > expect-recovery
+                > start alice
+                > run 50s
                 """);
     }
 }
