@@ -18,6 +18,8 @@ import heartbeat4j.core.status.Finding;
 import heartbeat4j.core.step.Event;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -109,8 +111,10 @@ class VerdictTest {
         assertFalse(codes(alice).contains(Code.GROUP_INCOMPLETE), codes(alice)::toString);
     }
 
-    @Test
-    void replayedHeartbeatsOfADeadOwnerDoNotEndAnOutage() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void replayedHeartbeatsOfADeadOwnerDoNotEndAnOutage(boolean ownerHasCurrentRelease) {
+        world.install(alice, ownerHasCurrentRelease);
         start();
         List<Runnable> recording = world.network().captureReplays(alice.index());
         alice.powerCut();
@@ -124,6 +128,7 @@ class VerdictTest {
         recording.forEach(Runnable::run);
         run(2);
         assertFalse(isOutageFound(bob), "bob has accepted the recording");
+        assertTrue(codes(bob).contains(Code.GROUP_UNCONFIRMED), codes(bob)::toString);
         run(10);
 
         assertTrue(isOutageFound(bob));

@@ -44,6 +44,7 @@ final class FindingProblems {
             case MULTIPLE_ACTIVE -> toProblem(finding, Code.GROUP_MULTIPLE_OWNERS, CRITICAL);
             case STRAY -> toProblem(finding, Code.STRAY_RESOURCE, CRITICAL);
             case NOT_STOPPED -> toProblem(finding, Code.GROUP_NOT_STOPPED, WARNING);
+            case UNCONFIRMED -> toProblem(finding, Code.GROUP_UNCONFIRMED, WARNING);
             case STANDBY_FAILED -> toProblem(finding, Code.STANDBY_FAILED, WARNING);
             case NO_STANDBY -> toProblem(finding, Code.NO_STANDBY, WARNING);
             case UNMANAGED -> toProblem(finding, Code.GROUP_UNMANAGED, WARNING);

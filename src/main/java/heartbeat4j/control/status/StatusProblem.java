@@ -210,6 +210,10 @@ public record StatusProblem(Code code, Severity severity, String subject, String
                 SubjectType.GROUP,
                 "group %s has failed on a node that should be able to take it over",
                 "fix the cause on that node, and there run ha clear %s"),
+        GROUP_UNCONFIRMED(
+                SubjectType.GROUP,
+                "group %s is not confirmed to run",
+                "check that the daemon runs on every node, then run ha explain %s"),
         NO_STANDBY(
                 SubjectType.GROUP,
                 "no node is ready to take over group %s",

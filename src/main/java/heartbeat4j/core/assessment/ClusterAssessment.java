@@ -129,11 +129,7 @@ public final class ClusterAssessment {
         Map<NodeName, ServiceReport> reports = collectReports(now);
         boolean allAgree = sameLines && reports.keySet().containsAll(policy.nodes());
         differences.recordSample(
-                now,
-                assessGroups(reports),
-                this::wasAbsentAtLastSample,
-                this::hasReportedSince,
-                allAgree);
+                now, assessGroups(now, reports), this::wasAbsentAtLastSample, allAgree);
     }
 
     private boolean hasReportedSince(NodeName node, Moment moment) {
@@ -161,9 +157,9 @@ public final class ClusterAssessment {
     public List<Finding> findings(Moment now) {
         Map<NodeName, ServiceReport> reports = collectReports(now);
         List<Finding> findings = new ArrayList<>();
-        List<GroupAssessment> groups = assessGroups(reports);
+        List<GroupAssessment> groups = assessGroups(now, reports);
         for (GroupAssessment group : groups) {
-            findings.addAll(group.findings(now, differences.differingSince(group.name()), policy));
+            findings.addAll(group.findings(now, differences, policy));
             services.failureCounts(group.name())
                     .forEach(
                             (resource, count) ->
@@ -231,10 +227,18 @@ public final class ClusterAssessment {
         return peers;
     }
 
-    private List<GroupAssessment> assessGroups(Map<NodeName, ServiceReport> reports) {
+    private List<GroupAssessment> assessGroups(Moment now, Map<NodeName, ServiceReport> reports) {
+        Optional<NodeName> overduePeer =
+                peersInContact().stream()
+                        .filter(it -> it.isSilentFor(now, policy.timing().deadtime()))
+                        .map(Peer::name)
+                        .findFirst();
+        var freshness = new GroupAssessment.Freshness(overduePeer, this::hasReportedSince);
         List<GroupAssessment> groups = new ArrayList<>();
         for (int i = 0; i < layout.groups().size(); i++) {
-            groups.add(new GroupAssessment(layout, i, reports, admin.currentRestrictions()));
+            groups.add(
+                    new GroupAssessment(
+                            layout, i, reports, admin.currentRestrictions(), freshness));
         }
         return groups;
     }

@@ -10,8 +10,8 @@ import heartbeat4j.core.resource.ResourceKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -19,6 +19,12 @@ import java.util.function.Predicate;
  */
 final class DifferenceTimes {
     private Map<GroupName, Moment> groupsSince = new TreeMap<>();
+
+    /**
+     * Since when the reports about a group have been unreliable. An outage that follows may have
+     * begun then, so the entry stays until the group is as wanted.
+     */
+    private Map<GroupName, Moment> unconfirmedSince = new TreeMap<>();
 
     /** Since when any group has differed, or any node has been absent or had other lines. */
     private Moment clusterSince = Moment.NEVER;
@@ -30,14 +36,12 @@ final class DifferenceTimes {
      * Records the current state.
      *
      * @param wasAbsent whether a node was absent at the previous sample
-     * @param hasReportedSince whether a node's report is known to have been made after a moment
      * @param allAgree every node is in contact and has this node's haresources
      */
     void recordSample(
             Moment now,
             List<GroupAssessment> groups,
             Predicate<NodeName> wasAbsent,
-            BiPredicate<NodeName, Moment> hasReportedSince,
             boolean allAgree) {
         Map<GroupName, Moment> differing = new TreeMap<>();
         for (GroupAssessment group : groups) {
@@ -47,14 +51,13 @@ final class DifferenceTimes {
             } else if (!group.isInTargetState()) {
                 differing.put(group.name(), groupsSince.getOrDefault(group.name(), now));
             } else if (groupsSince.containsKey(group.name())) {
-                // A delayed or replayed heartbeat says nothing about an outage that began after it
-                // was sent.
                 Moment since = groupsSince.get(group.name());
-                if (group.isActiveOn(node -> !hasReportedSince.test(node, since))) {
+                if (!group.hasRecoveredSince(since)) {
                     differing.put(group.name(), since);
                 }
             }
         }
+        recordUnreliableReports(now, groups, differing.keySet());
         groupsSince = differing;
         if (allAgree && differing.isEmpty()) {
             clusterSince = Moment.NEVER;
@@ -64,24 +67,46 @@ final class DifferenceTimes {
         }
     }
 
+    private void recordUnreliableReports(
+            Moment now, List<GroupAssessment> groups, Set<GroupName> differing) {
+        for (GroupAssessment group : groups) {
+            if (group.hasUnreliableReports()) {
+                unconfirmedSince.putIfAbsent(
+                        group.name(), Moment.earlier(differingSince(group.name()), now));
+            } else if (!differing.contains(group.name())) {
+                unconfirmedSince.remove(group.name());
+            }
+        }
+    }
+
     /** An outage follows its resources into the lines that now contain them. */
     void migrateToNewGroups(List<Group> before, List<Group> after) {
+        groupsSince = migrate(groupsSince, before, after);
+        unconfirmedSince = migrate(unconfirmedSince, before, after);
+        recordChangedLines();
+    }
+
+    private static Map<GroupName, Moment> migrate(
+            Map<GroupName, Moment> times, List<Group> before, List<Group> after) {
         Map<ResourceKey, Moment> resourcesSince = new LinkedHashMap<>();
         for (Group line : before) {
             for (Resource resource : line.resources()) {
-                resourcesSince.merge(resource.key(), differingSince(line.name()), Moment::earlier);
+                resourcesSince.merge(
+                        resource.key(),
+                        times.getOrDefault(line.name(), Moment.NEVER),
+                        Moment::earlier);
             }
         }
-        groupsSince = new TreeMap<>();
+        Map<GroupName, Moment> migrated = new TreeMap<>();
         for (Group line : after) {
             for (Resource resource : line.resources()) {
                 Moment since = resourcesSince.getOrDefault(resource.key(), Moment.NEVER);
                 if (!since.equals(Moment.NEVER)) {
-                    groupsSince.merge(line.name(), since, Moment::earlier);
+                    migrated.merge(line.name(), since, Moment::earlier);
                 }
             }
         }
-        recordChangedLines();
+        return migrated;
     }
 
     void recordChangedLines() {
@@ -91,6 +116,10 @@ final class DifferenceTimes {
     /** Never if the group was as wanted at the last sample. */
     Moment differingSince(GroupName group) {
         return groupsSince.getOrDefault(group, Moment.NEVER);
+    }
+
+    Moment unconfirmedSince(GroupName group) {
+        return unconfirmedSince.getOrDefault(group, Moment.NEVER);
     }
 
     /**

@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -28,10 +29,20 @@ final class GroupAssessment {
     /** A difference that lasts longer is no longer a transition. */
     private static final Duration TRANSITION_MAX = Duration.ofSeconds(30);
 
+    /**
+     * How current the reports are.
+     *
+     * @param overduePeer a peer that counts as alive only because its deadtime is extended
+     * @param hasReportedSince whether a node's report is known to have been made after a moment
+     */
+    record Freshness(
+            Optional<NodeName> overduePeer, BiPredicate<NodeName, Moment> hasReportedSince) {}
+
     private final Group line;
     private final int index;
     private final Map<NodeName, ServiceReport> reports;
     private final Restrictions restrictions;
+    private final Freshness freshness;
     private final List<NodeName> activeNodes = new ArrayList<>();
 
     /**
@@ -43,7 +54,9 @@ final class GroupAssessment {
             ReportLayout layout,
             int index,
             Map<NodeName, ServiceReport> reports,
-            Restrictions restrictions) {
+            Restrictions restrictions,
+            Freshness freshness) {
+        this.freshness = freshness;
         this.line = layout.groups().get(index);
         this.index = index;
         this.reports = reports;
@@ -74,12 +87,25 @@ final class GroupAssessment {
                 : hasSingleCopyIn(GroupCondition.RUNNING);
     }
 
+    /**
+     * A delayed or replayed heartbeat says nothing about an outage that began after it was sent.
+     */
+    boolean hasRecoveredSince(Moment outageStart) {
+        return isInTargetState()
+                && !isActiveOn(node -> !freshness.hasReportedSince().test(node, outageStart));
+    }
+
+    /** A report is outdated, or nothing monitors the group. */
+    boolean hasUnreliableReports() {
+        return freshness.overduePeer().isPresent() || restrictions.unmanaged().contains(name());
+    }
+
     /** Whether it is active on several nodes, one of which matches. */
     boolean hasSecondCopyOn(Predicate<NodeName> node) {
         return activeNodes.size() > 1 && isActiveOn(node);
     }
 
-    boolean isActiveOn(Predicate<NodeName> node) {
+    private boolean isActiveOn(Predicate<NodeName> node) {
         return activeNodes.stream().anyMatch(node);
     }
 
@@ -91,12 +117,8 @@ final class GroupAssessment {
         return reports.get(node).groups().get(index);
     }
 
-    /**
-     * Lists what differs.
-     *
-     * @param since when the group ceased to be as wanted; never if that is too recent to be known
-     */
-    List<Finding> findings(Moment now, Moment since, Policy policy) {
+    /** Lists what differs. */
+    List<Finding> findings(Moment now, DifferenceTimes times, Policy policy) {
         List<Finding> findings = new ArrayList<>();
         List<String> scripts = describeRunningScripts();
         scripts.forEach(it -> findings.add(new Finding(Kind.TRANSITION, name().text(), it)));
@@ -110,9 +132,11 @@ final class GroupAssessment {
             findings.add(finding(Kind.STRAY, describeConditionsOn(strays)));
         } else if (hasSingleCopyIn(GroupCondition.PARTLY_FAILED)
                 || (!isInTargetState()
-                        && exceedsTransitionTime(now, since)
+                        && exceedsTransitionTime(now, times.differingSince(name()))
                         && !hasSingleCopyIn(GroupCondition.IN_GRACE))) {
             findings.add(persistentDeviationFinding(scripts));
+        } else if (isUnconfirmed(now, times)) {
+            findings.add(unconfirmedFinding());
         }
         if (!isDisabled(name(), restrictions)) {
             redundancyFinding(policy).ifPresent(findings::add);
@@ -155,6 +179,29 @@ final class GroupAssessment {
         return isDisabled(name(), restrictions)
                 ? finding(Kind.NOT_STOPPED, "is disabled, but " + state)
                 : finding(Kind.INCOMPLETE, state);
+    }
+
+    private boolean isUnconfirmed(Moment now, DifferenceTimes times) {
+        if (restrictions.unmanaged().contains(name()) || isDisabled(name(), restrictions)) {
+            return false;
+        }
+        if (hasUnreliableReports() || !isInTargetState()) {
+            return exceedsTransitionTime(now, times.unconfirmedSince(name()));
+        }
+        Moment since = Moment.earlier(times.differingSince(name()), times.unconfirmedSince(name()));
+        return exceedsTransitionTime(now, since) && !hasRecoveredSince(since);
+    }
+
+    private Finding unconfirmedFinding() {
+        String cause =
+                freshness
+                        .overduePeer()
+                        .map(", because %s sends no heartbeats"::formatted)
+                        .orElse("");
+        return finding(
+                Kind.UNCONFIRMED,
+                "has not been confirmed to run on exactly one node for over %d s%s"
+                        .formatted(TRANSITION_MAX.toSeconds(), cause));
     }
 
     /** Why the failure of the group's node might not be survived. */

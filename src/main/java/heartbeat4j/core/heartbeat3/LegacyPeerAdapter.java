@@ -5,6 +5,7 @@ import static heartbeat4j.core.Notice.Level.INFO;
 import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
@@ -495,6 +496,12 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     public Optional<Holdings> holdingsOf(Peer peer) {
         return Optional.of(peerState.holdings())
                 .filter(_ -> isMember(peer) && !peer.isDead() && peerState.hasValidReport());
+    }
+
+    /** The synthesized ownership report is always new, however old the peer's claim is. */
+    @Override
+    public boolean hasAcknowledgedSince(NodeName member, Moment moment) {
+        return member.equals(peerState.peer().name()) && peerState.hasAcknowledgedSince(moment);
     }
 
     @Override

@@ -21,6 +21,8 @@ public record Finding(Kind kind, String subject, String text) {
         STRAY,
         /** The group is disabled, but still active. */
         NOT_STOPPED,
+        /** Outdated reports or maintenance may have hidden an outage of the group. */
+        UNCONFIRMED,
         STANDBY_FAILED,
         NO_STANDBY,
         UNMANAGED,
