@@ -16,6 +16,7 @@ import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.Finding;
 import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.Event.OperatorCommand;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -139,6 +140,27 @@ class VerdictTest {
                 .orElseThrow()
                 .findings(Finding.Kind.NOT_RUNNING)
                 .isEmpty();
+    }
+
+    @Test
+    void successfulStartClearsAFailedOneEvenIfItIsAbortedAfterwards() {
+        alice.scripts()
+                .injectFailure("web", Verb.START, new SimulatedScripts.InjectedFailure(1, false));
+        start();
+        run(120);
+        assertEquals(List.of(Code.STANDBY_FAILED), codes(bob));
+        alice.scripts().delay("web", Verb.START, 4 * Time.SECOND);
+        alice.submitCommand(new OperatorCommand.Takeover("all"));
+        run(2);
+
+        alice.pause();
+        run(20);
+        assertTrue(alice.scripts().runs(new ResourceSlot(WEB, 1)));
+        alice.resume();
+        run(30);
+
+        assertTrue(bob.scripts().runsAll(WEB.name()));
+        assertEquals(List.of(), codes(bob));
     }
 
     @Test

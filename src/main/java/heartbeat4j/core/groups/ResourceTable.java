@@ -359,10 +359,15 @@ public final class ResourceTable {
         finishSkippedStops(now);
     }
 
-    /** A call that was refused or aborted says nothing about the scripts on this node. */
+    /**
+     * A call that fails because it was refused or aborted says nothing about the scripts on this
+     * node.
+     */
     private void recordScriptOutcome(Event.ScriptFinished end) {
         Action.RunScript call = jobs.get(end.job());
-        if (call != null && !end.refused() && !runners.get(call.group()).wasScriptAborted()) {
+        if (call != null
+                && !end.refused()
+                && (end.result().succeeded() || !runners.get(call.group()).wasScriptAborted())) {
             strayChecks.recordIfSeenStopped(call, end.result());
             failedStarts.recordScriptResult(call, end.result());
         }
