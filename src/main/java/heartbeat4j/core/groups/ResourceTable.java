@@ -91,6 +91,11 @@ public final class ResourceTable {
         }
 
         @Override
+        public boolean isReleasing(GroupName group) {
+            return !isWanted(group);
+        }
+
+        @Override
         public boolean isAborted(GroupName group) {
             return runners.get(group).wasScriptAborted();
         }

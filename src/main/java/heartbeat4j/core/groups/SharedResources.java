@@ -37,6 +37,9 @@ final class SharedResources {
         /** It is active here, and will stop the resource when it is released. */
         boolean holdsResource(GroupName group, Resource resource);
 
+        /** It has been given up, so it stops all its resources. */
+        boolean isReleasing(GroupName group);
+
         /** Its current calls have been aborted. */
         boolean isAborted(GroupName group);
 
@@ -55,7 +58,10 @@ final class SharedResources {
         /** The group whose start of it is running. */
         Optional<GroupName> starter = Optional.empty();
 
-        /** As last reported. A failed resource is really stopped, so that a restart works. */
+        /**
+         * As last reported. A failed resource is really stopped, so that a restart works, unless
+         * another group is about to stop it in the order of its line.
+         */
         boolean healthy;
     }
 
@@ -102,7 +108,7 @@ final class SharedResources {
         if (call.verb() == Verb.STOP) {
             usage.users.removeIf(
                     it -> it.equals(call.group()) || !groups.holdsResource(it, call.resource()));
-            if (usage.healthy && !usage.users.isEmpty()) {
+            if (usage.users.stream().anyMatch(it -> usage.healthy || groups.isReleasing(it))) {
                 skipStopForOtherUsers(call, usage.users);
                 return;
             }
