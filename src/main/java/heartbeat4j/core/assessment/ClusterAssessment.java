@@ -233,7 +233,11 @@ public final class ClusterAssessment {
                         .filter(it -> it.isSilentFor(now, policy.timing().deadtime()))
                         .map(Peer::name)
                         .findFirst();
-        var freshness = new GroupAssessment.Freshness(overduePeer, this::hasReportedSince);
+        var freshness =
+                new GroupAssessment.Freshness(
+                        !reports.keySet().containsAll(policy.nodes()),
+                        overduePeer,
+                        this::hasReportedSince);
         List<GroupAssessment> groups = new ArrayList<>();
         for (int i = 0; i < layout.groups().size(); i++) {
             groups.add(

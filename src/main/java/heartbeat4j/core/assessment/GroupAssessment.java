@@ -32,11 +32,14 @@ final class GroupAssessment {
     /**
      * How current the reports are.
      *
+     * @param nodeAbsent a member is not in contact, which is a problem of its own
      * @param overduePeer a peer that counts as alive only because its deadtime is extended
      * @param hasReportedSince whether a node's report is known to have been made after a moment
      */
     record Freshness(
-            Optional<NodeName> overduePeer, BiPredicate<NodeName, Moment> hasReportedSince) {}
+            boolean nodeAbsent,
+            Optional<NodeName> overduePeer,
+            BiPredicate<NodeName, Moment> hasReportedSince) {}
 
     private final Group line;
     private final int index;
@@ -95,9 +98,11 @@ final class GroupAssessment {
                 && !isActiveOn(node -> !freshness.hasReportedSince().test(node, outageStart));
     }
 
-    /** A report is outdated, or nothing monitors the group. */
+    /** A report is missing or outdated, or nothing monitors the group. */
     boolean hasUnreliableReports() {
-        return freshness.overduePeer().isPresent() || restrictions.unmanaged().contains(name());
+        return freshness.nodeAbsent()
+                || freshness.overduePeer().isPresent()
+                || restrictions.unmanaged().contains(name());
     }
 
     /** Whether it is active on several nodes, one of which matches. */
@@ -182,14 +187,18 @@ final class GroupAssessment {
     }
 
     private boolean isUnconfirmed(Moment now, DifferenceTimes times) {
-        if (restrictions.unmanaged().contains(name()) || isDisabled(name(), restrictions)) {
+        if (freshness.nodeAbsent()
+                || restrictions.unmanaged().contains(name())
+                || isDisabled(name(), restrictions)) {
             return false;
         }
-        if (hasUnreliableReports() || !isInTargetState()) {
+        boolean transitionWithoutGrace =
+                !isInTargetState() && !hasSingleCopyIn(GroupCondition.IN_GRACE);
+        if (freshness.overduePeer().isPresent() || transitionWithoutGrace) {
             return exceedsTransitionTime(now, times.unconfirmedSince(name()));
         }
         Moment since = Moment.earlier(times.differingSince(name()), times.unconfirmedSince(name()));
-        return exceedsTransitionTime(now, since) && !hasRecoveredSince(since);
+        return isInTargetState() && exceedsTransitionTime(now, since) && !hasRecoveredSince(since);
     }
 
     private Finding unconfirmedFinding() {
