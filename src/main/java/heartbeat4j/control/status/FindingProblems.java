@@ -20,18 +20,13 @@ final class FindingProblems {
     /** For a code, the more specific codes that replace it if they have the same subject. */
     private static final Map<Code, Set<Code>> CAUSES =
             Map.of(
-                    Code.GROUP_NOT_RUNNING,
-                    Set.of(Code.GROUP_FAILED),
-                    Code.GROUP_INCOMPLETE,
-                    Set.of(Code.GROUP_BLOCKED, Code.MONITOR_FAILED),
+                    Code.GROUP_NOT_RUNNING, Set.of(Code.GROUP_FAILED),
+                    Code.GROUP_INCOMPLETE, Set.of(Code.GROUP_BLOCKED, Code.MONITOR_FAILED),
                     Code.GROUP_UNCONFIRMED,
-                    Set.of(Code.GROUP_NOT_RUNNING, Code.GROUP_FAILED, Code.GROUP_BLOCKED),
-                    Code.GROUP_NOT_STOPPED,
-                    Set.of(Code.GROUP_BLOCKED),
-                    Code.STANDBY_FAILED,
-                    Set.of(Code.GROUP_FAILED, Code.MONITOR_FAILED),
-                    Code.CONFIGURATION_DIFFERS,
-                    Set.of(Code.MEMBERS_DIFFER));
+                            Set.of(Code.GROUP_NOT_RUNNING, Code.GROUP_FAILED, Code.GROUP_BLOCKED),
+                    Code.GROUP_NOT_STOPPED, Set.of(Code.GROUP_BLOCKED),
+                    Code.STANDBY_FAILED, Set.of(Code.GROUP_FAILED, Code.MONITOR_FAILED),
+                    Code.CONFIGURATION_DIFFERS, Set.of(Code.MEMBERS_DIFFER));
 
     private FindingProblems() {}
 

@@ -52,7 +52,7 @@ final class DifferenceTimes {
                 differing.put(group.name(), groupsSince.getOrDefault(group.name(), now));
             } else if (groupsSince.containsKey(group.name())) {
                 Moment since = groupsSince.get(group.name());
-                if (!group.hasRecoveredSince(since)) {
+                if (group.reliesOnReportBefore(since)) {
                     differing.put(group.name(), since);
                 }
             }

@@ -93,9 +93,8 @@ final class GroupAssessment {
     /**
      * A delayed or replayed heartbeat says nothing about an outage that began after it was sent.
      */
-    boolean hasRecoveredSince(Moment outageStart) {
-        return isInTargetState()
-                && !isActiveOn(node -> !freshness.hasReportedSince().test(node, outageStart));
+    boolean reliesOnReportBefore(Moment outageStart) {
+        return isActiveOn(node -> !freshness.hasReportedSince().test(node, outageStart));
     }
 
     /** A report is missing or outdated, or nothing monitors the group. */
@@ -112,6 +111,10 @@ final class GroupAssessment {
 
     private boolean isActiveOn(Predicate<NodeName> node) {
         return activeNodes.stream().anyMatch(node);
+    }
+
+    private boolean differsWithoutGrace() {
+        return !isInTargetState() && !hasSingleCopyIn(GroupCondition.IN_GRACE);
     }
 
     private boolean hasSingleCopyIn(GroupCondition condition) {
@@ -136,9 +139,8 @@ final class GroupAssessment {
         if (!strays.isEmpty()) {
             findings.add(finding(Kind.STRAY, describeConditionsOn(strays)));
         } else if (hasSingleCopyIn(GroupCondition.PARTLY_FAILED)
-                || (!isInTargetState()
-                        && exceedsTransitionTime(now, times.differingSince(name()))
-                        && !hasSingleCopyIn(GroupCondition.IN_GRACE))) {
+                || (differsWithoutGrace()
+                        && exceedsTransitionTime(now, times.differingSince(name())))) {
             findings.add(persistentDeviationFinding(scripts));
         } else if (isUnconfirmed(now, times)) {
             findings.add(unconfirmedFinding());
@@ -192,13 +194,13 @@ final class GroupAssessment {
                 || isDisabled(name(), restrictions)) {
             return false;
         }
-        boolean transitionWithoutGrace =
-                !isInTargetState() && !hasSingleCopyIn(GroupCondition.IN_GRACE);
-        if (freshness.overduePeer().isPresent() || transitionWithoutGrace) {
+        if (freshness.overduePeer().isPresent() || differsWithoutGrace()) {
             return exceedsTransitionTime(now, times.unconfirmedSince(name()));
         }
         Moment since = Moment.earlier(times.differingSince(name()), times.unconfirmedSince(name()));
-        return isInTargetState() && exceedsTransitionTime(now, since) && !hasRecoveredSince(since);
+        return isInTargetState()
+                && exceedsTransitionTime(now, since)
+                && reliesOnReportBefore(since);
     }
 
     private Finding unconfirmedFinding() {
