@@ -455,6 +455,11 @@ public final class ResourceTable {
         return regrouping.hasIncomingResources(name);
     }
 
+    /** Whether a reload is about to move a resource of the group to another one. */
+    public boolean hasResourcesToMoveOut(GroupName name) {
+        return regrouping.hasResourcesToMoveOut(name);
+    }
+
     private boolean isInUse(Resource resource) {
         return runners.values().stream()
                 .anyMatch(it -> it.mayBeRunning() && GroupLine.contains(it.group(), resource));

@@ -708,6 +708,11 @@ public final class Node implements ClusterView {
         return resources.isStartOnHold(group);
     }
 
+    @Override
+    public boolean hasResourcesToMoveOut(GroupName group) {
+        return resources.hasResourcesToMoveOut(group);
+    }
+
     /** The groups' local states; much cheaper than a full {@link #status}. */
     @Override
     public List<Status.GroupView> groups() {
