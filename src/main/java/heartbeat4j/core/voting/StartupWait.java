@@ -29,7 +29,7 @@ final class StartupWait {
         return Durations.longer(silence, minimumWait(peer, policy, watchdog));
     }
 
-    /** Shortens the wait for the peers that a running cluster misses too. */
+    /** Shortens the wait for the peers that are known to be missing rather than booting. */
     static void shortenForMissingPeers(
             Policy policy, Electorate electorate, WatchdogGuard watchdog) {
         for (PeerOwnershipState member : electorate.peers()) {
@@ -37,8 +37,7 @@ final class StartupWait {
             if ((policy.requiresMajority() || policy.fenceDevice().isEmpty())
                     && hasAssumedVoteTimeout(member, policy)
                     && !peer.isStartupWaitLimited()
-                    && electorate.anyPeerMatches(
-                            other -> hasJoined(other) && other.missesHeartbeatsOf(peer.name()))) {
+                    && isKnownToBeMissing(peer, electorate)) {
                 Duration wait = minimumWait(peer, policy, watchdog);
                 member.assumeVoteTimeout(wait);
                 peer.limitStartupWait(wait);
@@ -59,6 +58,14 @@ final class StartupWait {
         return peer.hasBeenSeen()
                 ? peer.isDead() && !member.hasAdvertisedVoteTimeout()
                 : !peer.isDead() || assumesInitdead;
+    }
+
+    /** A pair has no other member to ask, but an earlier heartbeat shows that the link was up. */
+    private static boolean isKnownToBeMissing(Peer peer, Electorate electorate) {
+        return electorate.onlyPeer().isPresent()
+                ? peer.hasBeenSeen()
+                : electorate.anyPeerMatches(
+                        other -> hasJoined(other) && other.missesHeartbeatsOf(peer.name()));
     }
 
     private static boolean hasJoined(PeerOwnershipState member) {
