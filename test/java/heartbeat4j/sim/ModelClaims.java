@@ -121,13 +121,17 @@ final class ModelClaims {
     }
 
     /**
-     * In a pair, a running line stays in its former bundle until both nodes have reloaded. Its
-     * adoption then needs the votes for that bundle.
+     * In a pair, a running line stays in its former bundle until the peer has reloaded too, or is
+     * gone. Until then, its adoption needs the votes for that bundle.
      */
     private Group lineAsReported(GroupName name) {
         Group line = host.line(name);
         Group former = reassigned.getOrDefault(name, line);
-        return isReportedFound(names(former)) && !isReportedFound(names(line)) ? former : line;
+        boolean stays =
+                isReportedFound(names(former))
+                        && !isReportedFound(names(line))
+                        && !view.peers().stream().allMatch(view::isGone);
+        return stays ? former : line;
     }
 
     private boolean isReportedFound(List<GroupName> names) {

@@ -1,6 +1,5 @@
 package heartbeat4j.sim;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.NodeName;
@@ -39,23 +38,12 @@ class ModelConformanceTest {
         assertTrue(coverage.modelSteps().containsKey(step), coverage::toString);
     }
 
-    /** A known false alarm: bob has won his own bundle, which is empty until alice has reloaded. */
+    /** alice's death moves the line to bob's bundle, in the same step in which he adopts it. */
     @Test
-    void modelRejectsAnElectionWithinOneStepForTheFutureBundleOfALine() {
-        String scenario =
-                """
-                group alice web
-                auto_failback off
-                > start bob
-                > run 15s
-                > crash bob
-                > start bob
-                > run 3s
-                > reload bob with bob web
-                > run 15s
-                """;
-        String message = assertThrows(Violation.class, () -> play(scenario)).getMessage();
-        assertTrue(message.startsWith("model, rule 2: bob reports that it owns @bob"), message);
+    void adoptionOfAReassignedLineIsCheckedInItsNewBundleOnceThePeerIsGone() throws IOException {
+        Coverage coverage = playFile("reassigned-while-the-peer-is-absent");
+
+        assertTrue(coverage.modelSteps().containsKey(ModelStep.ADOPTED), coverage::toString);
     }
 
     private static Coverage runFor(ModelStep step) throws IOException {
