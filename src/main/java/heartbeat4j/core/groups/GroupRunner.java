@@ -24,6 +24,7 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -181,8 +182,15 @@ public final class GroupRunner {
         scheduleRestore("Address", address, cause);
     }
 
+    /** A loop, because every stop calls this for every group. */
     private List<Resource> resourcesWithKey(String key) {
-        return group().resources().stream().filter(it -> it.key().what().equals(key)).toList();
+        List<Resource> matches = new ArrayList<>();
+        for (Resource resource : group().resources()) {
+            if (resource.key().what().equals(key)) {
+                matches.add(resource);
+            }
+        }
+        return matches;
     }
 
     private void scheduleRestore(String kind, String name, String cause) {

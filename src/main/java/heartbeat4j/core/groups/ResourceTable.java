@@ -240,7 +240,9 @@ public final class ResourceTable {
     private boolean awaitsSharedAddressRemoval(GroupRunner runner) {
         boolean retries =
                 runner.state() == GroupState.FAILED || runner.state() == GroupState.BLOCKED;
-        return !retries && shared.isRemovingAddressOf(runner.group());
+        return !retries
+                && shared.isRemovingAnyAddress()
+                && shared.isRemovingAddressOf(runner.group());
     }
 
     /**
@@ -334,7 +336,7 @@ public final class ResourceTable {
         finishSkippedStops(now);
         // A stop may just have begun. Hold back the groups that share its address now, because
         // their next status result is handled before the next call of setTargets.
-        if (shared.isAnyStopping()) {
+        if (shared.isRemovingAnyAddress()) {
             runners.values().stream()
                     .filter(this::awaitsSharedAddressRemoval)
                     .forEach(GroupRunner::suspendStarts);

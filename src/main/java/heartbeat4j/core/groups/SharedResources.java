@@ -15,6 +15,7 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -70,6 +71,10 @@ final class SharedResources {
     private final Map<ResourceKey, Usage> usages = new LinkedHashMap<>();
     private final Map<JobId, Action.RunScript> running = new TreeMap<>();
     private final Map<JobId, Action.RunScript> stops = new TreeMap<>();
+
+    /** The stops of addresses by address, because every group looks up its own in every step. */
+    private final Map<String, List<Action.RunScript>> addressStops = new LinkedHashMap<>();
+
     private final Set<Usage> congested = new LinkedHashSet<>();
     private final Deque<JobId> skipped = new ArrayDeque<>();
 
@@ -86,6 +91,7 @@ final class SharedResources {
         boolean address = AddressArgument.of(resource).isPresent();
         if (address && call.verb() == Verb.STOP) {
             stops.put(call.job(), call);
+            addressStops.computeIfAbsent(resource.key().what(), _ -> new ArrayList<>()).add(call);
         }
         if (address || ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.STATELESS) {
             outbox.add(call);
@@ -191,17 +197,15 @@ final class SharedResources {
         Optional.ofNullable(usages.get(resource.key())).ifPresent(it -> it.users.add(group));
     }
 
-    boolean isAnyStopping() {
-        return !stops.isEmpty();
+    boolean isRemovingAnyAddress() {
+        return !addressStops.isEmpty();
     }
 
     /** Another group is removing one of this line's addresses right now. */
     boolean isRemovingAddressOf(Group line) {
-        for (Action.RunScript stop : stops.values()) {
-            String key = stop.resource().key().what();
-            if (!stop.group().equals(line.name())
-                    && line.resources().stream().anyMatch(it -> it.key().what().equals(key))
-                    && AddressArgument.of(stop.resource()).isPresent()) {
+        for (Resource resource : line.resources()) {
+            List<Action.RunScript> calls = addressStops.get(resource.key().what());
+            if (calls != null && calls.stream().anyMatch(it -> !it.group().equals(line.name()))) {
                 return true;
             }
         }
@@ -210,7 +214,18 @@ final class SharedResources {
 
     /** Returns the call of a finished job once, if it was a stop that was really run. */
     Optional<Action.RunScript> takeFinishedStop(JobId job) {
-        return Optional.ofNullable(stops.remove(job));
+        Optional<Action.RunScript> stop = Optional.ofNullable(stops.remove(job));
+        stop.ifPresent(this::forgetAddressStop);
+        return stop;
+    }
+
+    private void forgetAddressStop(Action.RunScript stop) {
+        addressStops.computeIfPresent(
+                stop.resource().key().what(),
+                (_, calls) -> {
+                    calls.remove(stop);
+                    return calls.isEmpty() ? null : calls;
+                });
     }
 
     /** A call that was not run: a stop left to another group, or one aborted while queued. */
