@@ -333,13 +333,15 @@ public final class Node implements ClusterView {
 
     /**
      * In a large cluster, heartbeats arrive in bursts. A node that evaluated all groups after each
-     * one would fall behind, lose its votes, and so cause still more traffic for its peers.
+     * one would fall behind, lose its votes, and so cause still more traffic for its peers. The
+     * timer follows a backlog, so it evaluates once for all of it, unless that takes a whole
+     * keepalive.
      */
     private boolean shouldDeferEvaluation(Moment now, Event event) {
         return event instanceof Event.MessageArrived(Message message, _, _)
-                && message.body() instanceof Body.Status
+                && (message.body() instanceof Body.Status || message.body() instanceof Body.Ack)
                 && ownership.batchDelay().isPositive()
-                && !now.hasReached(wake);
+                && !now.hasReached(wake.plus(policy.timing().keepalive()));
     }
 
     /** Derives all decisions again from the current state. */
@@ -758,10 +760,10 @@ public final class Node implements ClusterView {
     }
 
     private void checkInvariants() {
-        check(
-                ownership.hasJoined() || ownership.ownHoldings() == Holdings.NONE,
-                "holds %s before it has joined",
-                ownership.ownHoldings());
+        if (!ownership.hasJoined()) {
+            Holdings held = ownership.ownHoldings();
+            check(held == Holdings.NONE, "holds %s before it has joined", held);
+        }
         membership.checkInvariants();
     }
 }
