@@ -94,9 +94,12 @@ final class ManyBench {
                                 shape.equals("line") ? " \\\n" : "\nprimary ", "primary ", "\n"));
     }
 
-    static void write(LabHost host, String nodes, String resources) {
+    static void write(LabHost host, String nodes, String resources, String... directives) {
         String readable = "rw-r--r--";
-        host.write("ha.d/ha.cf", readable, SETTINGS.formatted(nodes));
+        host.write(
+                "ha.d/ha.cf",
+                readable,
+                SETTINGS.formatted(nodes) + String.join("\n", directives) + "\n");
         host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-benchmark\n");
         host.write("ha.d/haresources", readable, resources);
         host.runInBackground(MONITOR, "ip", "-ts", "-o", "monitor", "address");

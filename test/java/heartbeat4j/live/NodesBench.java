@@ -42,7 +42,8 @@ final class NodesBench {
             lines.append(i % each == 0 ? "\n" + names[i / each % names.length] : "");
             lines.append(" 10.1.%d.%d/16/eth0".formatted(i / PER_NETWORK, i % PER_NETWORK + 1));
         }
-        ManyBench.write(host, String.join(" ", names), lines + "\n");
+        // With many daemons per CPU, their realtime event loops would starve their JIT compilers.
+        ManyBench.write(host, String.join(" ", names), lines + "\n", "realtime off");
     }
 
     private static void start(Lab lab, int addresses) {
