@@ -11,8 +11,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The heartbeat fields that carry an {@link OwnershipReport}. Lists are separated by spaces:
@@ -34,6 +36,10 @@ final class OwnershipFields {
             OwnershipFields::parseGroups;
     private static final Function<String, Optional<List<OwnershipReport.Run>>> RUNS_PARSER =
             OwnershipFields::parseRuns;
+
+    private static final Map<String, Stance> STANCES =
+            Arrays.stream(Stance.values())
+                    .collect(Collectors.toUnmodifiableMap(OwnershipFields::wireName, it -> it));
 
     private OwnershipFields() {}
 
@@ -217,7 +223,7 @@ final class OwnershipFields {
     }
 
     static Optional<Stance> parseStance(String token) {
-        return Arrays.stream(Stance.values()).filter(s -> wireName(s).equals(token)).findFirst();
+        return Optional.ofNullable(STANCES.get(token));
     }
 
     static String wireName(Stance stance) {

@@ -9,12 +9,12 @@ import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.Role;
 
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -28,10 +28,10 @@ public final class RoleNotifier {
     private final Map<GroupName, Role> notified = new LinkedHashMap<>();
 
     /** The groups that this process has been allowed to own, or has found running. */
-    private final Set<GroupName> involved = new TreeSet<>();
+    private final Set<GroupName> involved = new LinkedHashSet<>();
 
     /** The groups that the present configuration allows this node to own. */
-    private final Set<GroupName> ownable = new TreeSet<>();
+    private final Set<GroupName> ownable = new LinkedHashSet<>();
 
     private Policy policy;
 

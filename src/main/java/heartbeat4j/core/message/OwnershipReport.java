@@ -105,6 +105,21 @@ public record OwnershipReport(
         public boolean isEmpty() {
             return stance == Stance.IDLE && vote.isEmpty() && handover.isEmpty();
         }
+
+        // A record's generated equals is slow under C1, the daemon's JIT compiler.
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Entry that
+                    && stance == that.stance
+                    && group.equals(that.group)
+                    && vote.equals(that.vote)
+                    && handover.equals(that.handover);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(group, stance, vote, handover);
+        }
     }
 
     /**

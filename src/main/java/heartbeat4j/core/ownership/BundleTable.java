@@ -104,8 +104,10 @@ public final class BundleTable {
 
     Map<GroupName, List<NodeName>> ownersByGroup(Moment now) {
         Map<GroupName, List<NodeName>> owners = new LinkedHashMap<>();
+        Map<GroupName, List<NodeName>> byBundle =
+                electorate.ownersByBundle(now, candidacies.claims());
         for (Candidacy candidacy : candidacies.all()) {
-            List<NodeName> nodes = electorate.ownersOf(now, candidacy.claim());
+            List<NodeName> nodes = byBundle.getOrDefault(candidacy.name(), List.of());
             candidacy
                     .bundle()
                     .groups()

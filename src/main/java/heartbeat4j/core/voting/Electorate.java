@@ -16,6 +16,7 @@ import heartbeat4j.core.policy.VoteLease;
 import heartbeat4j.core.resource.GroupName;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -267,6 +268,22 @@ public final class Electorate {
         return policy.nodes().stream()
                 .filter(node -> stanceOf(now, node, claim) == Stance.OWNING)
                 .toList();
+    }
+
+    /** As {@link #ownersOf} for all owned bundles, without asking each peer about each of them. */
+    public Map<GroupName, List<NodeName>> ownersByBundle(Moment now, List<ClaimState> claims) {
+        List<GroupName> own =
+                claims.stream()
+                        .filter(it -> it.stance() == Stance.OWNING)
+                        .map(ClaimState::name)
+                        .toList();
+        Map<GroupName, List<NodeName>> owners = new LinkedHashMap<>();
+        for (NodeName node : policy.nodes()) {
+            for (GroupName bundle : node.equals(self()) ? own : peer(node).ownedBundles(now)) {
+                owners.computeIfAbsent(bundle, _ -> new ArrayList<>()).add(node);
+            }
+        }
+        return owners;
     }
 
     public Stance stanceOf(Moment now, NodeName node, ClaimState claim) {

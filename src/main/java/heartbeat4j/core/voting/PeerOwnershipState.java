@@ -63,6 +63,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     private Optional<OwnershipReport> ownershipReport = Optional.empty();
     private Map<GroupName, OwnershipReport.Entry> entries = NO_ENTRIES;
     private List<OwnershipReport.Entry> handovers = List.of();
+    private List<GroupName> ownedBundles = List.of();
     private Votes votes = new Votes(0, 0, NO_ENTRIES);
     private long incarnation;
 
@@ -514,6 +515,7 @@ public final class PeerOwnershipState implements OnlyPeer {
         ownershipReport = Optional.empty();
         entries = NO_ENTRIES;
         handovers = List.of();
+        ownedBundles = List.of();
         acknowledgesUs = false;
         reportCurrent = false;
         reportingSince = Moment.NEVER;
@@ -594,6 +596,11 @@ public final class PeerOwnershipState implements OnlyPeer {
         entries = new LinkedHashMap<>();
         incoming.forEach(entry -> entries.putIfAbsent(entry.group(), entry));
         handovers = entries.values().stream().filter(it -> it.handover().isPresent()).toList();
+        ownedBundles =
+                entries.values().stream()
+                        .filter(it -> it.stance() == Stance.OWNING)
+                        .map(OwnershipReport.Entry::group)
+                        .toList();
     }
 
     /** A counter that increases with each new generation of the peer. */
@@ -657,7 +664,9 @@ public final class PeerOwnershipState implements OnlyPeer {
      */
     public Stance stance(Moment now, GroupName group) {
         OwnershipReport.Entry entry = entries.get(group);
-        return entry == null || isGone(now) ? Stance.IDLE : entry.stance();
+        return entry == null || entry.stance() == Stance.IDLE || isGone(now)
+                ? Stance.IDLE
+                : entry.stance();
     }
 
     /** Whether the peer may be running the group; one that has not reported may run anything. */
@@ -685,6 +694,11 @@ public final class PeerOwnershipState implements OnlyPeer {
                     group,
                     new OwnershipReport.Entry(group, Stance.IDLE, last.vote(), last.handover()));
         }
+    }
+
+    /** The bundles whose {@link #stance} is OWNING. */
+    List<GroupName> ownedBundles(Moment now) {
+        return isGone(now) ? List.of() : ownedBundles;
     }
 
     /** The groups that the peer last reported running or stopping. */
