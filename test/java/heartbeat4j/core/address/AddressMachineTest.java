@@ -86,7 +86,6 @@ class AddressMachineTest implements ClusterView {
     private Moment now = START;
     private boolean wanted = true;
     private boolean onHold;
-    private boolean regrouping;
     private boolean kernelRenews = true;
     private long jobs;
 
@@ -100,28 +99,6 @@ class AddressMachineTest implements ClusterView {
         assertEquals(1, actionsOfType(AddressAction.Probe.class).size());
         assertEquals(1, actionsOfType(AddressAction.Add.class).size());
         assertEquals(List.of(FIRST, SECOND), addedAddresses());
-    }
-
-    @Test
-    void reloadCancelsAStartThatWasOnHold() {
-        onHold = true;
-        start(FIRST);
-        advance(seconds(1));
-
-        onHold = false;
-        regrouping = true;
-        evaluate();
-
-        assertRefused("its haresources line has changed");
-    }
-
-    @Test
-    void reloadLetsAnUncontestedStartFinish() {
-        regrouping = true;
-        start(FIRST);
-        advance(seconds(1));
-
-        assertEquals(List.of(FIRST), addedAddresses());
     }
 
     @Test
@@ -416,11 +393,6 @@ class AddressMachineTest implements ClusterView {
     @Override
     public boolean isStartOnHold(GroupName group) {
         return onHold;
-    }
-
-    @Override
-    public boolean hasResourcesToMoveOut(GroupName group) {
-        return regrouping;
     }
 
     @Override

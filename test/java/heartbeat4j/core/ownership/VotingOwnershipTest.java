@@ -83,4 +83,36 @@ class VotingOwnershipTest {
         assertEquals(
                 3, Fixture.sentBodies(actions).stream().filter(Body.Ack.class::isInstance).count());
     }
+
+    @Test
+    void backlogIsEvaluatedByTheTimerThatFollowsIt() {
+        runUntilHeartbeatIsDue();
+
+        step(new Event.MessageArrived(fromBob(THEIR_GENERATION, 1, status(Peer.UP)), ETH0));
+        step(new Event.MessageArrived(fromBob(THEIR_GENERATION, 2, status(Peer.UP)), ETH0));
+        assertEquals(0, countSentHeartbeats());
+
+        step(new Event.TimePassed());
+        assertEquals(1, countSentHeartbeats());
+    }
+
+    @Test
+    void backlogDelaysAHeartbeatOfThreeNodesByAtMostTwoMilliseconds() {
+        runUntilHeartbeatIsDue();
+        now = now.plus(millis(2));
+
+        step(new Event.MessageArrived(fromBob(THEIR_GENERATION, 1, status(Peer.UP)), ETH0));
+
+        assertEquals(1, countSentHeartbeats());
+    }
+
+    private void runUntilHeartbeatIsDue() {
+        step(new Event.TimePassed());
+        now = node.wakeAt();
+        actions.clear();
+    }
+
+    private long countSentHeartbeats() {
+        return Fixture.sentBodies(actions).stream().filter(Body.Status.class::isInstance).count();
+    }
 }

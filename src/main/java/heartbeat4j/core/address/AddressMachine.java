@@ -58,8 +58,6 @@ public final class AddressMachine {
     /** Starts continue without an rc.d/status that takes longer. */
     private static final Duration STATUS_HOOK_MAX = Duration.ofSeconds(30);
 
-    private static final String GROUP_RELEASED = "its group was released meanwhile";
-
     private static final ScriptResult RUNNING =
             new ScriptResult(0, /* timedOut= */ false, "running", "");
 
@@ -68,9 +66,6 @@ public final class AddressMachine {
         private final List<RunScript> jobs = new ArrayList<>();
         private Moment notBefore = Moment.LONG_AGO;
         private boolean heldByHook;
-
-        /** Set for good once the group's starts are on hold. */
-        private boolean wasOnHold;
 
         /** The address that is probed on behalf of a resource to its left. */
         private Optional<Vip> sentinel = Optional.empty();
@@ -165,7 +160,7 @@ public final class AddressMachine {
                     start.jobs.stream().filter(it -> it.job().equals(id)).findFirst();
             if (waiting.isPresent()) {
                 start.jobs.remove(waiting.get());
-                cancelStart(waiting.get(), GROUP_RELEASED);
+                cancelStart(waiting.get());
                 return;
             }
         }
@@ -312,17 +307,10 @@ public final class AddressMachine {
     /** Returns false while the start has to wait. */
     private boolean tryResolveStart(Moment now, GroupName group, PendingStart start) {
         if (start.jobs.isEmpty() || !context.cluster.wantsGroup(group)) {
-            start.jobs.forEach(job -> cancelStart(job, GROUP_RELEASED));
+            start.jobs.forEach(this::cancelStart);
             return true;
         }
-        boolean onHold = context.cluster.isStartOnHold(group);
-        start.wasOnHold |= onHold;
-        if (start.wasOnHold && context.cluster.hasResourcesToMoveOut(group)) {
-            // The peer may now report the resource in another group, which would end the hold.
-            start.jobs.forEach(job -> cancelStart(job, "its haresources line has changed"));
-            return true;
-        }
-        if (onHold || deferUntilStatusHookEnds(now, group, start)) {
+        if (context.cluster.isStartOnHold(group) || deferUntilStatusHookEnds(now, group, start)) {
             return false;
         }
         if (!now.hasReached(start.notBefore)) {
@@ -342,12 +330,12 @@ public final class AddressMachine {
         return true;
     }
 
-    private void cancelStart(RunScript job, String cause) {
+    private void cancelStart(RunScript job) {
         String outcome =
                 context.parseVip(job.resource())
                         .map("address %s was not acquired"::formatted)
                         .orElse(job.resource() + " was not started");
-        String reason = outcome + ": " + cause;
+        String reason = outcome + ": its group was released meanwhile";
         context.log(INFO, reason);
         refuseStart(job, reason);
     }

@@ -16,8 +16,5 @@ public interface ClusterView {
     /** The group may start nothing more for now, as while a live peer is still stopping it. */
     boolean isStartOnHold(GroupName group);
 
-    /** Whether a reload is about to move a resource of the group to another one. */
-    boolean hasResourcesToMoveOut(GroupName group);
-
     List<Status.GroupView> groups();
 }

@@ -14,11 +14,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Reconciles the running resources with haresources after a reload, or a restart with a changed
@@ -112,6 +114,13 @@ final class Regrouping {
     /** Whether a resource of the group waits for the scripts of its old or new group. */
     boolean hasResourcesToMoveOut(GroupName group) {
         return moving.contains(group);
+    }
+
+    /** The lines to which haresources assigns the resources of this former line. */
+    Stream<GroupName> linesWithResourcesOf(Group former) {
+        return former.resources().stream()
+                .map(it -> groupByResource.get(it.key()))
+                .filter(Objects::nonNull);
     }
 
     /** Whether no resource of the group may be started. */

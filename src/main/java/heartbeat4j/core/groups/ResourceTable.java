@@ -35,6 +35,7 @@ public final class ResourceTable {
     private final Regrouping regrouping;
     private final TreeSet<GroupName> removedGroups = new TreeSet<>();
     private final TreeSet<GroupName> onHold = new TreeSet<>();
+    private final TreeSet<GroupName> contestedRemovedGroups = new TreeSet<>();
     private final Outbox outbox;
     private final SharedResources shared;
     private final StrayChecks strayChecks;
@@ -234,6 +235,29 @@ public final class ResourceTable {
                             ? TargetState.UNDECIDED
                             : target);
         }
+    }
+
+    /**
+     * Finds the removed groups whose resources a peer may run. Such a group finishes its start
+     * before the resources move to their new lines, but has no claim that could hold the start
+     * back.
+     *
+     * @param contested whether a peer may run that configured group
+     */
+    public void updateContestedRemovedGroups(Predicate<GroupName> contested) {
+        contestedRemovedGroups.clear();
+        for (GroupName name : removedGroups) {
+            GroupRunner runner = runners.get(name);
+            if (regrouping.peerConflictFilter().test(runner)
+                    || regrouping.linesWithResourcesOf(runner.group()).anyMatch(contested)) {
+                contestedRemovedGroups.add(name);
+            }
+        }
+    }
+
+    /** Whether a start that has had to wait, as for an address probe, is still wanted. */
+    public boolean mayFinishStart(GroupName name) {
+        return isWanted(name) && !contestedRemovedGroups.contains(name);
     }
 
     /** A failed or blocked group waits for no address: a new target state would make it retry. */
@@ -455,11 +479,6 @@ public final class ResourceTable {
     /** Whether a reload is about to move a running resource into the group. */
     public boolean hasIncomingResources(GroupName name) {
         return regrouping.hasIncomingResources(name);
-    }
-
-    /** Whether a reload is about to move a resource of the group to another one. */
-    public boolean hasResourcesToMoveOut(GroupName name) {
-        return regrouping.hasResourcesToMoveOut(name);
     }
 
     private boolean isInUse(Resource resource) {

@@ -334,14 +334,13 @@ public final class Node implements ClusterView {
     /**
      * In a large cluster, heartbeats arrive in bursts. A node that evaluated all groups after each
      * one would fall behind, lose its votes, and so cause still more traffic for its peers. The
-     * timer follows a backlog, so it evaluates once for all of it, unless that takes a whole
-     * keepalive.
+     * timer fires after a backlog and evaluates once for all of it, so it may be one batch late.
      */
     private boolean shouldDeferEvaluation(Moment now, Event event) {
         return event instanceof Event.MessageArrived(Message message, _, _)
                 && (message.body() instanceof Body.Status || message.body() instanceof Body.Ack)
                 && ownership.batchDelay().isPositive()
-                && !now.hasReached(wake.plus(policy.timing().keepalive()));
+                && !now.hasReached(wake.plus(ownership.batchDelay()));
     }
 
     /** Derives all decisions again from the current state. */
@@ -702,17 +701,12 @@ public final class Node implements ClusterView {
 
     @Override
     public boolean wantsGroup(GroupName group) {
-        return resources.isWanted(group);
+        return resources.mayFinishStart(group);
     }
 
     @Override
     public boolean isStartOnHold(GroupName group) {
         return resources.isStartOnHold(group);
-    }
-
-    @Override
-    public boolean hasResourcesToMoveOut(GroupName group) {
-        return resources.hasResourcesToMoveOut(group);
     }
 
     /** The groups' local states; much cheaper than a full {@link #status}. */

@@ -238,7 +238,7 @@ public final class Candidacy {
      * After a partition two nodes may own the bundle: nothing more is started until the other one
      * has stopped it. The peer's report suffices for this even before it is known to be current.
      */
-    private boolean isAlsoReportedByPeer(Moment now) {
+    boolean isAlsoReportedByPeer(Moment now) {
         return electorate.anyPeerMatches(each -> each.stance(now, name()).mayBeRunning());
     }
 

@@ -119,6 +119,8 @@ public final class Election {
                     .forEach(each -> each.markFoundIfRegrouped(now));
         }
         resources.confirmOwnership(this::ownsGroup);
+        resources.updateContestedRemovedGroups(
+                group -> candidacies.find(group).orElseThrow().isAlsoReportedByPeer(now));
         boolean startsBlocked = electorate.memberChange().blocksStarts();
         if (startsBlocked) {
             candidacies.ownedGroups().forEach(resources::recheckIfLeftRunning);
