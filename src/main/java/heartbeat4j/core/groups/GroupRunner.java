@@ -183,7 +183,7 @@ public final class GroupRunner {
     }
 
     /** A loop, because every stop calls this for every group. */
-    private List<Resource> resourcesWithKey(String key) {
+    List<Resource> resourcesWithKey(String key) {
         List<Resource> matches = new ArrayList<>();
         for (Resource resource : group().resources()) {
             if (resource.key().what().equals(key)) {

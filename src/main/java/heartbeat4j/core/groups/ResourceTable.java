@@ -431,13 +431,14 @@ public final class ResourceTable {
                 .ifPresent(runner -> runner.onJobFinished(now, job, result));
     }
 
-    /** Handles an address that has disappeared without a stop. */
+    /** Handles an address that has disappeared without a stop; several lines may name it. */
     public void onAddressLost(Event.AddressLost event) {
-        findRunner(event.group())
-                .ifPresent(
-                        runner ->
-                                runner.onAddressLost(
-                                        event.address(), event.how(), event.expired()));
+        for (GroupRunner runner : runners.values()) {
+            if (runner.group().name().equals(event.group())
+                    || !runner.resourcesWithKey(event.address()).isEmpty()) {
+                runner.onAddressLost(event.address(), event.how(), event.expired());
+            }
+        }
     }
 
     public void onStartUnblocked(Event.StartUnblocked event) {
