@@ -685,6 +685,20 @@ class MemberProcedureTest {
         assertTrue(message.startsWith("model, rule M1:"), message);
     }
 
+    /** A known false alarm: alice has timed out before fencing is added, and bob starts nothing. */
+    @Test
+    void modelRejectsAnAdoptionWhenFencingIsAddedAfterTheOwnerHasTimedOut() {
+        start("alice bob witness:carol", DISK);
+        cluster.machine("alice").powerCut();
+        cluster.run(20);
+        assertEquals(List.of("bob"), hosts(DISK));
+
+        reload("alice bob witness:carol dave fence", "bob");
+
+        String message = assertThrows(Violation.class, () -> cluster.run(5)).getMessage();
+        assertTrue(message.startsWith("model, rule 2: bob adopts"), message);
+    }
+
     /** The paused generation must notice its stall before the next one inherits from it. */
     @Test
     void reloadRightAfterAStallViolatesNoVotingRule() {
