@@ -693,8 +693,7 @@ public final class GroupRunner {
             case BLOCKED -> {
                 runState.transitionTo(
                         GroupState.BLOCKED, stops.currentResource() + " failed to stop");
-                boolean address = AddressArgument.of(stops.currentResource()).isPresent();
-                runState.scheduleRetry(now.plus(address ? ADDRESS_STOP_RETRY : RETRY));
+                runState.scheduleRetry(now.plus(stopRetryDelay(List.of(stops.currentResource()))));
             }
             case DONE -> {
                 if (stops.kind() == GroupStops.Kind.PART) {
@@ -721,10 +720,16 @@ public final class GroupRunner {
 
     private void onPartialStopEnded(Moment now) {
         if (!stops.stuckResources().isEmpty()) {
-            line.retryStopAt(now.plus(RETRY));
+            line.retryStopAt(now.plus(stopRetryDelay(stops.stuckResources())));
         }
         runState.transitionTo(GroupState.RUNNING, runState.reason());
         change.onPartialStopEnded(stops.stoppedResources(), stops.stuckResources());
+    }
+
+    private static Duration stopRetryDelay(List<Resource> stuck) {
+        return stuck.stream().allMatch(it -> AddressArgument.of(it).isPresent())
+                ? ADDRESS_STOP_RETRY
+                : RETRY;
     }
 
     Moment wakeAt() {
