@@ -47,7 +47,9 @@ final class DifferenceTimes {
         for (GroupAssessment group : groups) {
             if (group.hasSecondCopyOn(wasAbsent)) {
                 // It may have run twice for as long as that node was absent.
-                differing.put(group.name(), Moment.LONG_AGO);
+                // The time must stay finite, or any report would count as newer than it.
+                Moment overdue = new Moment(now.nanos() - GroupAssessment.TRANSITION_MAX.toNanos());
+                differing.put(group.name(), Moment.earlier(differingSince(group.name()), overdue));
             } else if (!group.isInTargetState()) {
                 differing.put(group.name(), groupsSince.getOrDefault(group.name(), now));
             } else if (groupsSince.containsKey(group.name())) {

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  */
 final class GroupAssessment {
     /** A difference that lasts longer is no longer a transition. */
-    private static final Duration TRANSITION_MAX = Duration.ofSeconds(30);
+    static final Duration TRANSITION_MAX = Duration.ofSeconds(30);
 
     /**
      * How current the reports are.
