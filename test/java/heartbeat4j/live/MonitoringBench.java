@@ -95,8 +95,7 @@ final class MonitoringBench {
                                 i -> "primary 10.1.%d.%d/16/eth0\n".formatted(i / 250, i % 250 + 1))
                         .collect(Collectors.joining());
         for (LabHost host : lab.hosts()) {
-            ManyBench.write(host, "primary secondary", resources);
-            host.write("ha.d/ha.cf", "rw-r--r--", host.read("ha.d/ha.cf") + directives);
+            ManyBench.write(host, "primary secondary", resources, directives);
             host.startDaemon();
         }
         awaitAddresses(lab, lab.hosts().getFirst(), groups);

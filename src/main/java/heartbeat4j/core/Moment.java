@@ -17,6 +17,10 @@ public record Moment(long nanos) implements Comparable<Moment> {
         return this.equals(NEVER) ? NEVER : new Moment(nanos + duration.toNanos());
     }
 
+    public Moment minus(Duration duration) {
+        return this.equals(NEVER) ? NEVER : new Moment(nanos - duration.toNanos());
+    }
+
     public Duration since(Moment earlier) {
         return Duration.ofNanos(nanos - earlier.nanos);
     }

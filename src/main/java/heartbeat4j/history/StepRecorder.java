@@ -128,8 +128,7 @@ public final class StepRecorder {
             case StateChange.PeerDead(NodeName node, Optional<Duration> silence) -> {
                 long millis = silence.map(Duration::toMillis).orElse(HistoryEvent.NO_DURATION);
                 history.record(newEvent(EventKind.NODE_DEAD, node).withMillis(millis));
-                silence.ifPresent(
-                        it -> outages.onNodeDied(node, new Moment(now.nanos() - it.toNanos())));
+                silence.ifPresent(it -> outages.onNodeDied(node, now.minus(it)));
             }
             case StateChange.FenceConfirmed(NodeName node, boolean byOperator) ->
                     history.record(

@@ -48,7 +48,7 @@ final class DifferenceTimes {
             if (group.hasSecondCopyOn(wasAbsent)) {
                 // It may have run twice for as long as that node was absent.
                 // The time must stay finite, or any report would count as newer than it.
-                Moment overdue = new Moment(now.nanos() - GroupAssessment.TRANSITION_MAX.toNanos());
+                Moment overdue = now.minus(GroupAssessment.TRANSITION_MAX);
                 differing.put(group.name(), Moment.earlier(differingSince(group.name()), overdue));
             } else if (!group.isInTargetState()) {
                 differing.put(group.name(), groupsSince.getOrDefault(group.name(), now));

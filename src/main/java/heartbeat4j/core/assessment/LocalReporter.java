@@ -94,7 +94,7 @@ final class LocalReporter {
         if (condition.admin().currentRestrictions().standby().contains(policy.self())) {
             return GroupCondition.STANDBY;
         }
-        Moment recently = new Moment(now.nanos() - policy.enforcedVoteTimeout().toNanos());
+        Moment recently = now.minus(policy.enforcedVoteTimeout());
         boolean reachesTiebreakers =
                 !policy.tiebreaker().isConfigured()
                         || condition.tiebreaker().countReachedSince(recently)

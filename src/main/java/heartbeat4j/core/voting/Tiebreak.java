@@ -167,7 +167,7 @@ public final class Tiebreak {
      * The reachable tie-breakers; pings sent before a silent peer's last heartbeat do not count.
      */
     private int countReachable(Moment now) {
-        Moment holdStart = new Moment(now.nanos() - holdTime().toNanos());
+        Moment holdStart = now.minus(holdTime());
         Moment lastHeartbeatAt =
                 onlyPeer.filter(this::isDeadButMayRunGroups)
                         .map(it -> it.peer().lastHeartbeatAt())

@@ -58,6 +58,6 @@ public final class VoteRenewal {
         }
         return expiry.equals(Moment.NEVER) || now.hasReached(expiry)
                 ? Moment.NEVER
-                : Moment.later(earliest, new Moment(expiry.nanos() - retryWindow.toNanos()));
+                : Moment.later(earliest, expiry.minus(retryWindow));
     }
 }
