@@ -40,7 +40,7 @@ public final class Pages {
     private static final List<String> SEE_ALSO =
             List.of(
                     "heartbeat(8)", "ha(8)", "cl_status(1)", "hb_standby(1)", "hb_takeover(1)", "ha.cf(5)",
-                    "haresources(5)", "authkeys(5)");
+                    "haresources(5)", "authkeys(5)", "ha-guarantees(7)");
 
     /** Appended to each completion script that needs node or group names. The queries start no JVM. */
     private static final String ASK_FOR_NAMES =
@@ -85,8 +85,9 @@ public final class Pages {
             complete(name, command);
         }
         for (String file : FILES.keySet()) {
-            write(file, 5, file(file));
+            write(file, 5, manualPage(file, FILES.get(file), file));
         }
+        write("ha-guarantees", 7, manualPage("ha-guarantees", "when a resource can run twice, and how soon it fails over", "guarantees"));
     }
 
     private interface Content {
@@ -203,12 +204,12 @@ public final class Pages {
         }
     }
 
-    private static Content file(String name) {
+    private static Content manualPage(String name, String brief, String source) {
         return page -> {
             page.section("NAME");
-            page.line(ManPage.escape(name) + " \\- " + ManPage.escape(FILES.get(name)));
+            page.line(ManPage.escape(name) + " \\- " + ManPage.escape(brief));
             page.section("DESCRIPTION");
-            String text = Files.readString(MANUAL.resolve(name + ".md"));
+            String text = Files.readString(MANUAL.resolve(source + ".md"));
             String[] parts = text.split("<!-- (Written by|End of what is written).*-->");
             MarkdownPage.write(parts[0], page);
             if (parts.length > 1) {

@@ -161,7 +161,7 @@ class ClusterCommandsIT {
 
     /** On a busy machine, the status that a command has printed may show a passing warning. */
     private String withCurrentStatus(String output) {
-        return Pattern.compile("(?s)(?<=the groups run\n\n).+?(?=\nguarantee|\\z)")
+        return Pattern.compile("(?s)(?<=the groups run\n\n).+?(?=\nWithout fencing|\\z)")
                 .matcher(output)
                 .replaceFirst(_ -> Matcher.quoteReplacement(alice.command("ha", "status").text()));
     }

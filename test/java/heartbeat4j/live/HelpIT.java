@@ -88,7 +88,13 @@ class HelpIT {
         for (Path command : programs("bin")) {
             assertTrue(names.contains("/" + command.getFileName() + "."), command + ": " + names);
         }
-        for (String name : List.of("ha-status.8", "ha.cf.5", "haresources.5", "authkeys.5")) {
+        for (String name :
+                List.of(
+                        "ha-status.8",
+                        "ha.cf.5",
+                        "haresources.5",
+                        "authkeys.5",
+                        "ha-guarantees.7")) {
             assertTrue(names.contains("/" + name + ".gz"), name + ": " + names);
         }
         // Warnings come on standard error, which is all that is left.

@@ -83,7 +83,7 @@ class CheckCommandTest {
                 Health checks  monitor web
                                track /run/x
                 """
-                        .formatted(Guarantee.QUORUM.description()),
+                        .formatted(Guarantee.QUORUM.describe(3)),
                 parts[1]);
     }
 

@@ -50,7 +50,7 @@ class FenceAgentParserTest {
         assertEquals(Duration.ofSeconds(90), agents.limit());
         assertEquals(Duration.ofSeconds(5), configuration.fencing().delay());
         String shown = configuration + " " + Explanation.of(configuration);
-        assertTrue(shown.contains(Guarantee.FENCING.labelledDescription()), shown);
+        assertTrue(shown.contains(Guarantee.FENCING.describe(2)), shown);
         assertFalse(shown.contains("cret"), shown);
     }
 

@@ -24,23 +24,25 @@ class GuaranteeTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', plain pair, 1",
-        "node third;quorum off, plain pair, 1",
-        "stonith_host primary null x, plain pair, 1",
-        "stonith_host secondary null x, plain pair, 1",
-        "tiebreaker ping 192.0.2.254, quorum or tie-breaker only, 1",
-        "witness third, quorum or tie-breaker only, 1",
-        "witness third;watchdog /dev/watchdog, quorum or tie-breaker only, 1",
-        "witness w;watchdog /dev/watchdog;self_fence watchdog, quorum with self_fence watchdog, 0",
-        "stonith_host * null x, fencing device, 0",
-        "stonith_host primary null x;stonith_host Secondary null x, fencing device, 0",
-        "node third;quorum off;stonith_host * null x, fencing device, 0",
+        "'', if they lose contact., 1",
+        "node third;quorum off, if they lose contact., 1",
+        "stonith_host primary null x, if they lose contact., 1",
+        "stonith_host secondary null x, if they lose contact., 1",
+        "tiebreaker ping 192.0.2.254, despite the tie-breaker., 1",
+        "witness third, fails to stop it in time., 1",
+        "witness third;watchdog /dev/watchdog, fails to stop it in time., 1",
+        "witness w;watchdog /dev/watchdog;self_fence watchdog, With a working watchdog, 0",
+        "stonith_host * null x, With fencing, 0",
+        "stonith_host primary null x;stonith_host Secondary null x, With fencing, 0",
+        "node third;quorum off;stonith_host * null x, With fencing, 0",
     })
-    void storageIsAWarningWithoutFencingOrSelfFencing(String haCf, String row, int warnings) {
+    void storageIsAWarningWithoutFencingOrSelfFencing(String haCf, String words, int warnings) {
         ConfigResult result = check(haCf, "primary Filesystem::/dev/sdb1::/srv");
 
         String text = String.join("\n", Explanation.of(assertAccepted(result)));
-        assertTrue(text.contains("guarantee: " + row + ":"), text);
+        assertTrue(
+                text.lines().anyMatch(it -> it.startsWith("guarantee: ") && it.contains(words)),
+                text);
         assertEquals(warnings, warnings(result, "storage resource").size());
     }
 

@@ -62,7 +62,7 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
         new Convergence(coordinator, nodes).awaitAgreement();
         verdict.guarantee()
                 .filter(_ -> nodes.size() > 1)
-                .ifPresent(it -> coordinator.print("\n" + it.labelledDescription()));
+                .ifPresent(it -> coordinator.print("\n" + it.describe(nodes.size())));
     }
 
     /**

@@ -54,7 +54,7 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
             new Rollout(coordinator, List.of(newcomer)).runWithStartOf(List.of(newcomer));
         }
         new Convergence(coordinator, nodes).awaitAgreement();
-        coordinator.print("\n" + guarantee.labelledDescription());
+        coordinator.print("\n" + guarantee.describe(nodes.size()));
     }
 
     private boolean lacksFenceDevice(List<ClusterNode> members, Guarantee guarantee) {

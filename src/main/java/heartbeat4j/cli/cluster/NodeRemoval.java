@@ -157,7 +157,7 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
         rollout.validate(risks)
                 .guarantee()
                 .filter(_ -> nodes.size() > 1)
-                .ifPresent(it -> coordinator.print("The new " + it.labelledDescription()));
+                .ifPresent(it -> coordinator.print(it.describe(nodes.size())));
         risks.forEach(it -> coordinator.print("warning: " + it));
         coordinator.refuseUnlessForced(new ChangeReview(coordinator, nodes).run(), force);
         departing.ifPresent(this::requireTakeoverPossible);

@@ -41,7 +41,7 @@ public final class ConfigSummary {
                 ConfigText.printable(
                         configuration.fencing().method().map(FenceMethod::name).orElse("none")));
         if (nodes.size() > 1) {
-            table.addRow("Guarantee", configuration.guarantee().description());
+            table.addRow("Guarantee", configuration.guarantee().describe(nodes.size()));
         }
         table.addRows(
                 "Groups", configuration.groups().stream().map(ConfigSummary::formatGroup).toList());

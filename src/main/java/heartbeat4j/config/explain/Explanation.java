@@ -64,7 +64,9 @@ public final class Explanation {
         HealthExplanation.describeLinkTracking(configuration).ifPresent(lines::add);
         lines.add(describeQuorum());
         if (configuration.nodes().size() > 1) {
-            lines.add(configuration.guarantee().labelledDescription());
+            lines.add(
+                    "guarantee: "
+                            + configuration.guarantee().describe(configuration.nodes().size()));
         }
         DampingAndTiebreakerExplanation.of(configuration).forEach(lines::add);
         configuration.daemon().watchdog().ifPresent(device -> lines.add(describeWatchdog(device)));

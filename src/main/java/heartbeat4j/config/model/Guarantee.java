@@ -2,37 +2,34 @@ package heartbeat4j.config.model;
 
 /** The rows of the manual's guarantee table: when a resource may be active on two nodes. */
 public enum Guarantee {
-    FENCING("fencing device", "a resource is never active on two nodes"),
-    SELF_FENCING(
-            "quorum with self_fence watchdog",
-            "a resource is never active on two nodes while the watchdog runs"),
-    QUORUM(
-            "quorum or tie-breaker only",
-            "a resource may be active on two nodes while an unreachable owner's daemon is hung,"
-                    + " dead or still stopping; with a ping tie-breaker, also while both nodes"
-                    + " reach it but not each other"),
-    PLAIN_PAIR(
-            "plain pair",
-            "a resource may be active on two nodes while one node gets no heartbeats from the"
-                    + " other, and afterwards until one of them has stopped it");
-
-    private final String row;
-    private final String promise;
-
-    Guarantee(String row, String promise) {
-        this.row = row;
-        this.promise = promise;
-    }
+    FENCING,
+    SELF_FENCING,
+    /** Three or more members with quorum, or two with a tie-breaker. */
+    QUORUM,
+    /** Two members without a tie-breaker, or more with {@code quorum off}. */
+    PLAIN_PAIR;
 
     public boolean protectsStorage() {
         return this == FENCING || this == SELF_FENCING;
     }
 
-    public String labelledDescription() {
-        return "guarantee: " + description();
-    }
-
-    public String description() {
-        return row + ": " + promise;
+    /** The row in plain words, for a cluster with this many members, including witnesses. */
+    public String describe(int members) {
+        String sentence =
+                switch (this) {
+                    case FENCING -> "With fencing, a resource never runs on two nodes at once.";
+                    case SELF_FENCING ->
+                            "With a working watchdog, a resource never runs on two nodes at once.";
+                    case QUORUM ->
+                            members > 2
+                                    ? "Without fencing, a resource can run twice if its node loses"
+                                            + " contact and fails to stop it in time."
+                                    : "Without fencing, a resource can run on both nodes if they"
+                                            + " lose contact, despite the tie-breaker.";
+                    case PLAIN_PAIR ->
+                            "Without fencing, a resource can run on two nodes at once if they lose"
+                                    + " contact.";
+                };
+        return sentence + " See man ha-guarantees.";
     }
 }
