@@ -22,6 +22,9 @@
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <skipTests>false</skipTests>
     <quick.excludedTags>slow</quick.excludedTags>
+    <!-- The profiles "smoke" and "rest" select tests with these JUnit tag expressions. -->
+    <unit.tags/>
+    <live.tags/>
     <!-- The profile "coverage" sets this to the JVM option that loads JaCoCo. -->
     <coverage.agent/>
     <format.mode>check</format.mode>
@@ -404,6 +407,7 @@
         <version>3.5.6</version>
         <configuration>
           <argLine>@{coverage.agent} ${test.jvm.flags}</argLine>
+          <groups>${unit.tags}</groups>
           <excludedGroups>${excludedTags}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -466,6 +470,7 @@
           <!-- This JVM mostly waits; the optimising compiler would only take CPU time from the daemons. -->
           <argLine>${test.jvm.flags} -XX:TieredStopAtLevel=1</argLine>
           <skipITs>${skipLab}</skipITs>
+          <groups>${live.tags}</groups>
           <excludes>
             <exclude>heartbeat4j/vm/**</exclude>
           </excludes>
@@ -479,8 +484,6 @@
             <heartbeat.home>${project.build.directory}/heartbeat</heartbeat.home>
             <junit.jupiter.execution.parallel.config.fixed.parallelism>${lab.parallel}</junit.jupiter.execution.parallel.config.fixed.parallelism>
             <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${lab.parallel}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
-            <!-- @Disabled and its relatives would skip a live test unnoticed by LiveTestPolicy. -->
-            <junit.jupiter.conditions.deactivate>org.junit.*</junit.jupiter.conditions.deactivate>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -497,7 +500,7 @@
 
   <profiles>
     <!-- Checks the format, and compiles main and test sources with Error Prone. Every warning is
-         an error. test/run uses this profile. -->
+         an error. The full run of test/run uses this profile. -->
     <profile>
       <id>lint</id>
       <properties>
@@ -774,27 +777,37 @@
         <deb.arch>arm64</deb.arch>
       </properties>
     </profile>
-    <!-- Only in CI, because a campaign with -Dsim.seconds may take any time. -->
+    <!-- test/run: the quick unit tests, and the slow and live tests that have the tag "smoke". -->
     <profile>
-      <id>ci</id>
-      <activation>
-        <property>
-          <name>env.CI</name>
-          <value>true</value>
-        </property>
-      </activation>
+      <id>smoke</id>
       <properties>
-        <!-- Seconds until a hung test JVM is killed, with a thread dump; needs Surefire 3.5.6. -->
-        <surefire.timeout>2100</surefire.timeout>
-        <failsafe.timeout>3600</failsafe.timeout>
+        <unit.tags>!slow | smoke</unit.tags>
+        <live.tags>smoke</live.tags>
       </properties>
+    </profile>
+    <!-- Exactly the tests that the profile "smoke" omits; they run after it. -->
+    <profile>
+      <id>rest</id>
+      <properties>
+        <unit.tags>slow &amp; !smoke</unit.tags>
+        <live.tags>!smoke</live.tags>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <interop.resume>true</interop.resume>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- test/run calls this with "deb": only the tests on virtual machines. -->
     <profile>
       <id>vm</id>
-      <properties>
-        <failsafe.timeout>7200</failsafe.timeout>
-      </properties>
       <build>
         <plugins>
           <plugin>

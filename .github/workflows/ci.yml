@@ -38,6 +38,8 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+      - name: Let Maven find the JDK under sudo, which clears JAVA_HOME
+        run: ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
       - name: Run all tests
         run: .ci/run
       - name: Keep the test reports

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.List;
 
 /** Nodes die and come back, with every pair of programs and each way of failing back. */
 @LabTest
+@Tag("smoke")
 @Order(2)
 class DeathAndReturnIT {
     private static final Duration DEADTIME = Duration.ofSeconds(3);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 
 /** The demonstration, as the command shows it. */
 @LabTest
+@Tag("smoke")
 @Execution(ExecutionMode.SAME_THREAD)
 class DemoIT {
     @BeforeEach

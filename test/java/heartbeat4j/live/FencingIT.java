@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -11,6 +12,7 @@ import java.util.List;
 
 /** A node dies and is fenced before its groups are taken over, with cluster-glue's devices. */
 @LabTest
+@Tag("smoke")
 class FencingIT {
     private static final int ROW = 25;
 

@@ -16,12 +16,16 @@ import java.util.stream.IntStream;
 /**
  * The interoperability table: a line for each {@link AcceptanceRow}, a column for each {@link
  * Pair}. A live test fills a cell when it has verified the row. InteropIT runs last, writes the
- * table, and fails if a cell of an enabled pair is empty.
+ * table, and fails if a cell is empty.
  */
 final class Interop {
     static final Path FILE = Path.of("target/interop.txt");
 
-    private static final Interop OF_THIS_RUN = new Interop();
+    /** Carries the cells from the smoke tests to the remaining tests, which run in another JVM. */
+    private static final Path CELLS = Path.of("target/interop-cells.txt");
+
+    private static final Interop OF_THIS_RUN =
+            restore(Boolean.getBoolean("interop.resume") ? readCells() : "");
 
     /** The remarks by row and pair; several tests may contribute to one cell. */
     private final Map<Integer, Map<Pair, List<String>>> cells = new TreeMap<>();
@@ -31,8 +35,9 @@ final class Interop {
      *
      * @param remark "ok", "ok 2.9 s", "ok, better: what J does better" or "n/a: reason"
      */
-    static void record(int row, Pair pair, String remark) {
+    static synchronized void record(int row, Pair pair, String remark) {
         OF_THIS_RUN.fill(row, pair, remark);
+        writeFile(CELLS, OF_THIS_RUN.save());
     }
 
     /** Writes and prints the table; returns the empty cells, such as "row 8 CJ". */
@@ -40,13 +45,48 @@ final class Interop {
         OF_THIS_RUN.fillMixed();
         String text = OF_THIS_RUN.text();
         System.out.println("Heartbeat 3.0.6 (C) and heartbeat4j (J), primary first:\n" + text);
+        writeFile(FILE, text);
+        return OF_THIS_RUN.emptyCells();
+    }
+
+    private static String readCells() {
         try {
-            Files.createDirectories(FILE.getParent());
-            Files.writeString(FILE, text);
+            return Files.exists(CELLS) ? Files.readString(CELLS) : "";
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return OF_THIS_RUN.emptyCells(Pair.enabled());
+    }
+
+    private static void writeFile(Path file, String text) {
+        try {
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Reads the text of {@link #save}. */
+    static Interop restore(String saved) {
+        Interop table = new Interop();
+        for (String line : saved.lines().toList()) {
+            String[] fields = line.split(" ", 3);
+            table.fill(Integer.parseInt(fields[0]), Pair.valueOf(fields[1]), fields[2]);
+        }
+        return table;
+    }
+
+    /** Returns a line with the row, the pair and the text of each remark. */
+    synchronized String save() {
+        StringBuilder saved = new StringBuilder();
+        for (int row : cells.keySet()) {
+            for (Pair pair : Pair.values()) {
+                for (String remark : remarks(row, pair)) {
+                    saved.append("%d %s %s\n".formatted(row, pair, remark));
+                }
+            }
+        }
+        return saved.toString();
     }
 
     synchronized void fill(int row, Pair pair, String remark) {
@@ -79,10 +119,10 @@ final class Interop {
         }
     }
 
-    synchronized List<String> emptyCells(List<Pair> required) {
+    synchronized List<String> emptyCells() {
         List<String> empty = new ArrayList<>();
         for (int row = 1; row <= AcceptanceRow.ALL.size(); row++) {
-            for (Pair pair : required) {
+            for (Pair pair : Pair.values()) {
                 if (remarks(row, pair).isEmpty()) {
                     empty.add("row " + row + " " + pair);
                 }

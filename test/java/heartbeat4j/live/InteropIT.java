@@ -12,7 +12,7 @@ import java.util.List;
 @Isolated("runs alone, and therefore last")
 class InteropIT {
     @Test
-    void everyRowWasTestedWithEveryEnabledPair() {
+    void everyRowWasTestedWithEveryPair() {
         LabCondition.need(Pair.CJ);
         assertEquals(List.of(), Interop.write());
     }

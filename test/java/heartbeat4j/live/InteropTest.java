@@ -7,32 +7,29 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-import java.util.List;
-
 /** Tests that the {@link Interop} table reports both verified and missing cells. */
 class InteropTest {
-    private static final List<Pair> ALL = List.of(Pair.values());
-
     private final Interop table = new Interop();
 
     @Test
-    void controlPairIsRequiredOnlyInCiOrWhenHeartbeat3IsUnderTest() {
-        assertEquals(ALL, Pair.enabled(true, Program.JAVA));
-        assertEquals(ALL, Pair.enabled(false, Program.C));
+    void restoredTableKeepsItsCellsAndCanBeCompleted() {
+        table.fill(8, Pair.CJ, "ok, better: nobody waits ten seconds");
+        table.fill(9, Pair.CC, "ok 1.5 s");
 
-        List<String> empty = table.emptyCells(Pair.enabled(false, Program.JAVA));
+        Interop restored = Interop.restore(table.save());
+        assertEquals(table.text(), restored.text());
 
-        assertEquals(46 * 3, empty.size());
-        assertFalse(empty.contains("row 8 CC"));
+        restored.fill(8, Pair.JC, "ok");
+        assertEquals(46 * 4 - 3, restored.emptyCells().size());
     }
 
     @Test
     void cellThatNobodyFilledIsEmpty() {
         table.fill(8, Pair.CJ, "ok");
 
-        assertEquals(46 * 4 - 1, table.emptyCells(ALL).size());
-        assertFalse(table.emptyCells(ALL).contains("row 8 CJ"));
-        assertTrue(table.emptyCells(ALL).contains("row 8 JC"));
+        assertEquals(46 * 4 - 1, table.emptyCells().size());
+        assertFalse(table.emptyCells().contains("row 8 CJ"));
+        assertTrue(table.emptyCells().contains("row 8 JC"));
     }
 
     @Test
@@ -62,12 +59,12 @@ class InteropTest {
             table.fill(row, Pair.CJ, "ok");
         }
         table.fillMixed();
-        assertTrue(table.emptyCells(ALL).contains("row 46 CJ"));
-        assertFalse(table.emptyCells(ALL).contains("row 46 JJ"));
+        assertTrue(table.emptyCells().contains("row 46 CJ"));
+        assertFalse(table.emptyCells().contains("row 46 JJ"));
 
         table.fill(20, Pair.CJ, "ok 1.0 s");
         table.fillMixed();
 
-        assertFalse(table.emptyCells(ALL).contains("row 46 CJ"));
+        assertFalse(table.emptyCells().contains("row 46 CJ"));
     }
 }

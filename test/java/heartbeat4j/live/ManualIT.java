@@ -2,6 +2,7 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -14,6 +15,7 @@ import java.util.List;
  * Follows the manual's first pages, one after the other, on two hosts that are new to heartbeat.
  */
 @LabTest
+@Tag("smoke")
 @Isolated("a daemon without an AOT cache must restart within the 17 s that the example allows")
 class ManualIT {
     private static final Path PAGES = Path.of("src/site/markdown");

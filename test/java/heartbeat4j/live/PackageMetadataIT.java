@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 @LabTest
 class PackageMetadataIT {
     /** The version of the latest release's package. */
-    private static final String RELEASED = "4.1.0";
+    private static final String RELEASED = "4.2.0";
 
     @Test
     void versionIsNewerThanThatOfTheReleasesAndIsWhatTheProgramReports() throws IOException {

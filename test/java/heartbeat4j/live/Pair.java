@@ -1,9 +1,11 @@
 package heartbeat4j.live;
 
 import java.nio.file.Path;
-import java.util.List;
 
-/** The implementations on the two hosts, primary first: C is Heartbeat 3.0.6, J is heartbeat4j. */
+/**
+ * The implementations on the two hosts, primary first: C is Heartbeat 3.0.6, J is heartbeat4j. CC
+ * runs no code of this project; it is the control which shows that a test describes Heartbeat 3.
+ */
 enum Pair {
     CC(Program.C, Program.C),
     CJ(Program.C, Program.JAVA),
@@ -23,19 +25,6 @@ enum Pair {
             case JAVA -> JJ;
             case C -> CC;
         };
-    }
-
-    /** The pairs that parameterized tests use in this run. */
-    static List<Pair> enabled() {
-        return enabled(LabCondition.isCi(), Program.underTest());
-    }
-
-    /**
-     * CC runs no code of this project. It is the control which shows that a test describes
-     * Heartbeat 3, and runs only in CI or when Heartbeat 3 is the program under test.
-     */
-    static List<Pair> enabled(boolean ci, Program underTest) {
-        return ci || underTest == Program.C ? List.of(values()) : List.of(CJ, JC, JJ);
     }
 
     /** The program of a host by its position in the lab, from 0. */

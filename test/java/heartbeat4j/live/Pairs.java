@@ -12,7 +12,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.util.stream.Stream;
 
-/** Runs a parameterized test once for each listed pair that is {@link Pair#enabled enabled}. */
+/** Runs a parameterized test once for each listed pair. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ArgumentsSource(Pairs.Provider.class)
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
         @Override
         protected Stream<Arguments> provideArguments(
                 ParameterDeclarations parameters, ExtensionContext context, Pairs pairs) {
-            return Stream.of(pairs.value()).filter(Pair.enabled()::contains).map(Arguments::of);
+            return Stream.of(pairs.value()).map(Arguments::of);
         }
     }
 }

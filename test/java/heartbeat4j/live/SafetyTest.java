@@ -3,7 +3,6 @@ package heartbeat4j.live;
 import static heartbeat4j.live.Safety.Subject.SERVICE;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,11 +10,10 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.opentest4j.TestAbortedException;
 
 import java.util.List;
 
-/** Which failures of a live test may be retried or skipped. */
+/** Which failures of a live test may be retried. */
 class SafetyTest {
     private final Safety safety = new Safety();
     private int attempts;
@@ -69,15 +67,6 @@ class SafetyTest {
                 SafetyTest::assertNone);
 
         assertEquals(2, attempts);
-    }
-
-    @Test
-    void aSkipIsAnErrorOnlyForALiveTestInCi() {
-        Throwable skip = new TestAbortedException("needs root");
-
-        assertInstanceOf(AssertionError.class, LiveTestPolicy.outcome(ReleaseIT.class, true, skip));
-        assertSame(skip, LiveTestPolicy.outcome(ReleaseIT.class, false, skip));
-        assertSame(skip, LiveTestPolicy.outcome(SafetyTest.class, true, skip));
     }
 
     private static void overlap() {

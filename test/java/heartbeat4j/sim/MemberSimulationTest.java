@@ -3,6 +3,8 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.SkippedTests;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,6 +26,7 @@ class MemberSimulationTest {
     private static final int SABOTAGED_MAX = 600;
 
     @Test
+    @Tag(SkippedTests.ON_REQUEST)
     @EnabledIfSystemProperty(named = "sim.seed", matches = "\\d+")
     void oneSeedIsReplayedWithItsTranscript() {
         assertEquals(
@@ -39,6 +42,7 @@ class MemberSimulationTest {
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS) // as long as was asked for
+    @Tag(SkippedTests.ON_REQUEST)
     @EnabledIfSystemProperty(named = "sim.count", matches = "\\d+")
     void newSeedsPass() {
         long first = Long.getLong("sim.first", System.currentTimeMillis());

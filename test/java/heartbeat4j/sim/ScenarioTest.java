@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("smoke")
 class ScenarioTest {
     /** Matches the settings of scenarios that are not replayed with other values of groups_move. */
     private static final String OTHER_KIND = "(nodes|witness|groups_move|auto_failback legacy).*";

@@ -3,6 +3,7 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.SkippedTests;
 import heartbeat4j.core.policy.GroupMoves;
 
 import org.junit.jupiter.api.Order;
@@ -30,28 +31,27 @@ import java.util.stream.LongStream;
 @Tag("slow")
 class SimulationTest {
     private static final long ALL_KINDS_FROM = 10_000_000;
+    private static final long SAMPLE_FROM = 11_000_000;
 
     /** The rows of the guarantee table that exclude two owners whenever an owner falls silent. */
     private static final List<Row> SAFE_ROWS = List.of(Row.FENCING, Row.WATCHDOG);
 
-    private static final int FIXED = share(100);
-    private static final int FIXED_WITH_PINGS = share(100);
-    private static final int FIXED_MIXED = share(150);
-    private static final int FIXED_MULTI_NODE = share(24);
-    private static final int FIXED_MULTI_NODE_WITH_PINGS = share(8);
-    private static final int FIXED_WITHOUT_QUORUM = share(12);
-    private static final int FIXED_EARLIER_RELEASES = share(60);
-    private static final int FIXED_HEARTBEAT3_PROTOCOL = share(30);
-    private static final int FIXED_MANY_GROUPS = share(12);
-    private static final int FIXED_RELEASE_SWITCHES = share(60);
-    private static final int FIXED_ALL_KINDS = share(300);
+    private static final int FIXED = 100;
+    private static final int FIXED_WITH_PINGS = 100;
+    private static final int FIXED_MIXED = 150;
+    private static final int FIXED_MULTI_NODE = 24;
+    private static final int FIXED_MULTI_NODE_WITH_PINGS = 8;
+    private static final int FIXED_WITHOUT_QUORUM = 12;
+    private static final int FIXED_EARLIER_RELEASES = 60;
+    private static final int FIXED_HEARTBEAT3_PROTOCOL = 30;
+    private static final int FIXED_MANY_GROUPS = 12;
+    private static final int FIXED_RELEASE_SWITCHES = 60;
+    private static final int FIXED_ALL_KINDS = 300;
 
-    /** CI runs all fixed seeds; a local run, which must be short, runs the first tenth. */
-    private static int share(int seeds) {
-        return "true".equals(System.getenv("CI")) ? seeds : Math.ceilDiv(seeds, 10);
-    }
+    private static final int SAMPLE = 64;
 
     @Test
+    @Tag(SkippedTests.ON_REQUEST)
     @EnabledIfSystemProperty(named = "sim.seed", matches = "-?\\d+")
     void oneSeedIsReplayedWithItsTranscript() {
         long seed = Long.getLong("sim.seed");
@@ -62,6 +62,17 @@ class SimulationTest {
         Simulation.Report report = Simulation.run(seed, moves, Sabotage.NONE, System.out::println);
 
         assertEquals(Optional.empty(), report.failure(), report::replayLine);
+    }
+
+    /** The sample is too small to reach every rare step; the fixed seeds of all kinds must. */
+    @Test
+    @Tag("smoke")
+    @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+    void aSampleOfSeedsOfAllKindsPasses() {
+        Campaign campaign = new Campaign(Optional.empty(), OptionalInt.empty(), false);
+
+        assertEquals(List.of(), campaign.runFrom(SAMPLE_FROM, SAMPLE, Long.MAX_VALUE));
+        assertNothingExempt(campaign);
     }
 
     @Test
@@ -193,6 +204,7 @@ class SimulationTest {
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS) // as long as was asked for
+    @Tag(SkippedTests.ON_REQUEST)
     @EnabledIf(value = "newSeedsRequested", disabledReason = "needs -Dsim.count or -Dsim.seconds")
     void newSeedsPass() {
         Integer nodes = Integer.getInteger("sim.nodes");
