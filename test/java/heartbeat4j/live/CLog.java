@@ -79,6 +79,9 @@ final class CLog {
             Pattern.compile(
                     // Where the limit for locked memory is low, as in containers.
                     "ERROR: Cannot lock ourselves into memory"
+                            // sudo sets the hard limit to 0, and root in a container cannot raise
+                            // it.
+                            + "|ERROR: Unable to enable core dumps"
                             // The package does not create the directory.
                             + "|ipfail: \\[\\d+\\]: ERROR: Cannot chdir to \\[\\S*/cores/"
                             // C was slow to answer, and the peer repeated its message.
