@@ -50,6 +50,7 @@ class SkippedTestsTest {
         LauncherFactory.create(config)
                 .execute(
                         LauncherDiscoveryRequestBuilder.request()
+                                .enableImplicitConfigurationParameters(false)
                                 .selectors(selectClass(tests))
                                 .filters(EngineFilter.includeEngines("junit-jupiter"))
                                 .build());
