@@ -50,7 +50,8 @@ class ReleaseIT {
     enum Release {
         FIRST("18442bc", "4.0.0-SNAPSHOT"),
         SECOND("8a47d4b", "4.0.0-SNAPSHOT"),
-        THIRD("e0c9c8b8", "4.1.0");
+        THIRD("e0c9c8b8", "4.1.0"),
+        FOURTH("3221d79b", "4.2.0");
 
         private final String commit;
         private final String version;
@@ -77,7 +78,7 @@ class ReleaseIT {
             cluster.awaitRscStatus("local", "local");
             String peer = command(cluster.secondary, "ha", "explain", "primary");
             assertTrue(peer.contains(release.version), peer);
-            if (release == Release.THIRD) {
+            if (release.compareTo(Release.THIRD) >= 0) {
                 settingsReachThePeerInBothDirections(cluster);
             } else {
                 theOldPeerPreventsMaintenance(cluster.secondary);
@@ -150,7 +151,7 @@ class ReleaseIT {
         cluster.assertAddressOn(cluster.secondary);
     }
 
-    /** The third release is tested with a fence device instead. */
+    /** Later releases are tested with a fence device instead. */
     @ParameterizedTest
     @EnumSource(names = {"FIRST", "SECOND"})
     void threeNodesAreUpgradedOneByOneAndFailOverWhileMixed(Release release) {
@@ -220,9 +221,10 @@ class ReleaseIT {
                 () -> lab.hosts().stream().allMatch(host -> host.rscStatus().equals("local")));
     }
 
-    @Test
-    void threeFencedNodesAreUpgradedAndDowngradedAndFenceEachOtherWhileMixed() {
-        Path old = Release.THIRD.home();
+    @ParameterizedTest
+    @EnumSource(names = {"THIRD", "FOURTH"})
+    void threeFencedNodesAreUpgradedAndDowngradedAndFenceEachOtherWhileMixed(Release release) {
+        Path old = release.home();
         String directives = LONG_TIMEOUTS + "\n" + PowerSwitch.LINE;
         try (DiskCluster cluster = new DiskCluster(3, directives, "alice Writer::disk\n")) {
             List<LabHost> hosts = cluster.lab.hosts();
@@ -280,8 +282,51 @@ class ReleaseIT {
     }
 
     @Test
-    void settingsAndHistorySurviveUpgradeAndDowngrade() {
-        Path old = Release.THIRD.home();
+    void restartStateAndMemberListsSurviveTheUpgrade() {
+        Path old = Release.FOURTH.home();
+        // A daemon that inherits nothing waits for its dead peer for longer than this test does.
+        String directives = "initdead 3600\ndeadtime 10\n" + PowerSwitch.LINE;
+        try (DiskCluster cluster = new DiskCluster(2, directives, "alice Writer::disk\n")) {
+            cluster.lab.hosts().forEach(host -> install(host, old));
+            cluster.lab.hosts().forEach(LabHost::startDaemon);
+            awaitHealthy(cluster);
+            LabHost dead = cluster.writer();
+            LabHost survivor = cluster.others(dead).getFirst();
+            dead.kill();
+            cluster.awaitTakeoverFrom(dead);
+
+            for (Path program : List.of(CURRENT_BUILD, old)) {
+                switchVersion(survivor, program);
+                cluster.await(
+                        "the next daemon knows that its peer is dead, and owns the disk",
+                        () ->
+                                survivor.statusOf(dead).equals("dead")
+                                        && survivor.rscStatus().equals("all"));
+            }
+            assertEquals(List.of(dead.name()), cluster.power.fencedHosts());
+
+            theStoredMemberListIsReadAfterAReboot(cluster, survivor);
+        }
+    }
+
+    /** The dead peer never loads the new ha.cf, so the earlier member list still counts. */
+    private void theStoredMemberListIsReadAfterAReboot(DiskCluster cluster, LabHost host) {
+        host.powerCut();
+        host.powerOn();
+        host.write("ha.d/ha.cf", "rw-r--r--", host.read("ha.d/ha.cf") + "witness carol\n");
+
+        install(host, CURRENT_BUILD);
+        host.startDaemon();
+
+        cluster.await(
+                "the daemon waits for the members of the stored list",
+                () -> host.log("ha-log").contains("the change from \"node alice bob\" to"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THIRD", "FOURTH"})
+    void settingsAndHistorySurviveUpgradeAndDowngrade(Release release) {
+        Path old = release.home();
         try (Cluster cluster = startRelease(old)) {
             LabHost host = cluster.primary;
             command(host, "ha", "disable", "Svc::q", "--wait");
