@@ -82,6 +82,8 @@ class PackageIT {
         // The tests' own Java would come first.
         String version = host.run("env", "-u", "JAVA_HOME", "ha", "version").text();
         assertTrue(version.contains("/usr/lib/heartbeat4j/runtime"), version);
+        // The PATH of a user other than root.
+        host.run("env", "PATH=/usr/bin:/bin", "ha", "version").mustSucceed();
         host.run("cl_respawn", "-m", "0", "/bin/true").mustSucceed();
         String check = host.run("ha", "check").mustSucceed().text();
         assertFalse(check.contains("restricted method"), check);
