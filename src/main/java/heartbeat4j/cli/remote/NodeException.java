@@ -9,7 +9,9 @@ public final class NodeException extends RuntimeException {
         /** The node reported the failure. */
         REFUSED,
         /** There is no answer. A request that was under way may have been carried out. */
-        UNREACHABLE
+        UNREACHABLE,
+        /** The name of the node does not resolve, which says nothing about the host. */
+        UNRESOLVED
     }
 
     private final Kind kind;

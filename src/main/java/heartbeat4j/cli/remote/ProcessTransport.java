@@ -5,9 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Carries a session over the standard input and output of ssh or sudo. */
 final class ProcessTransport {
@@ -19,23 +23,16 @@ final class ProcessTransport {
 
     private static final Duration EXIT_MAX = Duration.ofSeconds(5);
 
-    /** Only this much of the end of standard error is kept. */
-    private static final int ERROR_CHARS_MAX = 2000;
+    /** Only this many of the last lines of each stream are kept, for messages. */
+    private static final int LINES_MAX = 20;
 
-    /** After any other error of ssh, even a refused connection, the host may be running. */
-    private static final Pattern NO_ANSWER =
-            Pattern.compile(
-                    "(?i)no route to host|timed out|is unreachable|host is down"
-                            + "|could not resolve|no response");
-
-    private static final int USAGE_ERROR = 2;
-    private static final int NOT_FOUND = 127;
-    private static final int SSH_ERROR = 255;
+    /** A longer line is truncated. */
+    private static final int LINE_CHARS_MAX = 500;
 
     private final String node;
     private final Process process;
     private final LineChannel channel;
-    private final AtomicReference<String> errors = new AtomicReference<>("");
+    private final Queue<String> errors = new ConcurrentLinkedQueue<>();
     private final Thread errorReader;
     private boolean closed;
 
@@ -47,7 +44,8 @@ final class ProcessTransport {
     }
 
     /** Runs the command, which must start {@code ha serve} on the node. */
-    static Session open(String node, List<String> command) {
+    static Session open(
+            String node, List<String> command, Function<FailedLogin, NodeException> diagnosis) {
         ProcessTransport transport;
         try {
             transport = new ProcessTransport(node, new ProcessBuilder(command).start());
@@ -56,46 +54,26 @@ final class ProcessTransport {
                     "%s: cannot run %s on this host; install it"
                             .formatted(node, command.getFirst()));
         }
-        transport.awaitGreeting();
+        transport.awaitGreeting(diagnosis);
         return new Session(node, transport::exchange, transport::close);
     }
 
     /** Skips the output of login scripts. */
-    private void awaitGreeting() {
-        String line;
-        do {
-            line = channel.receiveWithin(LOGIN_MAX).orElseThrow(this::loginFailure);
-        } while (!line.startsWith(GREETING));
-        channel.startKeepalive();
-    }
-
-    private NodeException loginFailure() {
-        int code = closeAndAwaitExit();
-        String output = errorText();
-        if (code == SSH_ERROR) {
-            return new NodeException(
-                    NO_ANSWER.matcher(output).find()
-                            ? NodeException.Kind.UNREACHABLE
-                            : NodeException.Kind.REFUSED,
-                    "%s: cannot log in: %s; check that \"ssh %s\" works"
-                            .formatted(node, output, node));
+    private void awaitGreeting(Function<FailedLogin, NodeException> diagnosis) {
+        Queue<String> output = new ArrayDeque<>();
+        for (Optional<String> line = channel.receiveWithin(LOGIN_MAX);
+                line.isPresent();
+                line = channel.receiveWithin(LOGIN_MAX)) {
+            if (line.get().startsWith(GREETING)) {
+                channel.startKeepalive();
+                return;
+            }
+            keep(line.get(), output);
         }
-        String cause =
-                switch (code) {
-                    case USAGE_ERROR ->
-                            "its heartbeat4j is older than 4.2.0; update it, or work there by hand";
-                    case NOT_FOUND ->
-                            output
-                                    + "; the node needs heartbeat4j 4.2.0 or later, and sudo"
-                                    + " for a login other than root";
-                    default ->
-                            output.contains("sudo")
-                                    ? output
-                                            + "; allow this user to run \"ha serve\" with"
-                                            + " sudo and NOPASSWD, or log in as root"
-                                    : "ha did not start: " + output;
-                };
-        return new NodeException(node + ": " + cause);
+        int code = closeAndAwaitExit();
+        throw diagnosis.apply(
+                new FailedLogin(
+                        node, code, Stream.concat(output.stream(), errors.stream()).toList()));
     }
 
     private String exchange(String call) {
@@ -108,24 +86,29 @@ final class ProcessTransport {
 
     private NodeException connectionLost() {
         close();
+        String cause = errors.stream().reduce("no response", (_, last) -> last);
         return new NodeException(
-                NodeException.Kind.UNREACHABLE, node + ": connection lost: " + errorText());
-    }
-
-    private String errorText() {
-        String text =
-                errors.get().strip().replaceAll("[\\p{Cntrl} ]+", " ").replaceFirst("\\.$", "");
-        return text.isEmpty() ? "no response" : text;
+                NodeException.Kind.UNREACHABLE,
+                node + ": connection lost: " + cause.replaceFirst("\\.$", ""));
     }
 
     private void readErrors() {
         try (BufferedReader reader = process.errorReader(UTF_8)) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-                String all = errors.get() + "\n" + line;
-                errors.set(all.substring(Math.max(0, all.length() - ERROR_CHARS_MAX)));
+                keep(line, errors);
             }
         } catch (IOException _) {
             // The process has been killed; its output so far is kept.
+        }
+    }
+
+    private static void keep(String line, Queue<String> lines) {
+        String text = line.replaceAll("[\\p{Cntrl} ]+", " ").strip();
+        if (!text.isEmpty()) {
+            lines.add(text.substring(0, Math.min(text.length(), LINE_CHARS_MAX)));
+        }
+        if (lines.size() > LINES_MAX) {
+            lines.remove();
         }
     }
 
@@ -148,6 +131,6 @@ final class ProcessTransport {
             Thread.currentThread().interrupt();
         }
         process.destroy();
-        return SSH_ERROR;
+        return FailedLogin.SSH_ERROR;
     }
 }

@@ -1,5 +1,7 @@
 package heartbeat4j.cli.remote;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.daemon.config.LocalHostFacts;
@@ -8,6 +10,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,23 +22,6 @@ import java.util.regex.Pattern;
 
 /** Reaches other nodes with the operator's ssh, and this node directly. A picocli mixin. */
 public final class SshConnector implements Connector {
-    /** The only remote command. Names, files and keys travel on its standard input. */
-    private static final String REMOTE_COMMAND =
-            "sh -c 'PATH=$PATH:/usr/local/sbin:/usr/sbin;"
-                    + " ha=$(command -v ha) || { echo ha is not installed >&2; exit 127; };"
-                    + " [ \"$(id -u)\" = 0 ] && exec \"$ha\" serve;"
-                    + " exec sudo -n \"$ha\" serve'";
-
-    private static final List<String> SSH =
-            List.of(
-                    "ssh",
-                    "-T",
-                    "-oConnectTimeout=20",
-                    "-oServerAliveInterval=5",
-                    "-oServerAliveCountMax=6",
-                    "-oClearAllForwardings=yes",
-                    "-oRemoteCommand=none");
-
     /** The operator's ssh configuration may pass a name to a shell, as in ProxyCommand. */
     private static final Pattern PLAIN_NAME = Pattern.compile("\\w[\\w.-]*");
 
@@ -69,13 +56,10 @@ public final class SshConnector implements Connector {
         if (!isHostName(node)) {
             throw new NodeException(ConfigText.quoted(node) + " is not a host name for ssh");
         }
-        List<String> ssh = new ArrayList<>(SSH);
-        user.ifPresent(name -> ssh.addAll(List.of("-l", name)));
-        ssh.addAll(List.of("--", node, REMOTE_COMMAND));
         String operator = System.getenv().getOrDefault("SUDO_USER", "root");
         return isRoot() && !operator.equals("root")
-                ? connectUnderSudo(node, operator, ssh)
-                : ProcessTransport.open(node, ssh);
+                ? connectUnderSudo(node, operator)
+                : new SshLogin(node, spellingsOf(node), List.of("ssh"), user, false).open();
     }
 
     private Session connectLocally(String node) {
@@ -84,30 +68,62 @@ public final class SshConnector implements Connector {
                     node, ((Services.Provider) spec.root().userObject()).newServices());
         }
         return ProcessTransport.open(
-                node, List.of("sudo", System.getProperty("heartbeat.command", "ha"), "serve"));
+                node,
+                List.of("sudo", commandForSudo(), "serve"),
+                it ->
+                        it.failure(
+                                NodeException.Kind.REFUSED,
+                                "ha did not start",
+                                "run this command as root, or allow this user to run \"ha serve\" with sudo"));
+    }
+
+    /** Prefers the link in sbin to the one in bin, because sudoers names that path. */
+    private static String commandForSudo() {
+        String command = System.getProperty("heartbeat.command", "ha");
+        String inSbin = command.replaceFirst("^(/usr|/usr/local|)/bin/ha$", "$1/sbin/ha");
+        return Files.isExecutable(Path.of(inSbin)) ? inSbin : command;
     }
 
     /** The login may be set up for the user who ran sudo, or for root. */
-    private static Session connectUnderSudo(String node, String operator, List<String> ssh) {
-        List<String> asOperator = new ArrayList<>(List.of("runuser", "-u", operator, "--"));
-        asOperator.addAll(ssh);
+    private Session connectUnderSudo(String node, String operator) {
+        List<String> spellings = spellingsOf(node);
+        List<String> asOperator = List.of("runuser", "-u", operator, "--", "ssh");
+        boolean agentHidden = System.getenv("SSH_AUTH_SOCK") == null;
         try {
-            return ProcessTransport.open(node, asOperator);
+            return new SshLogin(node, spellings, asOperator, user, agentHidden).open();
         } catch (NodeException first) {
+            // Printed now, because ssh may ask for root's password next.
+            PrintWriter err = spec.commandLine().getErr();
+            first.getMessage().lines().forEach(it -> err.println("ha: " + it));
+            err.println(
+                    "ha: %s: that was the login of %s; trying root's".formatted(node, operator));
+            err.flush();
             try {
-                return ProcessTransport.open(node, ssh);
+                return new SshLogin(node, spellings, List.of("ssh"), user, false).open();
             } catch (NodeException second) {
-                throw first.getMessage().equals(second.getMessage())
-                        ? first
-                        : new NodeException(
-                                first.kind() == second.kind()
-                                        ? first.kind()
-                                        : NodeException.Kind.REFUSED,
-                                "%s (as %s)\n%s (as root)"
-                                        .formatted(
-                                                first.getMessage(), operator, second.getMessage()));
+                // A host that has answered either login is up.
+                throw first.kind() == NodeException.Kind.REFUSED
+                        ? new NodeException(second.getMessage())
+                        : second;
             }
         }
+    }
+
+    /** The name with capital letters, where the command line or ha.cf has it. */
+    private List<String> spellingsOf(String node) {
+        List<String> words =
+                new ArrayList<>(spec.root().commandLine().getParseResult().originalArgs());
+        try {
+            words.addAll(
+                    ConfigText.splitValues(
+                            Files.readString(configDirectory().resolve("ha.cf"), ISO_8859_1)));
+        } catch (IOException _) {
+            // The spellings only improve a message.
+        }
+        return words.stream()
+                .filter(it -> it.equalsIgnoreCase(node) && !it.equals(node))
+                .distinct()
+                .toList();
     }
 
     private static boolean isRoot() {
