@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 
 import heartbeat4j.cli.common.CompletionPlaceholders;
+import heartbeat4j.cli.common.FreshInstallation;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.explain.ConfigSummary;
 import heartbeat4j.config.explain.Explanation;
@@ -134,6 +135,9 @@ public final class CheckCommand implements Callable<Integer> {
                     .flatMap(CheckCommand::runtimeProblems)
                     .forEach(problem -> out.println("running now: " + problem));
             printSummary(out, result, files.keysKnown(), balancers);
+            FreshInstallation.hint(directory)
+                    .filter(_ -> live && daemon.isEmpty())
+                    .ifPresent(it -> printParagraph(out, List.of(it)));
         }
         out.flush();
         return exitCode(problems, balancers);

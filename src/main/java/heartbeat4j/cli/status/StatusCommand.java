@@ -3,6 +3,7 @@ package heartbeat4j.cli.status;
 import heartbeat4j.cli.common.CompletionPlaceholders;
 import heartbeat4j.cli.common.DaemonSocket;
 import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.FreshInstallation;
 import heartbeat4j.cli.common.Terminal;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.DaemonEndpoint;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -88,6 +90,10 @@ public final class StatusCommand implements Callable<Integer> {
         Path socket = nagios && !observe ? paths.controlSocket() : DaemonSocket.of(paths, observe);
         DaemonEndpoint daemon = ControlClient.endpointAt(socket);
         ExitCode code = StatusQuery.show(daemon, out, err, options);
+        if (code == ExitCode.FAILURE && !nagios && !json && Files.notExists(socket)) {
+            FreshInstallation.hint(paths.configuration()).ifPresent(out::println);
+            out.flush();
+        }
         while (watch && !out.checkError()) {
             Thread.sleep(WATCH_INTERVAL);
             out.print(Terminal.isPresent() && !json ? HOME_AND_CLEAR : "");
