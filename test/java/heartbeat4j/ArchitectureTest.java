@@ -110,7 +110,7 @@ class ArchitectureTest {
             cli.remote          config.model control daemon.config
             cli.report          core.* config.* control host director.config daemon.config \
                                 cli.common cli.remote
-            cli.agent           core.* diagnostics config.* control.* daemon.config host \
+            cli.agent           core.* diagnostics config.* control.* daemon.config host.* \
                                 cli.common cli.remote
             cli.cluster         core.* diagnostics config.* control.* cli.*
             cli                 control.* daemon.* runtime cli.*

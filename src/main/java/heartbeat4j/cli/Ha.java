@@ -8,6 +8,8 @@ import heartbeat4j.cli.admin.FenceConfirmCommand;
 import heartbeat4j.cli.admin.MoveCommand;
 import heartbeat4j.cli.admin.ReloadCommand;
 import heartbeat4j.cli.admin.SettingCommands;
+import heartbeat4j.cli.agent.HostInspection;
+import heartbeat4j.cli.agent.LocalHostInspection;
 import heartbeat4j.cli.agent.LocalNodeControl;
 import heartbeat4j.cli.agent.LocalNodeFiles;
 import heartbeat4j.cli.agent.LocalUdpProbe;
@@ -123,6 +125,7 @@ public final class Ha implements Runnable, Services.Provider {
         RuntimePaths paths = RuntimePaths.of(System.getenv());
         services.with(NodeFiles.class, new LocalNodeFiles(paths));
         services.with(NodeControl.class, new LocalNodeControl(paths));
+        services.with(HostInspection.class, new LocalHostInspection(paths));
         services.with(UdpProbe.class, new LocalUdpProbe());
         services.with(HaCommands.class, Ha::executeCaptured);
         return services;

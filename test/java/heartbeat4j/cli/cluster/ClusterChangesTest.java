@@ -182,7 +182,7 @@ class ClusterChangesTest {
         Consumer<Coordinator> write =
                 it ->
                         new ClusterCreation(it, files, false)
-                                .writeTo(root.resolve("out"), alice.network());
+                                .writeTo(root.resolve("out"), alice.network(), alice.inspection);
 
         assertRefused("storage needs fencing", it -> new ClusterCreation(it, files, false).run());
         cluster.run("alice", write);

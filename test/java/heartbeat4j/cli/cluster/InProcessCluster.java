@@ -6,6 +6,7 @@ import com.google.gson.JsonParser;
 
 import heartbeat4j.cli.agent.DaemonView;
 import heartbeat4j.cli.agent.FileStore;
+import heartbeat4j.cli.agent.HostInspection;
 import heartbeat4j.cli.agent.LocalNodeFiles;
 import heartbeat4j.cli.agent.NodeControl;
 import heartbeat4j.cli.agent.NodeFile;
@@ -106,6 +107,7 @@ final class InProcessCluster {
                 new Services()
                         .with(NodeFiles.class, new LocalNodeFiles(host(node).paths))
                         .with(NodeControl.class, host(node))
+                        .with(HostInspection.class, host(node).inspection)
                         .with(UdpProbe.class, host(node))
                         .with(HaCommands.class, _ -> new HaCommands.Output(0, ""));
         return new Session(
@@ -178,6 +180,7 @@ final class InProcessCluster {
     final class Host implements NodeControl, UdpProbe {
         final String name;
         final RuntimePaths paths;
+        final MockInspection inspection = new MockInspection();
         String address;
         boolean refusesLogin;
         boolean ignoresReloads;

@@ -1,13 +1,14 @@
 package heartbeat4j.cli.cluster;
 
 import heartbeat4j.cli.agent.FileStore;
+import heartbeat4j.cli.agent.HostInspection;
 import heartbeat4j.cli.agent.LocalNodeFiles;
 import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.agent.NodeFiles;
 import heartbeat4j.cli.agent.NodeNetwork;
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.control.status.GroupStatus;
 
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -16,110 +17,98 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Creates a cluster, or only its files, for {@code ha init}. */
 record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean force) {
-    private static final String STORAGE =
-            "storage needs fencing, or two nodes can write to it at once; write the files"
-                    + " with --output /etc/ha.d, add a fence device to ha.cf, run ha apply, and"
-                    + " start heartbeat";
-
     void run() {
-        List<ClusterNode> nodes = coordinator.lockAll(files.members());
-        List<NodeNetwork> networks = nodes.stream().map(it -> it.network).toList();
-        String keys = keysOfEarlierRun(nodes, networks).orElseGet(InitialFiles::newKeys);
-        List<String> risks = new ArrayList<>(files.hasStorage() ? List.of(STORAGE) : List.of());
-        for (ClusterNode node : nodes) {
-            files.of(node.network, networks, keys)
-                    .forEach(
-                            (name, file) ->
-                                    node.wanted.put(
-                                            name,
-                                            file.text().equals(node.presentText(name))
-                                                    ? node.present.get(name)
-                                                    : file));
-            checkUnused(node, risks);
-        }
-        coordinator.print(
-                "Group: "
-                        + ConfigText.printable(
-                                nodes.getFirst()
-                                        .wanted
-                                        .get(ConfigFiles.HARESOURCES)
-                                        .text()
-                                        .lines()
-                                        .toList()
-                                        .getLast()));
-        Rollout rollout = new Rollout(coordinator, nodes);
-        NodeFiles.Validation verdict = rollout.validate(risks);
-        risks.addAll(new FirewallCheck(coordinator, nodes).findRisks());
-        coordinator.refuseUnlessForced(risks, force);
+        CreationCheck.Result plan = new CreationCheck(coordinator, files, force).run();
+        List<ClusterNode> nodes = plan.nodes();
+        printPlan(plan.files(), nodes);
         coordinator.confirm();
+        Rollout rollout = new Rollout(coordinator, nodes);
         rollout.run();
-        nodes.forEach(rollout::start);
+        for (ClusterNode node : nodes) {
+            start(rollout, node);
+        }
         new Convergence(coordinator, nodes).awaitAgreement();
-        verdict.guarantee()
+        plan.guarantee()
                 .filter(_ -> nodes.size() > 1)
                 .ifPresent(it -> coordinator.print("\n" + it.describe(nodes.size())));
     }
 
-    /**
-     * An interrupted command may have started a node with its key. Another cluster's is not reused.
-     */
-    private Optional<String> keysOfEarlierRun(List<ClusterNode> nodes, List<NodeNetwork> networks) {
-        return nodes.stream()
-                .filter(
-                        it ->
-                                it.presentText(ConfigFiles.AUTHKEYS)
-                                        .startsWith(InitialFiles.KEY_HEADER))
-                .filter(
-                        it ->
-                                !it.files.configuredFiles().contains(ConfigFiles.HA_CF)
-                                        || files.of(it.network, networks, "")
-                                                .get(ConfigFiles.HA_CF)
-                                                .text()
-                                                .equals(it.presentText(ConfigFiles.HA_CF)))
-                .map(it -> it.presentText(ConfigFiles.AUTHKEYS))
-                .findFirst();
+    private void printPlan(InitialFiles planned, List<ClusterNode> nodes) {
+        List<NodeNetwork> networks = nodes.stream().map(it -> it.network).toList();
+        String haCf = nodes.getFirst().wanted.get(ConfigFiles.HA_CF).text();
+        coordinator.print("");
+        printSettings(planned, networks, HaCfText.of(haCf));
+        coordinator.print(
+                "\nThis writes ha.cf, haresources and authkeys on each node, starts heartbeat, and"
+                        + " enables it at boot.");
     }
 
-    private void checkUnused(ClusterNode node, List<String> risks) {
-        if (node.daemon.isPresent() && !node.changedFiles().isEmpty()) {
-            throw node.failure(
-                    "heartbeat already runs there with other files; change them with ha"
-                            + " apply, or stop heartbeat on all nodes first");
+    private void printSettings(InitialFiles planned, List<NodeNetwork> networks, HaCfText haCf) {
+        coordinator.print("Group: " + ConfigText.printable(planned.group(networks)));
+        for (String service : planned.services()) {
+            String name = planned.monitorName(service);
+            String outcome =
+                    haCf.select(it -> it.is("monitor") && it.text().contains(name)).isEmpty()
+                            ? "is not monitored, because "
+                                    + planned.whyUnmonitored(service)
+                                            .orElse("the existing ha.cf is kept")
+                            : "is monitored; if it fails, it is restarted, and then moved";
+            coordinator.print("Health check: " + ConfigText.printable(name) + " " + outcome);
         }
-        String vip = files.vip().address().getHostAddress();
-        if (node.daemon.isEmpty() && node.network.addressOf(vip).isPresent()) {
-            throw node.failure(
-                    "it already has the address " + vip + "; a virtual IP must be unused");
+        List<String> links = new ArrayList<>();
+        for (NodeNetwork node : networks) {
+            NodeNetwork.Address address = planned.heartbeatAddress(node, networks);
+            links.add("%s at %s on %s".formatted(node.name(), address.ip(), address.device()));
         }
-        List<String> overwritten = node.overwrittenFiles();
-        if (!overwritten.isEmpty()) {
-            risks.add(
-                    node.name
-                            + ": its own "
-                            + String.join(", ", overwritten)
-                            + " would be replaced");
+        coordinator.print("Heartbeat link: " + String.join(", ", links));
+        coordinator.print(
+                "Timing: a node is dead after %s s without a heartbeat"
+                        .formatted(haCf.namesOf("deadtime").getFirst()));
+    }
+
+    private void start(Rollout rollout, ClusterNode node) {
+        try {
+            rollout.start(node);
+        } catch (NodeException e) {
+            throw new NodeException(
+                    e.kind(),
+                    ("%s\nall nodes have the files, but heartbeat may not run on %s; see its log"
+                                    + " (journalctl -u heartbeat), correct the cause, and run the"
+                                    + " same command again")
+                            .formatted(e.getMessage(), node.name));
         }
+        // A repeated command must not wait for the next attempt of a start that has failed.
+        node.daemon.stream()
+                .flatMap(it -> it.groups().stream())
+                .filter(it -> it.state() != GroupStatus.RUNNING)
+                .forEach(it -> node.ha("clear", it.name()));
     }
 
     /** Only writes the files. A node whose interface has another name gets an ha.cf.NODE. */
-    void writeTo(Path directory, NodeNetwork local) {
+    void writeTo(Path directory, NodeNetwork local, HostInspection localInspection) {
+        StartCheck check = new StartCheck(coordinator);
+        // Without a session, because only writing the files must not need sudo.
+        if (files.nodes().contains(local.name())) {
+            check.checkServices(local.name(), localInspection, false, files.resources());
+        }
         List<NodeNetwork> networks =
                 files.members().stream()
-                        .map(it -> it.equals(local.name()) ? local : queryOrGuess(it, local))
+                        .map(it -> it.equals(local.name()) ? local : queryOrGuess(it, local, check))
                         .toList();
+        InitialFiles planned = files.withUnmonitorable(check.unmonitorable);
         Map<String, NodeFile> all =
                 new TreeMap<>(
-                        files.of(
+                        planned.of(
                                 networks.contains(local) ? local : networks.getFirst(),
                                 networks,
                                 InitialFiles.newKeys()));
         for (NodeNetwork node : networks) {
-            NodeFile own = files.of(node, networks, "").get(ConfigFiles.HA_CF);
+            NodeFile own = planned.of(node, networks, "").get(ConfigFiles.HA_CF);
             if (!own.equals(all.get(ConfigFiles.HA_CF))) {
                 all.put(ConfigFiles.HA_CF + "." + node.name(), own);
             }
@@ -133,7 +122,11 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
                         .toList(),
                 force);
         new FileStore(directory.toAbsolutePath()).replace(all);
+        printSettings(planned, networks, HaCfText.of(all.get(ConfigFiles.HA_CF).text()));
         coordinator.print("Wrote " + String.join(", ", all.keySet()) + " to " + directory);
+        Stream.of(check.errors, check.risks, check.missing)
+                .flatMap(List::stream)
+                .forEach(it -> coordinator.print("warning: " + it));
         if (files.hasStorage()) {
             coordinator.print(
                     "warning: storage needs fencing; add a fence device to ha.cf before you"
@@ -141,9 +134,13 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
         }
     }
 
-    private NodeNetwork queryOrGuess(String name, NodeNetwork local) {
+    private NodeNetwork queryOrGuess(String name, NodeNetwork local, StartCheck check) {
         try {
-            return coordinator.connect(name).network;
+            ClusterNode node = coordinator.connect(name);
+            if (files.nodes().contains(name)) {
+                check.checkServices(node, files.resources());
+            }
+            return node.network;
         } catch (NodeException e) {
             List<InetAddress> resolved = NodeNetwork.resolve(name);
             if (resolved.isEmpty()) {

@@ -1,6 +1,7 @@
 package heartbeat4j.cli.cluster;
 
 import heartbeat4j.cli.agent.DaemonView;
+import heartbeat4j.cli.agent.HostInspection;
 import heartbeat4j.cli.agent.NodeControl;
 import heartbeat4j.cli.agent.NodeFile;
 import heartbeat4j.cli.agent.NodeFiles;
@@ -29,6 +30,7 @@ final class ClusterNode {
     final NodeControl control;
     final NodeNetwork network;
     final UdpProbe probe;
+    final HostInspection inspection;
     private final HaCommands commands;
 
     /** The files before the present step, to which a rollback returns. */
@@ -47,6 +49,7 @@ final class ClusterNode {
         files = session.service(NodeFiles.class);
         control = session.service(NodeControl.class);
         probe = session.service(UdpProbe.class);
+        inspection = session.service(HostInspection.class);
         commands = session.service(HaCommands.class);
         network = control.network();
         if (!network.name().equals(name)) {

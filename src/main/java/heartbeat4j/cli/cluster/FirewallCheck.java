@@ -15,18 +15,21 @@ record FirewallCheck(Coordinator coordinator, List<ClusterNode> nodes) {
     /** After this many lost packets, the port counts as closed. */
     private static final int ATTEMPTS_MAX = 10;
 
+    private static final String PORT_IN_USE =
+            "%s: UDP port %d is in use; stop the program that \"ss -ulpn sport = :%d\" shows there";
+
     private record Target(String address, int port) {}
 
     List<String> findRisks() {
         List<String> risks = new ArrayList<>();
         for (ClusterNode node : nodes) {
             if (node.daemon.isEmpty()) {
-                // A serial link needs no port. If a port is in use, the daemon's start reports
-                // that.
-                if (node.links.stream()
-                        .map(NodeLink::port)
-                        .distinct()
-                        .allMatch(it -> it > 0 && node.probe.listen(it))) {
+                List<Integer> ports = node.links.stream().map(NodeLink::port).distinct().toList();
+                List<Integer> used =
+                        ports.stream().filter(it -> it > 0 && !node.probe.listen(it)).toList();
+                used.forEach(it -> risks.add(PORT_IN_USE.formatted(node.name, it, it)));
+                // A serial link needs no port.
+                if (used.isEmpty() && ports.stream().allMatch(it -> it > 0)) {
                     nodes.stream()
                             .filter(it -> !it.equals(node))
                             .forEach(it -> test(it, node).ifPresent(risks::add));

@@ -1,5 +1,6 @@
 package heartbeat4j.cli.cluster;
 
+import heartbeat4j.cli.agent.LocalHostInspection;
 import heartbeat4j.cli.agent.NodeNetwork;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.control.RuntimePaths;
@@ -19,8 +20,8 @@ import java.util.Set;
         name = "init",
         description = {
             "Create a cluster with one virtual IP, and start it.",
-            "Reaches the nodes with ssh, writes ha.cf, haresources and authkeys there, and"
-                    + " waits until the group runs."
+            "Reaches the nodes with ssh and checks them, writes ha.cf, haresources and authkeys"
+                    + " there, starts and enables heartbeat, and waits until the group runs."
         })
 public final class InitCommand extends ClusterCommand {
     @Parameters(
@@ -41,7 +42,8 @@ public final class InitCommand extends ClusterCommand {
             names = "--resource",
             paramLabel = "RESOURCE",
             description =
-                    "A resource to start after the address, as in haresources; may be repeated.")
+                    "A resource to start after the address, as in haresources; may be repeated."
+                            + " A service is monitored, and must be stopped and disabled on all nodes.")
     private List<String> resources = new ArrayList<>();
 
     @Option(
@@ -92,10 +94,11 @@ public final class InitCommand extends ClusterCommand {
             }
         }
         ClusterCreation creation = new ClusterCreation(coordinator, files, force);
+        RuntimePaths paths = RuntimePaths.of(System.getenv());
         output.ifPresentOrElse(
                 it ->
                         creation.writeTo(
-                                it, NodeNetwork.ofThisHost(RuntimePaths.of(System.getenv()))),
+                                it, NodeNetwork.ofThisHost(paths), new LocalHostInspection(paths)),
                 creation::run);
     }
 }

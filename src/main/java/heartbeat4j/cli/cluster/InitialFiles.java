@@ -14,6 +14,7 @@ import heartbeat4j.core.resource.ResourceIdentity;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,8 +24,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the three files of a new cluster from the networks of its nodes. */
-record InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<String> resources) {
+/**
+ * Writes the three files of a new cluster from the networks of its nodes.
+ *
+ * @param unmonitorable for each resource that a node cannot monitor, the reason
+ */
+record InitialFiles(
+        List<String> nodes,
+        List<String> witnesses,
+        Vip vip,
+        List<String> resources,
+        Map<String, String> unmonitorable) {
     static final String KEY_HEADER =
             "# Written by ha init. Keep this file secret; ha key rotate replaces the key.\n";
 
@@ -32,6 +42,9 @@ record InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<St
             """
             # After a change, run ha apply. See man ha.cf.
             %s
+
+            # The title of the status page.
+            cluster %s
 
             # Heartbeats go to these addresses; each node skips its own.
             %s
@@ -41,9 +54,16 @@ record InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<St
 
             # A group stays where it is when its preferred node returns.
             auto_failback off
-
+            %s
             logfacility local0
             logfile /var/log/ha-log
+            """;
+
+    private static final String MONITORS =
+            """
+
+            # A service that fails is restarted, and moves if that does not help. To test the
+            # application itself, add url=http://localhost/ or command="..." to its line.
             """;
 
     /** A virtual IP as the operator gave it: ADDRESS[/PREFIX[/INTERFACE]]. */
@@ -63,6 +83,14 @@ record InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<St
                     .filter(it -> prefix.orElse(0) <= it.getAddress().length * Byte.SIZE)
                     .map(it -> new Vip(it, prefix, Optional.ofNullable(parts.group(3))));
         }
+    }
+
+    InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<String> resources) {
+        this(nodes, witnesses, vip, resources, Map.of());
+    }
+
+    InitialFiles withUnmonitorable(Map<String, String> reasons) {
+        return new InitialFiles(nodes, witnesses, vip, resources, Map.copyOf(reasons));
     }
 
     List<String> members() {
@@ -97,20 +125,62 @@ record InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<St
     private String haCf(NodeNetwork node, List<NodeNetwork> all) {
         boolean ipv6 = serviceAddress(all.getFirst()).isIpv6();
         String link = (ipv6 ? "ucast6 " : "ucast ") + heartbeatAddress(node, ipv6).device() + " ";
+        String monitors =
+                services().stream()
+                        .filter(it -> whyUnmonitored(it).isEmpty())
+                        .map(it -> "monitor " + monitorName(it) + "\n")
+                        .collect(Collectors.joining());
         return HA_CF.formatted(
                 "node "
                         + String.join(" ", nodes)
                         + (witnesses.isEmpty() ? "" : "\nwitness " + String.join(" ", witnesses)),
+                vip.address().getHostAddress(),
                 all.stream()
                         .map(it -> link + heartbeatAddress(it, ipv6).ip())
                         .collect(Collectors.joining("\n")),
                 // DRBD needs 15 s to notice a failure, and must do so before a takeover.
                 hasStorage()
                         ? "keepalive 1\ndeadtime 30\ninitdead 120"
-                        : "keepalive 500ms\ndeadtime 3\ninitdead 30");
+                        : "keepalive 500ms\ndeadtime 3\ninitdead 30",
+                monitors.isEmpty() ? "" : MONITORS + monitors);
+    }
+
+    /** The resources that are neither addresses nor stateless. */
+    List<String> services() {
+        return resources.stream().filter(StartCheck::isServiceOrStorage).distinct().toList();
+    }
+
+    Optional<String> whyUnmonitored(String service) {
+        if (!service.matches("[!-~]+")) {
+            return Optional.of("it contains non-ASCII characters");
+        }
+        return Collections.frequency(resources, service) > 1
+                ? Optional.of("it is named twice")
+                : Optional.ofNullable(unmonitorable.get(service));
+    }
+
+    /** The name of the script, unless that is ambiguous or says nothing. */
+    String monitorName(String service) {
+        String script = Resource.parse(service).script();
+        long uses =
+                resources.stream().filter(it -> Resource.parse(it).script().equals(script)).count();
+        return uses == 1 && !script.equals("OCF") ? script : service;
     }
 
     private String haresources(List<NodeNetwork> all) {
+        return "# The preferred node, then the resources in start order. See man haresources.\n"
+                + ConfigFiles.decode(group(all).getBytes(UTF_8))
+                + "\n";
+    }
+
+    /** The line of haresources. */
+    String group(List<NodeNetwork> all) {
+        return Stream.concat(Stream.of(nodes.getFirst(), addressResource(all)), resources.stream())
+                .collect(Collectors.joining(" "));
+    }
+
+    /** The virtual IP as haresources has it. */
+    String addressResource(List<NodeNetwork> all) {
         List<Address> addresses =
                 all.stream().limit(nodes.size()).map(this::serviceAddress).toList();
         Address first = addresses.getFirst();
@@ -120,18 +190,16 @@ record InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<St
                 addresses.stream().allMatch(it -> it.device().equals(first.device()))
                         ? "/" + first.device()
                         : "";
-        String address =
-                (vip.address() instanceof Inet6Address ? "IPaddr2::" : "")
-                        + vip.address().getHostAddress()
-                        + "/"
-                        + prefix
-                        + device;
-        String line =
-                Stream.concat(Stream.of(nodes.getFirst(), address), resources.stream())
-                        .collect(Collectors.joining(" "));
-        return "# The preferred node, then the resources in start order. See man haresources.\n"
-                + ConfigFiles.decode(line.getBytes(UTF_8))
-                + "\n";
+        return (vip.address() instanceof Inet6Address ? "IPaddr2::" : "")
+                + vip.address().getHostAddress()
+                + "/"
+                + prefix
+                + device;
+    }
+
+    /** The address at which a member receives heartbeats. */
+    Address heartbeatAddress(NodeNetwork node, List<NodeNetwork> all) {
+        return heartbeatAddress(node, serviceAddress(all.getFirst()).isIpv6());
     }
 
     private Address heartbeatAddress(NodeNetwork node, boolean ipv6) {

@@ -36,6 +36,7 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
         risks.addAll(new ChangeReview(coordinator, nodes).run());
         boolean running = members.stream().anyMatch(it -> it.daemon.isPresent());
         if (running) {
+            risks.addAll(StartCheck.risksOfJoining(coordinator, newcomer));
             risks.addAll(new FirewallCheck(coordinator, nodes).findRisks());
         }
         coordinator.refuseUnlessForced(risks, force);

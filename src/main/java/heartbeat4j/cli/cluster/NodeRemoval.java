@@ -103,13 +103,15 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
                                 + " still sends heartbeats; stop heartbeat there or power it"
                                 + " off, and run the command again");
             }
-            if (e.kind() != NodeException.Kind.UNREACHABLE && !force) {
+            Optional<String> doubt =
+                    force
+                            ? Optional.empty()
+                            : new DeathCheck(coordinator, nodes, name).findDoubt(e);
+            if (doubt.isPresent()) {
                 throw new NodeException(
-                        e.getMessage()
-                                + "\n"
-                                + name
-                                + " may still run groups; correct that or power it off, and run"
-                                + " the command again; --force treats it as dead");
+                        ("%s\n%s may still run groups: %s; repair the login or power it off, and"
+                                        + " run the command again; --force treats it as dead")
+                                .formatted(e.getMessage(), name, doubt.get()));
             }
             coordinator.print(e.getMessage());
             coordinator.print(

@@ -1,0 +1,42 @@
+package heartbeat4j.cli.cluster;
+
+import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.cli.remote.Reachability;
+import heartbeat4j.config.ConfigFiles;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a node counts as dead after a failed login: none of its addresses may answer.
+ *
+ * @param others all other members, locked
+ */
+record DeathCheck(Coordinator coordinator, List<ClusterNode> others, String name) {
+    /** Why the node may be up; empty if it counts as dead. */
+    Optional<String> findDoubt(NodeException login) {
+        if (login.kind() == NodeException.Kind.REFUSED) {
+            return Optional.of("the failed login does not show that it is off");
+        }
+        boolean silent = login.kind() == NodeException.Kind.UNREACHABLE;
+        for (String host :
+                Stream.concat(Stream.of(name), heartbeatAddresses()).distinct().toList()) {
+            Reachability result = coordinator.local().inspection.reach(host);
+            if (result == Reachability.ANSWERS) {
+                return Optional.of("a host answers at " + host);
+            }
+            silent |= result == Reachability.SILENT;
+        }
+        return silent ? Optional.empty() : Optional.of("no address of it is known");
+    }
+
+    /** The ucast destinations that belong to no other member. */
+    private Stream<String> heartbeatAddresses() {
+        return others.stream()
+                .map(it -> HaCfText.of(it.presentText(ConfigFiles.HA_CF)))
+                .flatMap(it -> it.select(HaCfText.Line::isUnicast).stream())
+                .map(it -> it.word(2))
+                .filter(host -> others.stream().noneMatch(it -> it.network.isNamedBy(host)));
+    }
+}

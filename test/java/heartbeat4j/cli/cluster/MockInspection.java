@@ -1,0 +1,51 @@
+package heartbeat4j.cli.cluster;
+
+import heartbeat4j.cli.agent.HostInspection;
+import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.cli.remote.Reachability;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A host on which, by default, all services are stopped and no other host answers. */
+final class MockInspection implements HostInspection {
+    final Map<String, Service> services = new HashMap<>();
+    final Map<String, Reachability> hosts = new HashMap<>();
+    final List<String> obstacles = new ArrayList<>();
+    Optional<String> addressOwner = Optional.empty();
+
+    /** False for a node with version 4.2.0. */
+    boolean offered = true;
+
+    @Override
+    public Service service(String resource) {
+        return answer(
+                services.getOrDefault(
+                        resource, new Service(true, false, false, "", Optional.empty())));
+    }
+
+    @Override
+    public Optional<String> ownerOf(String address) {
+        return answer(addressOwner);
+    }
+
+    @Override
+    public List<String> startObstacles() {
+        return answer(obstacles);
+    }
+
+    @Override
+    public Reachability reach(String host) {
+        return answer(hosts.getOrDefault(host, Reachability.SILENT));
+    }
+
+    private <T> T answer(T value) {
+        if (!offered) {
+            throw new NodeException("unknown request");
+        }
+        return value;
+    }
+}
