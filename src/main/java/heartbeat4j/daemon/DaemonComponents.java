@@ -317,6 +317,7 @@ final class DaemonComponents implements LinkListener {
     }
 
     private List<GroupPlacement> recordPlacements(Engine engine, Moment now) {
+        groupAges.recordMemberChange(engine.lastMemberChangeAt(now));
         List<GroupPlacement> placements = engine.groupPlacements(now);
         historyService().recorder().observePlacements(now, placements);
         return placements;

@@ -391,6 +391,11 @@ public final class Engine implements EventLoop.Driven {
         return node.status(now);
     }
 
+    /** See {@link Node#lastMemberChangeAt}. */
+    public Moment lastMemberChangeAt(Moment now) {
+        return node.lastMemberChangeAt(now);
+    }
+
     public List<GroupPlacement> groupPlacements(Moment now) {
         return node.groupPlacements(now);
     }

@@ -46,6 +46,20 @@ class GroupAgesTest {
     }
 
     @Test
+    void restartIsNotTakenForAnAdoption() {
+        sample(1, "alice", GroupState.RUNNING);
+        sample(20, "alice", GroupState.STARTING);
+        sample(21, "alice", GroupState.RUNNING);
+        assertEquals(OptionalLong.of(1000), ages.ageMillis(at(22), WEB));
+
+        ages.recordMemberChange(at(30));
+        sample(30, "alice", GroupState.STOPPING);
+        sample(31, "alice", GroupState.STARTING);
+        sample(32, "alice", GroupState.RUNNING);
+        assertEquals(OptionalLong.of(1000), ages.ageMillis(at(33), WEB));
+    }
+
+    @Test
     void removedGroupIsForgotten() {
         sample(1, "alice", GroupState.RUNNING);
 

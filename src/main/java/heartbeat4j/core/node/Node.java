@@ -110,6 +110,7 @@ public final class Node implements ClusterView {
     private Policy policy;
 
     private Moment wake;
+    private Moment nodeListLoadedAt = Moment.LONG_AGO;
 
     /**
      * Begins a generation.
@@ -612,6 +613,7 @@ public final class Node implements ClusterView {
      */
     public void adoptGroupsFrom(Moment now, Node previous) {
         resources.adoptGroups(previous.resources);
+        nodeListLoadedAt = now;
         resumeAfterPlannedRestart(previous.captureRestartState(now, now));
     }
 
@@ -713,6 +715,11 @@ public final class Node implements ClusterView {
     @Override
     public List<Status.GroupView> groups() {
         return resources.groupViews();
+    }
+
+    /** The present if the members are changing, or else when this generation adopted a new list. */
+    public Moment lastMemberChangeAt(Moment now) {
+        return condition.memberChange().blocksStarts() ? now : nodeListLoadedAt;
     }
 
     public List<GroupPlacement> groupPlacements(Moment now) {
