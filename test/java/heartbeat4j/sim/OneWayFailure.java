@@ -50,6 +50,14 @@ final class OneWayFailure {
         }
     }
 
+    /** Tests the promise of the verdict OK: any one node may shut down. */
+    static void requireServiceAfterCleanStop(World world, Random random) {
+        Machine machine = world.machines().get(random.nextInt(world.machines().size()));
+        world.trace(machine.name(), "OPERATOR shuts it down, because a node reports OK");
+        machine.shutdown();
+        requireService(world);
+    }
+
     private static long bound(World world) {
         return RecoveryCheck.boundWithoutFencing(world)
                 + world.fences().map(SimulatedFences::durationNanosMax).orElse(0L);

@@ -355,6 +355,10 @@ final class Simulation {
         }
         OneWayFailure.cut(world, faultRandom);
         OneWayFailure.requireService(world);
+        if (world.verifier().verdicts().isOkOnAnyNode()) {
+            chaos.stopRestarting();
+            OneWayFailure.requireServiceAfterCleanStop(world, faultRandom);
+        }
     }
 
     /**

@@ -162,6 +162,12 @@ final class VerdictCheck {
                                                                                 since)));
     }
 
+    boolean isOkOnAnyNode() {
+        return world.machines().stream()
+                .flatMap(it -> Verdicts.document(it).stream())
+                .anyMatch(it -> StatusProblems.of(it).verdict() == Verdict.OK);
+    }
+
     /** Call when all faults have healed and the cluster has settled. */
     void requireNoAlarm() {
         for (Machine machine : world.machines()) {

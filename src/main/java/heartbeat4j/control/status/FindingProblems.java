@@ -53,6 +53,7 @@ final class FindingProblems {
             case CONFIGURATION_DIFFERS -> toProblem(finding, Code.CONFIGURATION_DIFFERS, WARNING);
             case RELOAD_INCOMPLETE -> toProblem(finding, Code.RELOAD_INCOMPLETE, WARNING);
             case REMOVED_NODE_SILENT -> toProblem(finding, Code.REMOVED_NODE_SILENT, WARNING);
+            case STOP_UNSAFE -> toProblem(finding, Code.STOP_UNSAFE, WARNING);
             case PEER_WARNING -> toProblem(finding, Code.PEER_PROBLEM, WARNING);
             case PEER_CRITICAL -> toProblem(finding, Code.PEER_PROBLEM, CRITICAL);
         };

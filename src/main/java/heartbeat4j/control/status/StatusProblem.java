@@ -61,6 +61,11 @@ public record StatusProblem(Code code, Severity severity, String subject, String
                 SubjectType.NODE,
                 "heartbeats to or from %s are lost",
                 "check the firewall, ha.cf and authkeys here and on %s"),
+        STOP_UNSAFE(
+                SubjectType.NODE,
+                "a stop of %s would cause an outage, because other nodes have lost contact",
+                "check the firewall and the links between the other nodes; until then, do not"
+                        + " stop or reboot %s"),
         NO_QUORUM(
                 SubjectType.NODE,
                 "node %s has no quorum",

@@ -52,6 +52,9 @@ public final class ClusterAssessment {
     /** The peers that were alive at the last sample, with their states. */
     private final Map<NodeName, String> sampledPeers = new TreeMap<>();
 
+    /** Since when a link failure has made the stop of some node unsafe, in every sample. */
+    private Moment stopUnsafeSince = Moment.NEVER;
+
     private DifferenceTimes differences = new DifferenceTimes();
 
     public ClusterAssessment(
@@ -110,6 +113,10 @@ public final class ClusterAssessment {
             services.launchDueStrayCheck(now, admin.currentRestrictions().unmanaged());
         }
         sampleDifferences(now);
+        stopUnsafeSince =
+                ownership.cleanStops().findObstaclesFromFailedLinks(now).isEmpty()
+                        ? Moment.NEVER
+                        : Moment.earlier(stopUnsafeSince, now);
         sampledPeers.clear();
         for (Peer peer : membership.peers()) {
             if (peer.isAlive()) {
@@ -171,9 +178,30 @@ public final class ClusterAssessment {
             report.problem().ifPresent(it -> findings.add(peerProblemFinding(peer.name(), it)));
         }
         memberChange.silentOrphanedNodes().forEach(it -> findings.add(removedNodeFinding(it)));
+        findings.addAll(unsafeStopFindings(now));
         incompleteReloadReason(now, groups)
                 .map(text -> new Finding(Kind.RELOAD_INCOMPLETE, policy.self().text(), text))
                 .ifPresent(findings::add);
+        return findings;
+    }
+
+    /** A node that has just started needs a few heartbeats to reach all others. */
+    private List<Finding> unsafeStopFindings(Moment now) {
+        List<Finding> findings = new ArrayList<>();
+        if (!stopUnsafeSince.equals(Moment.NEVER)
+                && now.hasReached(stopUnsafeSince.plus(policy.voteHoldTime()))) {
+            ownership
+                    .cleanStops()
+                    .findObstaclesFromFailedLinks(now)
+                    .forEach(
+                            (node, obstacle) ->
+                                    findings.add(
+                                            new Finding(
+                                                    Kind.STOP_UNSAFE,
+                                                    node.text(),
+                                                    "if %s stopped, %s"
+                                                            .formatted(node, obstacle.text()))));
+        }
         return findings;
     }
 

@@ -185,6 +185,11 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
+    public CleanStops cleanStops() {
+        return delegate().cleanStops();
+    }
+
+    @Override
     public RestartRules restartRules() {
         return delegate().restartRules();
     }

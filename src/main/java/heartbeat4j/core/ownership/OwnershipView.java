@@ -33,6 +33,8 @@ public interface OwnershipView extends PhaseView {
     /** The owners of each group, according to the nodes' reports. */
     Map<GroupName, List<NodeName>> ownersByGroup();
 
+    CleanStops cleanStops();
+
     /** The quorum status; present only with more than two nodes. */
     default Optional<Status.Quorate> quorum() {
         return Optional.empty();

@@ -9,8 +9,6 @@ import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.RestartState;
 import heartbeat4j.core.membership.RestartState.AbsentPeer;
 import heartbeat4j.core.membership.RestartState.Reason;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Role;
@@ -42,6 +40,7 @@ public final class RestartRules {
     private final Voting voting;
     private final Electorate electorate;
     private final Candidacies candidacies;
+    private final CleanStops cleanStops;
     private final Fences fences;
     private final RuleContext context;
 
@@ -51,6 +50,7 @@ public final class RestartRules {
         this.voting = table.voting();
         this.electorate = voting.electorate();
         this.candidacies = table.candidacies();
+        this.cleanStops = new CleanStops(policy, table);
         this.fences = fences;
         this.context = context;
     }
@@ -62,19 +62,27 @@ public final class RestartRules {
         if (!context.phaseTracker().phase().isStable()) {
             return Optional.empty();
         }
-        return electorate.peers().stream()
-                .flatMap(
-                        it ->
-                                majorityObstacle(now, it)
-                                        .or(() -> silentPeerObstacle(now, it))
-                                        .stream())
-                .findFirst()
+        return cleanStops
+                .findDependentOwner(now, policy.self())
+                .map(it -> it.describeRefusalOf("restart"))
+                .or(
+                        () ->
+                                electorate.peers().stream()
+                                        .flatMap(it -> silentPeerObstacle(now, it).stream())
+                                        .findFirst())
                 .or(
                         () ->
                                 electorate
                                         .memberChange()
                                         .findOwnerNeedingOwnVote()
                                         .map(RestartRules::describeUnfinishedChange));
+    }
+
+    /** Why the other nodes could not run the groups without this one, and what to do about it. */
+    public Optional<String> removalRefusalReason(Moment now) {
+        return cleanStops
+                .findObstacle(now, policy.self())
+                .map(it -> it.describeRefusalOf("command"));
     }
 
     /** Whether a shutdown would stop groups here, none of which another node could take. */
@@ -88,53 +96,17 @@ public final class RestartRules {
                                                         .isPinnedByMaintenance(it.claim()))
                         .toList();
         return !stopped.isEmpty()
-                && stopped.stream()
-                        .noneMatch(it -> voting.eligibility().isAnyPeerEligible(now, it.claim()));
+                && stopped.stream().noneMatch(it -> cleanStops.hasSuccessor(now, it.claim()));
     }
 
     private static boolean holdsGroups(Candidacy candidacy) {
         return candidacy.stance().mayBeRunning() && !candidacy.bundle().isEmpty();
     }
 
-    private Optional<String> majorityObstacle(Moment now, PeerOwnershipState owner) {
-        Optional<OwnershipReport> report = owner.ownershipReport();
-        if (!electorate.majority().isRequired() || report.isEmpty() || !runsGroups(owner)) {
-            return Optional.empty();
-        }
-        List<NodeName> missing =
-                electorate.peers().stream()
-                        .filter(it -> it != owner && !keepsVoting(now, it, report.get()))
-                        .map(PeerOwnershipState::name)
-                        .toList();
-        if (electorate.peers().size() - missing.size() >= electorate.majority().votesNeeded()) {
-            return Optional.empty();
-        }
-        String names = String.join(", ", missing.stream().map(NodeName::text).toList());
-        return Optional.of(
-                ("%s would lose its majority and stop its groups, because it also lacks the vote"
-                                + " of %s; repeat the restart when that node is back")
-                        .formatted(owner.name(), names));
-    }
-
     private static String describeUnfinishedChange(NodeName owner) {
         return ("%s would stop its groups, because it needs this node until the change"
                         + " of the cluster settings is complete; \"ha status\" names the next step")
                 .formatted(owner);
-    }
-
-    private boolean runsGroups(PeerOwnershipState member) {
-        return !candidacies.bundles().groupsOf(member.heldBundles()).isEmpty()
-                || (!electorate.hasSameHaresources() && !member.heldBundles().isEmpty());
-    }
-
-    /** The owner counts a voter as alive until its deadtime, although it may already have left. */
-    private boolean keepsVoting(Moment now, PeerOwnershipState voter, OwnershipReport ownerReport) {
-        Peer peer = voter.peer();
-        boolean leaves =
-                !voter.isLiveMember()
-                        || !peer.wasRecentlySeen(now)
-                        || AddressLease.isPlannedRestartDeadtime(peer.deadtime(), policy.timing());
-        return ownerReport.findEcho(voter.name()).isPresent() && !(peer.isAlive() && leaves);
     }
 
     /**

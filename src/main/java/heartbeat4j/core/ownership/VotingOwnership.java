@@ -713,6 +713,11 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
+    public CleanStops cleanStops() {
+        return new CleanStops(policy, table);
+    }
+
+    @Override
     public RestartRules restartRules() {
         return new RestartRules(policy, table, fences, context);
     }

@@ -32,6 +32,8 @@ public record Finding(Kind kind, String subject, String text) {
         RELOAD_INCOMPLETE,
         /** The subject is a removed node that has not reported its groups as stopped. */
         REMOVED_NODE_SILENT,
+        /** The subject is a member whose clean stop would cause an outage, as a link is down. */
+        STOP_UNSAFE,
         /** The subject is a peer that reports a {@link HostProblem}. */
         PEER_WARNING,
         /** The same, if that problem is critical. */

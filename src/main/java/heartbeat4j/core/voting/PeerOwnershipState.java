@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** What a peer has reported about each group, and whether it receives this node's heartbeats. */
 public final class PeerOwnershipState implements OnlyPeer {
@@ -66,6 +67,9 @@ public final class PeerOwnershipState implements OnlyPeer {
     private List<GroupName> ownedBundles = List.of();
     private Votes votes = new Votes(0, 0, NO_ENTRIES);
     private long incarnation;
+
+    /** For each node that its report acknowledges, when that acknowledgement last advanced. */
+    private final Map<NodeName, Moment> echoAdvancedAt = new TreeMap<>();
 
     /** Set by each report that acknowledges this generation of this node; cleared by any other. */
     private boolean acknowledgesUs;
@@ -418,6 +422,16 @@ public final class PeerOwnershipState implements OnlyPeer {
                 && ownershipReport.orElseThrow().findEcho(node).isEmpty();
     }
 
+    /** Whether the peer has sent a report, even one that does not acknowledge this node. */
+    public boolean hasReported() {
+        return ownershipReport.isPresent();
+    }
+
+    /** When the peer last reported a new heartbeat of the node; empty if it receives none. */
+    public Optional<Moment> lastReceptionOf(NodeName node) {
+        return ownershipReport.flatMap(it -> it.findEcho(node)).map(_ -> echoAdvancedAt.get(node));
+    }
+
     /** Its newest report, for nodes that do not receive its heartbeats. */
     Optional<Report> reportToRelay() {
         if (!reportCurrent || relayedReport.isPresent()) {
@@ -541,6 +555,7 @@ public final class PeerOwnershipState implements OnlyPeer {
             setEntries(incoming.entries());
             changedGroups = OwnershipReport.changedGroups(before, entries);
         }
+        recordAdvancedEchoes(incoming);
         ownershipReport = Optional.of(incoming);
         relayedReport = Optional.empty();
         voteTimeout = incoming.voteTimeout();
@@ -568,6 +583,20 @@ public final class PeerOwnershipState implements OnlyPeer {
                             acknowledgesUs ? entries : NO_ENTRIES);
         }
         return changedGroups;
+    }
+
+    private void recordAdvancedEchoes(OwnershipReport incoming) {
+        for (OwnershipReport.Echo echo : incoming.echoes()) {
+            Optional<OwnershipReport.Echo> before =
+                    ownershipReport.flatMap(it -> it.findEcho(echo.node()));
+            boolean unchanged =
+                    before.isPresent()
+                            && before.get().beat() == echo.beat()
+                            && before.get().generation().equals(echo.generation());
+            if (!unchanged && policy.nodes().contains(echo.node())) {
+                echoAdvancedAt.put(echo.node(), peer.lastHeartbeatAt());
+            }
+        }
     }
 
     /** Applies a translated report. Its votes hold for this step; a dead peer's entries remain. */
