@@ -4,11 +4,13 @@ import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.model.StartupSettings;
 import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.config.ConfigProblemLog;
+import heartbeat4j.daemon.config.LoadedFiles;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.engine.Engine;
@@ -18,6 +20,7 @@ import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -38,14 +41,23 @@ final class ConfigReloader {
 
     /** Returns immediately, because reading the files may block on DNS. */
     void reload(Consumer<ControlAnswer> reply) {
-        Thread.ofPlatform()
-                .daemon()
-                .start(
-                        () -> {
-                            ConfigOnDisk disk = ConfigOnDisk.read(context);
-                            context.eventLoop()
-                                    .post(engine -> reply.accept(applyOrRefuse(engine, disk)));
+        Thread.ofPlatform().daemon().start(() -> readAndApply(reply));
+    }
+
+    /** Runs on a thread of its own, which also keeps the copy of the files off the event loop. */
+    private void readAndApply(Consumer<ControlAnswer> reply) {
+        ConfigOnDisk disk = ConfigOnDisk.read(context);
+        CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
+        context.eventLoop()
+                .post(
+                        engine -> {
+                            answer.complete(applyOrRefuse(engine, disk));
+                            reply.accept(answer.join());
                         });
+        if (answer.join() instanceof ControlAnswer.Ok) {
+            RuntimePaths paths = context.options().paths();
+            new LoadedFiles(paths.configuration(), paths.state()).saveAfterReload();
+        }
     }
 
     private ControlAnswer applyOrRefuse(Engine engine, ConfigOnDisk disk) {

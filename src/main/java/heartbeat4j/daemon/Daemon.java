@@ -18,6 +18,7 @@ import heartbeat4j.core.resource.Group;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.config.ConfigProblemLog;
 import heartbeat4j.daemon.config.ConfigReader;
+import heartbeat4j.daemon.config.LoadedFiles;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.engine.Engine;
 import heartbeat4j.host.Libc;
@@ -91,6 +92,7 @@ public final class Daemon {
         process.replaceJournal(LogSetup.openConfiguredJournal(options, configuration));
         logStart(files);
         createDirectories();
+        new LoadedFiles(options.paths().configuration(), options.paths().state()).saveAtStart();
         NodeUuid uuid = loadUuid(configuration);
         DaemonContext context = new DaemonContext(options, configuration, process.journal());
         context.prioritizeCurrentThread();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.cli.cluster.ConfigDistribution.Mode;
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.control.status.GroupStatus;
 import heartbeat4j.core.node.NodeListReload;
@@ -54,7 +55,7 @@ class ClusterChangesTest {
         alice.write("unnamed", "rw-r--r--", "");
         alice.append("haresources", "bob a$(b);'c OCF::Mine::db director::web.cf");
 
-        cluster.run("alice", it -> new ConfigDistribution(it, false, true, false).run());
+        cluster.run("alice", it -> new ConfigDistribution(it, Mode.FORCE).run());
 
         Stream.concat(scripts.stream(), Stream.of("conf/OCF/Mine/db", "conf/web.cf"))
                 .forEach(it -> assertEquals(alice.file(it), bob.file(it), it));
@@ -83,7 +84,7 @@ class ClusterChangesTest {
         alice.append("ha.cf", "env DB_PASSWORD=planted1\ndebug 1");
         alice.append("authkeys", "2 sha1 planted2planted2planted2");
 
-        cluster.run("alice", it -> new ConfigDistribution(it, true, false, false).run());
+        cluster.run("alice", it -> new ConfigDistribution(it, Mode.DRY_RUN).run());
 
         assertTrue(cluster.output.toString().contains("\n  + debug 1\n"));
         assertFalse(cluster.output.toString().contains("planted"), cluster.output::toString);
@@ -150,7 +151,7 @@ class ClusterChangesTest {
             Files.delete(bob.path(file));
         }
 
-        cluster.run("alice", it -> new ConfigDistribution(it, false, false, true).run());
+        cluster.run("alice", it -> new ConfigDistribution(it, Mode.PROPAGATE).run());
 
         assertEquals(
                 Map.of(
@@ -433,11 +434,11 @@ class ClusterChangesTest {
     }
 
     private void applyByForce(Coordinator coordinator) {
-        new ConfigDistribution(coordinator, false, true, false).run();
+        new ConfigDistribution(coordinator, Mode.FORCE).run();
     }
 
     private void apply(Coordinator coordinator) {
-        new ConfigDistribution(coordinator, false, false, false).run();
+        new ConfigDistribution(coordinator).run();
     }
 
     private void addCarol(Coordinator coordinator) {

@@ -21,6 +21,7 @@ import heartbeat4j.cli.remote.Session;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.daemon.config.LoadedFiles;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -43,6 +44,15 @@ final class InProcessCluster {
 
     private static final Set<String> CHANGES =
             Set.of("install", "reload", "enableAndStart", "disableAndStop");
+
+    private static final Set<String> ADDED_AFTER_42 =
+            Set.of(
+                    "history",
+                    "remember",
+                    "lastBackup",
+                    "preview",
+                    "directoriesAbove",
+                    "createDirectories");
 
     final Map<String, Host> hosts = new TreeMap<>();
     final StringWriter output = new StringWriter();
@@ -100,6 +110,9 @@ final class InProcessCluster {
     }
 
     private Session open(String node) {
+        if (host(node).off) {
+            throw new NodeException(NodeException.Kind.UNREACHABLE, node + ": no route to host");
+        }
         if (host(node).refusesLogin) {
             throw new NodeException(node + ": cannot log in");
         }
@@ -118,6 +131,9 @@ final class InProcessCluster {
                                     .getAsJsonObject()
                                     .get("method")
                                     .getAsString();
+                    if (host(node).runsVersion42 && ADDED_AFTER_42.contains(method)) {
+                        return services.answer(call.replace(method, "unknown"));
+                    }
                     boolean changes = CHANGES.contains(method);
                     int left = losing.contains(node) ? countCall(changes) : 1;
                     String reply = left >= 0 ? services.answer(call) : "";
@@ -154,6 +170,7 @@ final class InProcessCluster {
     private void assertDaemonsAcceptEachOther() {
         List<AuthKeys> all =
                 running().stream()
+                        .filter(it -> !it.hasOldKey)
                         .flatMap(
                                 it ->
                                         Stream.of(
@@ -184,6 +201,11 @@ final class InProcessCluster {
         String address;
         boolean refusesLogin;
         boolean ignoresReloads;
+        boolean off;
+        boolean runsVersion42;
+
+        /** Set by a test that has restored its files; cleared by a reload. */
+        boolean hasOldKey;
 
         /** Whether its firewall drops heartbeats and test packets. */
         boolean firewalled;
@@ -245,6 +267,16 @@ final class InProcessCluster {
             return ClusterNode.THREE_FILES.stream().collect(Collectors.toMap(it -> it, this::read));
         }
 
+        void powerOff() {
+            loaded = Map.of();
+            off = true;
+        }
+
+        void boot() {
+            off = false;
+            enableAndStart();
+        }
+
         List<String> members() {
             return HaCfText.of(loaded.get("ha.cf")).members();
         }
@@ -262,7 +294,7 @@ final class InProcessCluster {
             Map<String, Long> peers =
                     running().stream()
                             .filter(it -> !it.equals(this) && members().contains(it.name))
-                            .filter(_ -> !firewalled)
+                            .filter(it -> !firewalled && it.hasOldKey == hasOldKey)
                             .collect(Collectors.toMap(it -> it.name, _ -> 0L));
             return Optional.of(
                     new DaemonView(
@@ -312,6 +344,8 @@ final class InProcessCluster {
             }
             if (refusals.isEmpty() && !loaded.isEmpty()) {
                 loaded = onDisk();
+                hasOldKey = false;
+                new LoadedFiles(paths.configuration(), paths.state()).saveAfterReload();
                 events.add("reload " + name);
             }
             return Optional.ofNullable(refusals.poll());
@@ -322,6 +356,7 @@ final class InProcessCluster {
             assertTrue(!listening, "the probe still has the port");
             if (loaded.isEmpty()) {
                 loaded = onDisk();
+                new LoadedFiles(paths.configuration(), paths.state()).saveAtStart();
                 events.add("start " + name);
             }
             return true;

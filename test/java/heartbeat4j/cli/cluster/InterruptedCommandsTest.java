@@ -40,7 +40,7 @@ class InterruptedCommandsTest {
         void run(Coordinator coordinator) {
             switch (this) {
                 case INIT -> InProcessCluster.init("alice", "bob").accept(coordinator);
-                case APPLY -> new ConfigDistribution(coordinator, false, false, false).run();
+                case APPLY -> new ConfigDistribution(coordinator).run();
                 case ROTATE -> new KeyRotation(coordinator).run();
                 case ADD_WITNESS -> new NodeAddition(coordinator, "carol", true, false).run();
                 case ADD_SECOND -> new NodeAddition(coordinator, "bob", false, false).run();

@@ -17,10 +17,12 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Reads and atomically replaces files, with their modes and owners. */
 public final class FileStore {
@@ -115,29 +117,92 @@ public final class FileStore {
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rw-------")));
                 Files.writeString(path, file.text(), ISO_8859_1, LinkOption.NOFOLLOW_LINKS);
-                setAttributes(path, file);
+                setAttributes(path, file.mode(), file.owner(), file.group());
                 sync(path);
             }
         }
     }
 
-    private static void setAttributes(Path path, NodeFile file) throws IOException {
+    private static void setAttributes(Path path, String mode, String owner, String group)
+            throws IOException {
         var view =
                 Files.getFileAttributeView(
                         path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-        if (!file.owner().isEmpty()) {
+        if (!owner.isEmpty()) {
             var accounts = path.getFileSystem().getUserPrincipalLookupService();
             try {
-                view.setOwner(accounts.lookupPrincipalByName(file.owner()));
-                view.setGroup(accounts.lookupPrincipalByGroupName(file.group()));
+                view.setOwner(accounts.lookupPrincipalByName(owner));
+                view.setGroup(accounts.lookupPrincipalByGroupName(group));
             } catch (UserPrincipalNotFoundException e) {
                 throw new IOException(
                         "its owner %s:%s does not exist here; create the account"
-                                .formatted(file.owner(), file.group()),
+                                .formatted(owner, group),
                         e);
             }
         }
-        view.setPermissions(PosixFilePermissions.fromString(file.mode()));
+        view.setPermissions(PosixFilePermissions.fromString(mode));
+    }
+
+    List<NodeDirectory> directoriesAbove(String name, List<NodeDirectory> templates) {
+        List<NodeDirectory> found = new ArrayList<>();
+        Path path = directory.resolve(name);
+        try {
+            for (; !Files.exists(path); path = path.getParent()) {
+                templateFor(path, templates).ifPresent(found::add);
+            }
+            Path root = Files.exists(directory) ? directory.toRealPath() : directory;
+            for (path = path.toRealPath(); path != null; path = path.getParent()) {
+                var attributes = Files.readAttributes(path, PosixFileAttributes.class);
+                if (attributes.isDirectory()) {
+                    found.add(
+                            new NodeDirectory(
+                                    (path.startsWith(root) ? root.relativize(path) : path)
+                                            .toString(),
+                                    PosixFilePermissions.toString(attributes.permissions()),
+                                    attributes.owner().getName(),
+                                    attributes.group().getName()));
+                }
+            }
+        } catch (IOException e) {
+            throw failure("read", path, e);
+        }
+        return found;
+    }
+
+    private Optional<NodeDirectory> templateFor(Path path, List<NodeDirectory> templates) {
+        return templates.stream()
+                .filter(it -> directory.resolve(it.name()).equals(path))
+                .findFirst();
+    }
+
+    void createDirectoriesAbove(String name, List<NodeDirectory> templates) {
+        Path parent = directory.resolve(name).getParent();
+        try {
+            createLike(parent, templates);
+        } catch (IOException e) {
+            throw failure("create", parent, e);
+        }
+    }
+
+    private void createLike(Path path, List<NodeDirectory> templates) throws IOException {
+        if (Files.isDirectory(path)) {
+            return;
+        }
+        createLike(path.getParent(), templates);
+        Optional<NodeDirectory> template = templateFor(path, templates);
+        if (template.isEmpty()) {
+            createDirectories(path);
+            return;
+        }
+        Files.createDirectory(path);
+        try {
+            setAttributes(
+                    path, template.get().mode(), template.get().owner(), template.get().group());
+        } catch (IOException e) {
+            // A repeated command would not correct the permissions of an existing directory.
+            Files.delete(path);
+            throw e;
+        }
     }
 
     /** With mode 755 whatever the login's umask is, because scripts may run as other users. */

@@ -7,12 +7,14 @@ import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.daemon.config.ConfigReader;
+import heartbeat4j.daemon.config.LoadedFiles;
 
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -39,12 +42,22 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
     private final Path workspace;
     private final FileStore store;
     private final FileValidator validator;
+    private final AppliedFilesStore applied;
+    private final LoadedFiles loaded;
     private Optional<FileChannel> lock = Optional.empty();
+
+    /** Set by {@link #history}, which version 4.2.0 never calls. */
+    private boolean callerKeepsHistory;
+
+    /** Set by {@link #preview}, so that only its own session deletes the directory. */
+    private boolean hasPreview;
 
     public LocalNodeFiles(RuntimePaths paths) {
         directory = paths.configuration().toAbsolutePath().normalize();
         workspace = paths.state().toAbsolutePath().resolve("config");
         store = new FileStore(directory);
+        applied = new AppliedFilesStore(workspace.resolve("applied"));
+        loaded = new LoadedFiles(directory, paths.state());
         validator = new FileValidator(directory, ControlClient.endpointAt(paths.controlSocket()));
     }
 
@@ -201,6 +214,12 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
             backUp(present);
         }
         store.replace(changed);
+        if (!store.read(ConfigFiles.HA_CF).exists()) {
+            applied.delete();
+            deleteTree(loaded.directory());
+        } else if (!changed.isEmpty() && !callerKeepsHistory) {
+            applied.delete();
+        }
         try {
             Files.writeString(workspace.resolve(INSTALLED), "");
         } catch (IOException e) {
@@ -226,8 +245,95 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
         }
     }
 
+    @Override
+    public FileHistory history() {
+        callerKeepsHistory = true;
+        Map<String, NodeFile> copies = readExisting(loaded.directory(), LoadedFiles.NAMES);
+        return new FileHistory(
+                applied.read(),
+                copies.size() == LoadedFiles.NAMES.size() ? copies : Map.of(),
+                loaded.wasReloaded());
+    }
+
+    private static Map<String, NodeFile> readExisting(Path root, List<String> names) {
+        FileStore copies = new FileStore(root);
+        Map<String, NodeFile> files = new TreeMap<>();
+        names.forEach(it -> files.put(it, copies.read(it.replaceFirst("^/", ""))));
+        files.values().removeIf(it -> !it.exists());
+        return files;
+    }
+
+    @Override
+    public void remember(Optional<AppliedFiles> record) {
+        if (record.isEmpty()) {
+            applied.delete();
+            return;
+        }
+        Map<String, NodeFile> files = read(namedFiles());
+        files.putAll(record.get().files());
+        applied.write(new AppliedFiles(record.get().change(), files, record.get().previous()));
+    }
+
+    @Override
+    public Optional<Backup> lastBackup() {
+        List<String> names =
+                Stream.concat(LoadedFiles.NAMES.stream(), namedFiles().stream()).toList();
+        Path backups = Path.of(backupDirectory());
+        return Stream.ofNullable(backups.toFile().list())
+                .flatMap(Stream::of)
+                .max(Comparator.naturalOrder())
+                .map(time -> new Backup(time, readExisting(backups.resolve(time), names)));
+    }
+
+    @Override
+    public String preview(Map<String, NodeFile> files) {
+        Path preview = workspace.resolve("preview");
+        deleteTree(preview);
+        hasPreview = true;
+        Map<Path, NodeFile> replaced = new LinkedHashMap<>();
+        changedOf(files).forEach((name, file) -> replaced.put(directory.resolve(name), file));
+        try {
+            mirror(directory, preview, replaced);
+        } catch (IOException e) {
+            throw FileStore.failure("write", preview, e);
+        }
+        return preview.toString();
+    }
+
+    /** Links to everything that stays as it is. */
+    private static void mirror(Path original, Path copy, Map<Path, NodeFile> replaced)
+            throws IOException {
+        if (replaced.containsKey(original)) {
+            FileStore.write(copy, replaced.get(original));
+            return;
+        }
+        List<Path> below =
+                replaced.keySet().stream().filter(it -> it.startsWith(original)).toList();
+        if (below.isEmpty()) {
+            Files.createSymbolicLink(copy, original);
+            return;
+        }
+        Set<String> entries = new TreeSet<>();
+        Stream.ofNullable(original.toFile().list()).flatMap(Stream::of).forEach(entries::add);
+        below.forEach(it -> entries.add(original.relativize(it).getName(0).toString()));
+        Files.createDirectory(copy);
+        for (String entry : entries) {
+            mirror(original.resolve(entry), copy.resolve(entry), replaced);
+        }
+    }
+
+    @Override
+    public List<NodeDirectory> directoriesAbove(String name, List<NodeDirectory> templates) {
+        return store.directoriesAbove(name, templates);
+    }
+
+    @Override
+    public void createDirectories(String name, List<NodeDirectory> templates) {
+        store.createDirectoriesAbove(name, templates);
+    }
+
     private static void deleteTree(Path root) {
-        if (!Files.exists(root)) {
+        if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
         try (Stream<Path> all = Files.walk(root)) {
@@ -241,6 +347,9 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
 
     @Override
     public void close() throws IOException {
+        if (hasPreview) {
+            deleteTree(workspace.resolve("preview"));
+        }
         if (lock.isPresent()) {
             lock.get().close();
         }

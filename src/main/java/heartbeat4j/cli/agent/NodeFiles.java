@@ -24,6 +24,13 @@ public interface NodeFiles {
             boolean needsMajority,
             boolean loaded) {}
 
+    /**
+     * The files that one installation has replaced.
+     *
+     * @param time in ISO 8601
+     */
+    record Backup(String time, Map<String, NodeFile> files) {}
+
     /** Excludes other commands until the connection closes; false if another holds the lock. */
     boolean tryLock();
 
@@ -50,4 +57,28 @@ public interface NodeFiles {
 
     /** Replaces files, and keeps a backup. It refuses if the present texts are not the expected. */
     void install(Map<String, NodeFile> expected, Map<String, NodeFile> files);
+
+    // Version 4.2.0 has none of the following methods.
+
+    /** A caller that reads the history must keep it up to date, with {@link #remember}. */
+    FileHistory history();
+
+    /** Replaces or deletes the record of the last change. It adds the named files that it lacks. */
+    void remember(Optional<AppliedFiles> applied);
+
+    /** The three files and the named ones, as far as the newest backup has them. */
+    Optional<Backup> lastBackup();
+
+    /** Returns a directory like that of ha.cf with these files, which lasts as long as the lock. */
+    String preview(Map<String, NodeFile> files);
+
+    /**
+     * The directories on the real path of a file.
+     *
+     * @param templates those that {@link #createDirectories} would create are included
+     */
+    List<NodeDirectory> directoriesAbove(String name, List<NodeDirectory> templates);
+
+    /** Creates the missing directories above a file, like the templates with the same names. */
+    void createDirectories(String name, List<NodeDirectory> templates);
 }

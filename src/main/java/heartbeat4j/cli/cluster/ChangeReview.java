@@ -30,19 +30,47 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
     List<String> run() {
         List<String> risks = new ArrayList<>(new LinkChange(coordinator, nodes).findRisks());
         for (ClusterNode peer : nodes) {
-            if (coordinator.isLocal(peer)) {
+            if (coordinator.holdsEdit(peer)) {
+                risks.addAll(orphansWithoutPeers(peer));
                 continue;
             }
-            inheritedFencing(peer).forEach(it -> risks.add(describeFencing(peer, it)));
+            if (coordinator.holdsEdit(source())) {
+                inheritedFencing(peer).forEach(it -> risks.add(describeFencing(peer, it)));
+            }
             for (String name : replacedFiles(peer)) {
                 warnOfLostEdit(peer, name);
-                orphanedGroups(peer, name).forEach(it -> risks.add(describeOrphan(name, it)));
+                orphanedGroups(peer, name, peer.presentText(name))
+                        .forEach(it -> risks.add(describeOrphan(name, it)));
             }
         }
         return risks.stream().distinct().toList();
     }
 
-    /** The files of a member that differ from this node's, and will get another text. */
+    private ClusterNode source() {
+        return coordinator.source().orElseThrow();
+    }
+
+    /** While all peers are offline, only the node's record shows the former parameters. */
+    private List<String> orphansWithoutPeers(ClusterNode node) {
+        List<String> risks = new ArrayList<>();
+        if (nodes.size() == 1
+                && HaCfText.of(node.wanted.get(ConfigFiles.HA_CF).text()).members().size() > 1
+                && node.applied.isPresent()) {
+            node.applied
+                    .get()
+                    .files()
+                    .forEach(
+                            (name, file) -> {
+                                if (node.wanted.containsKey(name)) {
+                                    orphanedGroups(node, name, file.text())
+                                            .forEach(it -> risks.add(describeOrphan(name, it)));
+                                }
+                            });
+        }
+        return risks;
+    }
+
+    /** The files of a member that differ from the edited ones, and will get another text. */
     private List<String> replacedFiles(ClusterNode peer) {
         if (peer.daemon.isEmpty()
                 && !HaCfText.of(peer.presentText(ConfigFiles.HA_CF))
@@ -53,7 +81,10 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
         return peer.changedFiles().stream()
                 .filter(it -> peer.present.get(it).exists())
                 .filter(it -> !peer.presentText(it).equals(peer.wanted.get(it).text()))
-                .filter(it -> !peer.presentText(it).equals(coordinator.local().presentText(it)))
+                .filter(
+                        it ->
+                                !coordinator.holdsEdit(source())
+                                        || !peer.presentText(it).equals(source().presentText(it)))
                 .toList();
     }
 
@@ -69,20 +100,32 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
                                     peer.name,
                                     ConfigText.printable(name),
                                     peer.files.backupDirectory()));
+        } else if (peer.applied.isEmpty()
+                && source().applied.isEmpty()
+                && peer.runsWith(source().members())
+                && source().hasStartedWithItsFiles()
+                && coordinator.holdsEdit(source())) {
+            coordinator.print(
+                    ("warning: %s: its %s may be newer, because %s has no edit since its start;"
+                                    + " a copy will be in %s on that node")
+                            .formatted(
+                                    peer.name,
+                                    ConfigText.printable(name),
+                                    source().name,
+                                    peer.files.backupDirectory()));
         }
     }
 
     /** The active groups whose stop would read other parameters than their start did. */
-    private List<String> orphanedGroups(ClusterNode peer, String name) {
+    private List<String> orphanedGroups(ClusterNode peer, String name, String before) {
         if (ClusterNode.THREE_FILES.contains(name)
-                || parameters(peer.presentText(name))
-                        .equals(parameters(peer.wanted.get(name).text()))) {
+                || parameters(before).equals(parameters(peer.wanted.get(name).text()))) {
             return List.of();
         }
         List<String> groups = peer.files.groupsConfiguredBy(name);
         boolean repairsPeer =
-                peer.files.wasEditedByHand(name)
-                        && !coordinator.local().files.wasEditedByHand(name);
+                (peer.hasMissedChangeOf(source()) || peer.files.wasEditedByHand(name))
+                        && !source().files.wasEditedByHand(name);
         return nodes.stream()
                 .flatMap(it -> it.daemon.stream())
                 .flatMap(it -> it.groups().stream())
@@ -100,13 +143,15 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
     }
 
     private String describeOrphan(String name, String group) {
+        if (!coordinator.holdsEdit(source())) {
+            return ("%s changes while its group is active, so a stop could miss the running"
+                            + " instance; run ha disable --wait %s first, and ha enable afterwards")
+                    .formatted(ConfigText.printable(name), ConfigText.printable(group));
+        }
         return ("%s: %s changes while its group is active, so a stop could miss the running"
                         + " instance; undo the edit, run ha disable --wait %s, repeat the edit,"
                         + " and run ha apply and ha enable")
-                .formatted(
-                        coordinator.local().name,
-                        ConfigText.printable(name),
-                        ConfigText.printable(group));
+                .formatted(source().name, ConfigText.printable(name), ConfigText.printable(group));
     }
 
     /** The fence scripts and lines that are new to the peer, and may not depend on the target. */
@@ -139,7 +184,7 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
     }
 
     private boolean isFenceScript(String name, HaCfText file) {
-        String path = Path.of(coordinator.local().files.directory()).resolve(name).toString();
+        String path = Path.of(source().files.directory()).resolve(name).toString();
         return file.select(it -> it.is("fence_command", "fence_agent")).stream()
                 .anyMatch(it -> it.text().contains(path));
     }
@@ -147,6 +192,6 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
     private String describeFencing(ClusterNode peer, String setting) {
         return ("%s: it would get the %s of %s, which may address the wrong fence device"
                         + " there; verify that it suits both nodes, or give each its own")
-                .formatted(peer.name, ConfigText.printable(setting), coordinator.local().name);
+                .formatted(peer.name, ConfigText.printable(setting), source().name);
     }
 }

@@ -1,8 +1,11 @@
 package heartbeat4j.cli.cluster;
 
+import heartbeat4j.cli.agent.AppliedFiles;
 import heartbeat4j.cli.agent.DaemonView;
+import heartbeat4j.cli.agent.FileHistory;
 import heartbeat4j.cli.agent.HostInspection;
 import heartbeat4j.cli.agent.NodeControl;
+import heartbeat4j.cli.agent.NodeDirectory;
 import heartbeat4j.cli.agent.NodeFile;
 import heartbeat4j.cli.agent.NodeFiles;
 import heartbeat4j.cli.agent.NodeLink;
@@ -14,9 +17,11 @@ import heartbeat4j.cli.remote.Session;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -38,6 +43,20 @@ final class ClusterNode {
 
     final Map<String, NodeFile> wanted = new TreeMap<>();
 
+    /** By file name, the permissions for directories that are created above it. */
+    final Map<String, List<NodeDirectory>> wantedDirectories = new TreeMap<>();
+
+    /** False for version 4.2.0, and until the node is locked. */
+    boolean keepsHistory;
+
+    /** The last cluster-wide change in which the node took part. */
+    Optional<AppliedFiles> applied = Optional.empty();
+
+    /** The three files that its running daemon has loaded; empty if they are unknown. */
+    Map<String, NodeFile> loaded = Map.of();
+
+    private boolean reloaded;
+
     /** The daemon when the node was locked; empty if it was not running. */
     Optional<DaemonView> daemon = Optional.empty();
 
@@ -57,6 +76,76 @@ final class ClusterNode {
                     "the host calls itself %s; a node's name must match uname -n"
                             .formatted(ConfigText.quoted(network.name())));
         }
+    }
+
+    /** Call after {@link #daemon} is set. */
+    void readHistory() {
+        FileHistory history;
+        try {
+            history = files.history();
+        } catch (NodeException e) {
+            if (e.kind() == NodeException.Kind.REFUSED) {
+                // Version 4.2.0 does not know the request.
+                return;
+            }
+            throw e;
+        }
+        keepsHistory = true;
+        applied = history.applied();
+        loaded = daemon.isPresent() ? history.loaded() : Map.of();
+        reloaded = history.reloaded();
+    }
+
+    /** Adds these files to the present ones, unless they have been read. */
+    void readFiles(Collection<String> names) {
+        List<String> unread = names.stream().filter(it -> !present.containsKey(it)).toList();
+        if (!unread.isEmpty()) {
+            present.putAll(files.read(unread));
+        }
+    }
+
+    /** Empty for version 4.2.0. */
+    List<NodeDirectory> directoriesAbove(String file, List<NodeDirectory> templates) {
+        return keepsHistory ? files.directoriesAbove(file, templates) : List.of();
+    }
+
+    Optional<AppliedFiles.Change> lastChange() {
+        return applied.map(AppliedFiles::change);
+    }
+
+    boolean hasMissedChangeOf(ClusterNode other) {
+        return other.lastChange()
+                .filter(
+                        change ->
+                                lastChange()
+                                        .map(it -> change.earlier().contains(it.id()))
+                                        .orElse(keepsHistory && change.recipients().contains(name)))
+                .isPresent();
+    }
+
+    /** Whether its three files are known to be unchanged since its daemon has started. */
+    boolean hasStartedWithItsFiles() {
+        return !reloaded && hasTextsOf(loaded);
+    }
+
+    /** Compares the three files. */
+    boolean hasTextsOf(Map<String, NodeFile> others) {
+        return THREE_FILES.stream()
+                .allMatch(
+                        it ->
+                                others.containsKey(it)
+                                        && others.get(it).text().equals(presentText(it)));
+    }
+
+    /** The members in its present ha.cf. */
+    List<String> members() {
+        return HaCfText.of(presentText(ConfigFiles.HA_CF)).members();
+    }
+
+    /** Whether its daemon runs, and has loaded these members. */
+    boolean runsWith(List<String> members) {
+        return daemon.filter(it -> Set.copyOf(it.members()).equals(Set.copyOf(members)))
+                .isPresent();
     }
 
     String presentText(String file) {

@@ -1,60 +1,91 @@
 package heartbeat4j.cli.cluster;
 
 import heartbeat4j.cli.agent.DaemonView;
+import heartbeat4j.cli.agent.NodeFile;
+import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** This node's files, from which those of the other nodes are derived. */
+/** One node's files, from which those of the other nodes are derived. */
 final class ConfigSource {
     private final Coordinator coordinator;
     private final ClusterNode source;
-    private final List<String> names;
+    private final Set<String> names;
     private final String directory;
 
-    ConfigSource(Coordinator coordinator, List<String> names) {
+    /** Makes these the wanted files of the source. */
+    ConfigSource(Coordinator coordinator, ClusterNode source, Map<String, NodeFile> files) {
         this.coordinator = coordinator;
-        this.names = names;
-        source = coordinator.local();
+        this.source = source;
+        names = new TreeSet<>(files.keySet());
         directory = source.files.directory();
-        readOthers(source);
-        names.forEach(it -> source.wanted.put(it, source.present.get(it)));
+        source.readFiles(names);
+        source.wanted.putAll(files);
     }
 
-    /** The three files and those that they name. */
+    /** The present files with these names. */
+    static ConfigSource of(Coordinator coordinator, ClusterNode source, List<String> names) {
+        source.readFiles(names);
+        Map<String, NodeFile> files = new TreeMap<>(source.present);
+        files.keySet().retainAll(names);
+        return new ConfigSource(coordinator, source, files);
+    }
+
+    /** This node's three files and those that they name. */
     static ConfigSource all(Coordinator coordinator) {
-        return new ConfigSource(
-                coordinator,
-                Stream.concat(
-                                ClusterNode.THREE_FILES.stream(),
-                                coordinator.local().files.namedFiles().stream())
-                        .toList());
+        return of(coordinator, coordinator.local(), allNames(coordinator.local()));
     }
 
-    private void readOthers(ClusterNode node) {
-        List<String> unread = names.stream().filter(it -> !node.present.containsKey(it)).toList();
-        if (!unread.isEmpty()) {
-            node.present.putAll(node.files.read(unread));
-        }
+    static List<String> allNames(ClusterNode node) {
+        return Stream.concat(ClusterNode.THREE_FILES.stream(), node.files.namedFiles().stream())
+                .toList();
     }
 
-    /** Sets the wanted files of the members. */
+    /**
+     * Sets the wanted files of the members, unless that would replace newer files or split them.
+     */
     void offerTo(List<ClusterNode> members) {
+        offerToPeers(members);
+        for (ClusterNode peer : members) {
+            if (source.hasMissedChangeOf(peer) && !peer.changedFiles().isEmpty()) {
+                throw new NodeException(
+                        NewestFiles.describeOutdated(source, peer)
+                                + "\nnothing was changed; run the command on "
+                                + peer.name);
+            }
+        }
+        requireCompatibleKeys(source, members);
+    }
+
+    void offerToPeers(List<ClusterNode> members) {
         members.stream()
                 .filter(it -> !it.equals(source))
                 .forEach(it -> offerTo(it, HaCfText.of(it.presentText(ConfigFiles.HA_CF))));
-        KeyFile.parse(source.presentText(ConfigFiles.AUTHKEYS))
-                .ifPresent(keys -> members.forEach(it -> KeyFile.requireCompatible(keys, it)));
+    }
+
+    /** Outdated nodes may be in contact with each other, but not with those that count. */
+    static void requireCompatibleKeys(ClusterNode source, List<ClusterNode> members) {
+        KeyFile.parse(source.wanted.get(ConfigFiles.AUTHKEYS).text())
+                .ifPresent(
+                        keys ->
+                                members.stream()
+                                        .filter(it -> !it.hasMissedChangeOf(source))
+                                        .forEach(it -> KeyFile.requireCompatible(keys, it)));
     }
 
     void offerTo(ClusterNode peer, HaCfText own) {
-        readOthers(peer);
+        peer.readFiles(names);
         peer.wanted.putAll(source.wanted);
+        FilePrivacy privacy = new FilePrivacy(coordinator, source);
+        names.forEach(it -> privacy.protect(peer, it));
         HaCfText file = HaCfText.of(source.wanted.get(ConfigFiles.HA_CF).text());
         // The lines of a sample file are not the peer's own.
         PeerHaCf derived =
@@ -103,23 +134,46 @@ final class ConfigSource {
             List<ClusterNode> nodes, List<String> members, Set<String> changing) {
         for (ClusterNode node : nodes) {
             List<String> loaded = node.daemon.map(DaemonView::members).orElse(members);
-            Optional<String> other =
-                    Stream.concat(members.stream(), loaded.stream())
-                            .filter(
-                                    it ->
-                                            members.contains(it) != loaded.contains(it)
-                                                    && !changing.contains(it))
-                            .findFirst();
-            if (other.isPresent()) {
-                throw node.failure(
-                        ("its daemon has the members %s, but this ha.cf has %s; change one"
-                                        + " member at a time, with ha node %s %s")
-                                .formatted(
-                                        String.join(" ", loaded),
-                                        String.join(" ", members),
-                                        members.contains(other.get()) ? "add" : "remove",
-                                        other.get()));
+            if (changing.containsAll(differentNames(members, loaded))) {
+                continue;
             }
+            for (ClusterNode other : nodes) {
+                if (other.daemon.isPresent()
+                        && changing.containsAll(
+                                differentNames(members, other.daemon.get().members()))) {
+                    throw node.failure(
+                            ("its daemon has the members %s, unlike that of %s;"
+                                            + " run ha apply on %s first")
+                                    .formatted(String.join(" ", loaded), other.name, other.name));
+                }
+            }
+            throw memberChangeRefusal(node, members, changing);
         }
+    }
+
+    static NodeException memberChangeRefusal(
+            ClusterNode node, List<String> members, Set<String> changing) {
+        List<String> loaded = node.daemon.orElseThrow().members();
+        List<String> different = differentNames(members, loaded);
+        List<String> edited = different.stream().filter(it -> !changing.contains(it)).toList();
+        String name = edited.getFirst();
+        return node.failure(
+                ("its daemon has the members %s, but this ha.cf has %s; %schange one"
+                                + " member at a time, with ha node %s %s")
+                        .formatted(
+                                String.join(" ", loaded),
+                                String.join(" ", members),
+                                different.size() > 1
+                                        ? "take back the edit of the members, and then "
+                                        : "",
+                                members.contains(name) ? "add" : "remove",
+                                name));
+    }
+
+    /** The names that are in only one of the lists. */
+    static List<String> differentNames(List<String> one, List<String> other) {
+        return Stream.concat(one.stream(), other.stream())
+                .filter(it -> one.contains(it) != other.contains(it))
+                .toList();
     }
 }

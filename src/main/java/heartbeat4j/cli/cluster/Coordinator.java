@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The context of one cluster-wide command: its sessions and locks, and the operator's terminal. */
 final class Coordinator implements AutoCloseable {
@@ -29,6 +30,12 @@ final class Coordinator implements AutoCloseable {
     private final List<Session> sessions = new ArrayList<>();
     private final Map<String, ClusterNode> nodes = new HashMap<>();
 
+    /** The node whose files the others get; {@code ha apply} may choose another than this one. */
+    private String source;
+
+    /** Whether the source has the change on disk already, as an edit. Cleared for an undo. */
+    private boolean sourceHoldsEdit = true;
+
     /**
      * Creates a coordinator without sessions.
      *
@@ -40,6 +47,30 @@ final class Coordinator implements AutoCloseable {
         this.out = out;
         this.confirmation = confirmation;
         this.pause = pause;
+        source = connector.localNode();
+    }
+
+    String localName() {
+        return connector.localNode();
+    }
+
+    void setSource(ClusterNode node, boolean holdsEdit) {
+        source = node.name;
+        sourceHoldsEdit = holdsEdit;
+    }
+
+    /** Empty if the command has not connected to it, as on a host that is no member. */
+    Optional<ClusterNode> source() {
+        return Optional.ofNullable(nodes.get(source));
+    }
+
+    boolean isSource(ClusterNode node) {
+        return node.name.equals(source);
+    }
+
+    /** Whether the node's present files are not those from before the change. */
+    boolean holdsEdit(ClusterNode node) {
+        return sourceHoldsEdit && isSource(node);
     }
 
     ClusterNode local() {
@@ -100,6 +131,7 @@ final class Coordinator implements AutoCloseable {
         }
         node.present.putAll(files);
         node.daemon = node.control.status();
+        node.readHistory();
     }
 
     /** Refuses for these reasons, or only prints them if the operator has given --force. */

@@ -18,7 +18,7 @@ final class LinkChange {
     LinkChange(Coordinator coordinator, List<ClusterNode> nodes) {
         this.nodes = nodes;
         for (ClusterNode node : nodes) {
-            if (node.daemon.isPresent() && !coordinator.isLocal(node)) {
+            if (node.daemon.isPresent() && !coordinator.holdsEdit(node)) {
                 before.put(
                         node.name,
                         node.changedFiles().isEmpty()

@@ -1,5 +1,6 @@
 package heartbeat4j.cli.cluster;
 
+import heartbeat4j.cli.agent.NodeDirectory;
 import heartbeat4j.cli.agent.NodeFile;
 import heartbeat4j.cli.agent.NodeFiles;
 import heartbeat4j.cli.remote.NodeException;
@@ -25,6 +26,7 @@ final class Rollout {
 
     private final Coordinator coordinator;
     private final List<ClusterNode> nodes;
+    private final ChangeRecorder recorder;
     private final List<ClusterNode> installed = new ArrayList<>();
     private final List<ClusterNode> reloaded = new ArrayList<>();
     private final List<ClusterNode> started = new ArrayList<>();
@@ -32,6 +34,7 @@ final class Rollout {
     Rollout(Coordinator coordinator, List<ClusterNode> nodes) {
         this.coordinator = coordinator;
         this.nodes = nodes;
+        recorder = new ChangeRecorder(coordinator, nodes);
     }
 
     void printDifferences() {
@@ -53,29 +56,43 @@ final class Rollout {
      */
     NodeFiles.Validation validate(List<String> risks) {
         List<NodeFiles.Validation> verdicts = new ArrayList<>();
-        List<String> errors = new ArrayList<>();
-        Map<String, StringJoiner> warnings = new LinkedHashMap<>();
+        Findings errors = new Findings();
+        Findings missing = new Findings();
+        Findings warnings = new Findings();
         for (ClusterNode node : nodes) {
             NodeFiles.Validation verdict = node.files.validate(node.wanted);
             verdicts.add(verdict);
             node.links = verdict.links();
-            verdict.errors().forEach(it -> errors.add(node.name + ": " + it));
-            verdict.missing().forEach(it -> risks.add(node.name + ": " + it));
+            verdict.errors().forEach(it -> errors.add(node, it));
+            verdict.missing().forEach(it -> missing.add(node, it));
             verdict.warnings().stream()
                     .filter(it -> verdict.missing().stream().noneMatch(it::endsWith))
-                    .forEach(
-                            it ->
-                                    warnings.computeIfAbsent(it, _ -> new StringJoiner(", "))
-                                            .add(node.name));
+                    .forEach(it -> warnings.add(node, it));
         }
-        warnings.forEach((text, names) -> coordinator.print(names + ": " + text));
-        if (!errors.isEmpty()) {
-            throw new NodeException(String.join("\n", errors) + "\nnothing was changed");
+        warnings.lines().forEach(coordinator::print);
+        if (!errors.lines().isEmpty()) {
+            throw new NodeException(String.join("\n", errors.lines()) + "\nnothing was changed");
         }
+        risks.addAll(missing.lines());
         if (risks.isEmpty()) {
             coordinator.print("The files are valid on all nodes");
         }
         return verdicts.getFirst();
+    }
+
+    /** States a finding once, with all nodes that have reported it. */
+    private static final class Findings {
+        private final Map<String, StringJoiner> reporters = new LinkedHashMap<>();
+
+        void add(ClusterNode node, String text) {
+            reporters.computeIfAbsent(text, _ -> new StringJoiner(", ")).add(node.name);
+        }
+
+        List<String> lines() {
+            return reporters.entrySet().stream()
+                    .map(it -> it.getValue() + ": " + it.getKey())
+                    .toList();
+        }
     }
 
     /** Copies the files and reloads the daemons. If a node refuses, all return to their files. */
@@ -85,9 +102,22 @@ final class Rollout {
 
     /** As {@link #run}, and starts these nodes before the reloads. */
     void runWithStartOf(List<ClusterNode> joining) {
+        recorder.prepare(false);
+        copyAndReload(joining, recorder::store);
+    }
+
+    /** As {@link #run}, but recorded last, so that an interrupted undo can be repeated. */
+    void runAsUndo() {
+        recorder.prepare(true);
+        copyAndReload(List.of(), () -> {});
+        recorder.store();
+    }
+
+    private void copyAndReload(List<ClusterNode> joining, Runnable afterCopying) {
         List<String> lost;
         try {
             nodes.forEach(this::install);
+            afterCopying.run();
             for (ClusterNode node : joining) {
                 if (node.daemon.isEmpty()) {
                     started.add(node);
@@ -115,6 +145,12 @@ final class Rollout {
         if (!changed.isEmpty()) {
             installed.add(node);
         }
+        for (String name : changed) {
+            List<NodeDirectory> directories = node.wantedDirectories.getOrDefault(name, List.of());
+            if (!directories.isEmpty() && !node.present.get(name).exists()) {
+                node.files.createDirectories(name, directories);
+            }
+        }
         node.files.install(node.present, node.wanted);
         if (!changed.isEmpty()) {
             coordinator.print(
@@ -134,13 +170,13 @@ final class Rollout {
     }
 
     /**
-     * This node reloads last: its previous files contain the operator's edit, so no rollback could
+     * The source reloads last: its previous files contain the operator's edit, so no rollback can
      * undo its reload. A lost node will load the new files when it boots, so the others continue.
      */
     private List<String> reloadAll() {
         List<String> lost = new ArrayList<>();
         for (ClusterNode node :
-                nodes.stream().sorted(Comparator.comparing(coordinator::isLocal)).toList()) {
+                nodes.stream().sorted(Comparator.comparing(coordinator::isSource)).toList()) {
             if (node.daemon.isPresent()) {
                 reloaded.add(node);
                 try {
@@ -189,11 +225,18 @@ final class Rollout {
                     coordinator.print(node.name + ": keeps the new scripts and parameter files");
                 }
                 node.files.install(node.wanted, previous);
-                if (reloaded.contains(node) && !coordinator.isLocal(node)) {
+                if (reloaded.contains(node) && !coordinator.holdsEdit(node)) {
                     reload(node);
                 }
             } catch (NodeException e) {
                 outcome.add("rollback failed on " + e.getMessage());
+            }
+        }
+        for (ClusterNode node : nodes) {
+            try {
+                recorder.restore(node);
+            } catch (NodeException e) {
+                outcome.add("the change is still on record on " + e.getMessage());
             }
         }
         reloaded.stream()

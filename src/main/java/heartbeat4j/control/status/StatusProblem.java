@@ -117,8 +117,8 @@ public record StatusProblem(Code code, Severity severity, String subject, String
         MEMBERS_DIFFER(
                 SubjectType.NODE,
                 "no group starts, because %s has other cluster settings",
-                "give this node and %s the same node, witness, quorum "
-                        + "and fencing directives, then run ha reload"),
+                "run ha apply on this node, which updates the outdated one; if an ha node command"
+                        + " was interrupted, repeat that instead"),
         REMOVED_NODE_ALIVE(
                 SubjectType.NODE,
                 "no group starts, because the removed node %s is alive",
@@ -226,7 +226,8 @@ public record StatusProblem(Code code, Severity severity, String subject, String
         CONFIGURATION_DIFFERS(
                 SubjectType.NODE,
                 "the configuration of %s differs",
-                "give this node and %s the same files, then on both run ha reload"),
+                "run ha apply on this node, which updates the outdated one; to keep an edit that"
+                        + " was never applied, run it on the node with that edit"),
         RELOAD_INCOMPLETE(
                 SubjectType.NODE,
                 "the resources on %s do not match its haresources",

@@ -28,14 +28,23 @@ final class Assumptions {
             ClusterSnapshot snapshot,
             Change change,
             Set<GroupName> held,
+            List<Plan.Step> steps,
             List<Plan.Outcome> groups) {
         Policy policy = change instanceof Change.Reload(Policy it) ? it : snapshot.policy();
         List<String> all = new ArrayList<>();
-        all.add("Scripts and fencing succeed, addresses are free, and nothing else fails.");
+        boolean isReload = change instanceof Change.Reload;
+        if (!isReload || !steps.isEmpty()) {
+            all.add("Scripts and fencing succeed, addresses are free, and nothing else fails.");
+        }
+        boolean moves = groups.stream().anyMatch(it -> it.effect() == Plan.Effect.MOVES);
         switch (change) {
             case Change.Kill(NodeName node) -> all.add(node + " loses power and stays down.");
             case Change.Standby _ -> {}
-            case Change.Reload _ -> addReloadAssumptions(all, snapshot, policy);
+            case Change.Reload _ -> addReloadAssumptions(all, snapshot, policy, moves);
+        }
+        if (isReload && steps.isEmpty()) {
+            // The remaining assumptions explain where a group goes, and none does.
+            return all;
         }
         if (policy.tiebreaker().isConfigured() || !policy.pings().nodes().isEmpty()) {
             all.add("The peers reach all ping nodes and tie-breakers.");
@@ -66,14 +75,17 @@ final class Assumptions {
     }
 
     private static void addReloadAssumptions(
-            List<String> all, ClusterSnapshot snapshot, Policy policy) {
-        all.add("All live nodes reload at once, and their links and keys keep working.");
+            List<String> all, ClusterSnapshot snapshot, Policy policy, boolean moves) {
+        if (moves || !policy.links().equals(snapshot.policy().links())) {
+            all.add("All live nodes reload at once, and their links and keys keep working.");
+        }
         if (!policy.health().checks().equals(snapshot.policy().health().checks())) {
             all.add("The new health checks pass.");
         }
-        if (policy.health().preemptDelay().isPositive()
-                || policy.health().failbackHours().isPresent()
-                || !policy.flaps().isOff()) {
+        if (moves
+                && (policy.health().preemptDelay().isPositive()
+                        || policy.health().failbackHours().isPresent()
+                        || !policy.flaps().isOff())) {
             all.add("No preempt_delay, auto_failback window or flap_damping postpones a failback.");
         }
     }

@@ -72,7 +72,7 @@ public final class Planner {
             model.simulateChange(change);
             outcomes = withAlternativeOwners(outcomes, model.runningGroupLocations());
         }
-        return new Plan(steps, outcomes, Assumptions.of(snapshot, change, held, outcomes));
+        return new Plan(steps, outcomes, Assumptions.of(snapshot, change, held, steps, outcomes));
     }
 
     private void requireSteadyState() throws NoPlanException {

@@ -8,7 +8,7 @@ public enum HostEvidence {
                     + " rejoin, write %s to /var/lib/heartbeat/hb_generation there (with"
                     + " hbgenmethod time, correct its clock) and restart it"),
     /** The host sends packets that no local key authenticates. */
-    OTHER_KEY("its packets are signed with a different key: compare authkeys on both nodes"),
+    OTHER_KEY("its packets are signed with a different key: run ha apply on this node"),
     /** The host sends authenticated packets under a name that is not in ha.cf. */
     OTHER_NAME(
             "its host reports the name %s: the node directive in ha.cf must match uname -n there"),
