@@ -41,4 +41,24 @@ class ScriptTextTest {
 
         assertEquals(json.replace("X", HIDDEN), ScriptText.concealInJson(json.replace("X", cut)));
     }
+
+    @Test
+    void argumentsAreRevealedOnlyToRootAndNeverLogged() {
+        String message =
+                ScriptText.markArguments("/bin/curl\t-u a:b") + ": " + ScriptText.mark("no");
+
+        assertEquals("/bin/curl -u a:b: no", ScriptText.reveal(message));
+        assertEquals("/bin/curl [arguments hidden]: " + HIDDEN, ScriptText.conceal(message));
+        assertEquals("/bin/curl [arguments hidden]: no", ScriptText.concealArguments(message));
+        assertEquals("/bin/true", ScriptText.markArguments("/bin/true"));
+    }
+
+    @Test
+    void quotedArgumentsAreConcealedInJson() {
+        String command = ScriptText.markArguments("/bin/sh -c \\\"login secret\\\"");
+
+        assertEquals(
+                "{\"a\":\"/bin/sh [arguments hidden]\"}",
+                ScriptText.concealInJson("{\"a\":\"" + command + "\"}"));
+    }
 }

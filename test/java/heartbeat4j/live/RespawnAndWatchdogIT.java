@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -92,6 +93,44 @@ class RespawnAndWatchdogIT {
         assertFalse(isAlive(sandbox, pid(lines(sandbox, "removed").getFirst())));
         assertEquals(1, lines(sandbox, "second").size());
         assertTrue(isAlive(sandbox, pid(lines(sandbox, "second").getFirst())));
+    }
+
+    @Test
+    void argumentsOfCommandsReachNeitherOtherUsersNorTheLog(@TempDir Path copy) {
+        try (Sandbox sandbox = new Sandbox()) {
+            sandbox.write("fails", "rwxr-xr-x", "#!/bin/sh\necho refused >&2\nexit 1\n");
+            String lines =
+                    """
+                    respawn root %1$s hunter2
+                    notify %2$s hunter2
+                    track_script check weight=1 %2$s hunter2
+                    """
+                            .formatted(
+                                    program(sandbox, "helper"), sandbox.directory.resolve("fails"));
+            sandbox.write("etc/ha.cf", "rw-------", sandbox.haCf() + lines);
+            sandbox.start();
+            Await.until(
+                    "root sees the arguments",
+                    () -> sandbox.read("ha-log"),
+                    () -> {
+                        String status = sandbox.command("ha", "status", "--json").text();
+                        return status.contains("fails hunter2 failed")
+                                && status.contains("helper hunter2");
+                    });
+
+            String asNobody =
+                    "setpriv --reuid=65534 --regid=65534 --clear-groups "
+                            + Program.publicCopy(copy)
+                            + "/bin/ha ";
+            for (String query : List.of("status --verbose", "status --json", "explain")) {
+                String text = sandbox.run("sh", "-c", asNobody + query).text();
+                assertTrue(text.contains("fails [arguments hidden]"), text);
+                assertFalse(text.contains("hunter2"), text);
+            }
+            sandbox.heartbeat("-k").mustSucceed();
+            assertTrue(sandbox.hasLogged("helper [arguments hidden]"), sandbox.read("ha-log"));
+            assertFalse(sandbox.hasLogged("hunter2"), sandbox.read("ha-log"));
+        }
     }
 
     @Test

@@ -163,7 +163,7 @@ final class AuxiliaryServices {
                         .formatted(
                                 line.failfast() ? "failfast" : "respawn",
                                 line.user(),
-                                line.command());
+                                line.markedCommand());
         return switch (program.state()) {
             case RespawnedPrograms.State.Running(long pid, int restarts) ->
                     new StatusDocument.Helper(

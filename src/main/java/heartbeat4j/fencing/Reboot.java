@@ -1,5 +1,6 @@
 package heartbeat4j.fencing;
 
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.host.Outcome;
 import heartbeat4j.host.process.ProcessLauncher;
 
@@ -39,7 +40,11 @@ public final class Reboot {
                     ProcessLauncher.run(
                             line,
                             Path.of("/"),
-                            Map.of("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", "HA_REASON", reason),
+                            Map.of(
+                                    "PATH",
+                                    "/usr/sbin:/usr/bin:/sbin:/bin",
+                                    "HA_REASON",
+                                    ScriptText.reveal(reason)),
                             new CompletableFuture<>());
             return code == 0
                     ? new Outcome.Done()

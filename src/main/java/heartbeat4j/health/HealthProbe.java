@@ -1,6 +1,7 @@
 package heartbeat4j.health;
 
 import heartbeat4j.config.model.Probe;
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.host.process.OperatorCommands;
 import heartbeat4j.host.process.OperatorCommands.Command;
@@ -42,7 +43,7 @@ interface HealthProbe {
             ScriptResult result =
                     commands.run(command, List.of(), environment.get(), probe.timeout());
             if (!failing.getAndSet(!result.succeeded())) {
-                result.errorNotices(probe.command()).forEach(Log::write);
+                result.errorNotices(ScriptText.markArguments(probe.command())).forEach(Log::write);
             }
             return new Result(result.succeeded(), OperatorCommands.describeResult(result));
         };

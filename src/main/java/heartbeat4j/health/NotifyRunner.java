@@ -198,15 +198,15 @@ final class NotifyRunner implements AutoCloseable {
             List<String> extraArguments,
             Map<String, String> environment)
             throws InterruptedException {
-        String description =
-                "%s (%s is %s)".formatted(notify.command(), change.group(), change.role());
+        String shown = ScriptText.markArguments(notify.command());
+        String description = "%s (%s is %s)".formatted(shown, change.group(), change.role());
         log.accept(new Notice(Notice.Level.INFO, "Running " + description, change.reason()));
         lastRuns.put(change.group(), new LastRun(change.role(), notify.command(), "", false, 0));
         Command command = new Command(notify.command(), notify.user());
         ScriptResult result = commands.run(command, extraArguments, environment, notify.timeout());
         String detail = OperatorCommands.describeResult(result);
         if (!result.succeeded()) {
-            result.errorNotices(notify.command()).forEach(log);
+            result.errorNotices(shown).forEach(log);
             log.accept(new Notice(Notice.Level.WARN, description + " failed", detail));
         }
         lastRuns.put(
@@ -219,9 +219,13 @@ final class NotifyRunner implements AutoCloseable {
                         System.nanoTime()));
     }
 
-    /** The last command run for that group. */
+    /** The last command run for that group, unless a reload has removed that command. */
     Optional<NotifyStatus> lastStatus(GroupName group) {
         return Optional.ofNullable(lastRuns.get(group))
+                .filter(
+                        lastRun ->
+                                config.get().notifies().stream()
+                                        .anyMatch(it -> it.command().equals(lastRun.command())))
                 .map(lastRun -> toNotifyStatus(group, lastRun));
     }
 
@@ -231,7 +235,7 @@ final class NotifyRunner implements AutoCloseable {
         return new NotifyStatus(
                 group.text(),
                 lastRun.role().name(),
-                lastRun.command(),
+                ScriptText.markArguments(lastRun.command()),
                 lastRun.outcome(),
                 lastRun.failed(),
                 running ? OptionalLong.empty() : OptionalLong.of(ageMillis));

@@ -36,7 +36,7 @@ record LogLine(Instant when, Level level, String text, String kind) {
                 text.length() > TEXT_CHARS_MAX
                         ? text.substring(0, TEXT_CHARS_MAX) + " [cut off]"
                         : text;
-        return escapeControls(ScriptText.reveal(bounded));
+        return escapeControls(ScriptText.concealArguments(bounded));
     }
 
     private static String escapeControls(String text) {

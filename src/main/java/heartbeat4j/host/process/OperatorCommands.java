@@ -89,7 +89,9 @@ public final class OperatorCommands implements AutoCloseable {
 
     /** Returns the commands that a previous daemon left running. */
     public List<ScriptRunner.ReapedOrphan> reapedOrphans() {
-        return runner.reapedOrphans();
+        return runner.reapedOrphans().stream()
+                .map(ScriptRunner.ReapedOrphan::withMarkedArguments)
+                .toList();
     }
 
     /** Kills all running commands; their results are delivered as usual. */

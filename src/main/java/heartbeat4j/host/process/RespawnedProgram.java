@@ -97,7 +97,7 @@ final class RespawnedProgram {
         CountDownLatch firstAttempt = new CountDownLatch(1);
         Thread.ofPlatform()
                 .daemon()
-                .name("respawn " + line.command())
+                .name("respawn " + line.markedCommand())
                 .start(() -> supervise(firstAttempt));
         boolean unused = firstAttempt.await(START_MAX.toSeconds(), TimeUnit.SECONDS);
     }
@@ -130,7 +130,7 @@ final class RespawnedProgram {
             context.log(
                     Notice.Level.INFO,
                     "Starting \"%s\" as user %s (pid %d)"
-                            .formatted(line.command(), line.user(), pid));
+                            .formatted(line.markedCommand(), line.user(), pid));
         } catch (ExecutionException | TimeoutException e) {
             state.set(new RespawnedPrograms.State.Waiting("it failed to start"));
         }
@@ -171,7 +171,8 @@ final class RespawnedProgram {
 
     private boolean onExit(int code, String exitDescription) throws InterruptedException {
         String description =
-                "Program \"%s\" (%s) %s".formatted(line.command(), line.user(), exitDescription);
+                "Program \"%s\" (%s) %s"
+                        .formatted(line.markedCommand(), line.user(), exitDescription);
         if (stopRequested.get() || context.isShuttingDown()) {
             context.log(Notice.Level.INFO, description);
             return markFinished("it " + exitDescription + " while being stopped");
@@ -180,7 +181,8 @@ final class RespawnedProgram {
         return switch (rule.onExit(code, uptime)) {
             case RespawnRule.Verdict.Restart(Duration pause) -> {
                 context.log(Notice.Level.WARN, description);
-                context.log(Notice.Level.INFO, "Respawning client \"" + line.command() + "\":");
+                context.log(
+                        Notice.Level.INFO, "Respawning client \"" + line.markedCommand() + "\":");
                 yield awaitRestartDelay(pause, "it " + exitDescription);
             }
             case RespawnRule.Verdict.Done _ -> {
@@ -224,14 +226,14 @@ final class RespawnedProgram {
     }
 
     private boolean terminateProcessGroup() throws InterruptedException {
-        context.log(Notice.Level.INFO, "killing %s process group".formatted(line.command()));
+        context.log(Notice.Level.INFO, "killing %s process group".formatted(line.markedCommand()));
         try {
             Process leader = process.get(START_MAX.toSeconds(), TimeUnit.SECONDS);
             if (!ProcessGroup.terminate(leader, context.stopGrace())) {
                 context.log(
                         Notice.Level.ERROR,
                         "\"%s\" (pid %d) survived SIGKILL (check ps for state D, I/O wait)"
-                                .formatted(line.command(), leader.pid()));
+                                .formatted(line.markedCommand(), leader.pid()));
             }
         } catch (ExecutionException | TimeoutException e) {
             // It never ran.

@@ -1,6 +1,7 @@
 package heartbeat4j.host.process;
 
 import heartbeat4j.core.Notice;
+import heartbeat4j.core.ScriptText;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +42,12 @@ public final class RespawnedPrograms implements AutoCloseable {
      *
      * @param command for {@code sh -c "exec ..."}
      */
-    public record Line(String user, String command, boolean failfast) {}
+    public record Line(String user, String command, boolean failfast) {
+        /** The command for messages, which withhold its arguments from users other than root. */
+        public String markedCommand() {
+            return ScriptText.markArguments(command);
+        }
+    }
 
     /** The state of one program. */
     public sealed interface State {
@@ -113,7 +119,10 @@ public final class RespawnedPrograms implements AutoCloseable {
                         rebooter);
         this.reapedOrphans =
                 OrphanScriptReaper.reap(
-                        this.directory, ScriptRunner.KILL_GRACE, new UnkillableCommands());
+                                this.directory, ScriptRunner.KILL_GRACE, new UnkillableCommands())
+                        .stream()
+                        .map(ScriptRunner.ReapedOrphan::withMarkedArguments)
+                        .toList();
     }
 
     /** Returns the programs that a previous daemon left running. */
@@ -186,7 +195,8 @@ public final class RespawnedPrograms implements AutoCloseable {
             if (!executor.awaitTermination(CLOSE_MAX.toSeconds(), TimeUnit.SECONDS)) {
                 context.log(
                         Notice.Level.ERROR,
-                        "Timed out stopping respawn programs: " + programStates());
+                        "Timed out stopping respawn programs: "
+                                + programs.stream().map(it -> it.line().markedCommand()).toList());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,5 +1,6 @@
 package heartbeat4j.host.process;
 
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
@@ -80,7 +81,12 @@ final class ScriptRun {
             String command,
             List<String> arguments,
             Supplier<Map<String, String>> environment,
-            Duration timeout) {}
+            Duration timeout) {
+        /** The command for messages, which withhold its arguments from users other than root. */
+        String markedCommand() {
+            return user.isPresent() ? ScriptText.markArguments(command) : command;
+        }
+    }
 
     /** The settings that all runs of a runner share. */
     record Settings(
@@ -189,7 +195,7 @@ final class ScriptRun {
         } catch (IOException e) {
             events.add(
                     new ScriptRunEvent.NotStarted(
-                            "cannot run " + job.command() + ": " + e.getMessage()));
+                            "cannot run " + job.markedCommand() + ": " + e.getMessage()));
         }
     }
 

@@ -2,6 +2,7 @@ package heartbeat4j.host.process;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
@@ -59,7 +60,12 @@ public final class ScriptRunner {
      * @param script the script and its arguments
      * @param gone false if it survived SIGKILL
      */
-    public record ReapedOrphan(String script, long pid, boolean gone) {}
+    public record ReapedOrphan(String script, long pid, boolean gone) {
+        /** For a command of ha.cf, whose arguments must stay out of the log. */
+        ReapedOrphan withMarkedArguments() {
+            return new ReapedOrphan(ScriptText.markArguments(script), pid, gone);
+        }
+    }
 
     /**
      * Creates a runner for the lifetime of the daemon. It first terminates the scripts that a
@@ -202,7 +208,7 @@ public final class ScriptRunner {
                         () ->
                                 completeJob(
                                         id,
-                                        runThrottled(run, job.command(), output, errors),
+                                        runThrottled(run, job.markedCommand(), output, errors),
                                         whenDone));
     }
 
