@@ -24,6 +24,7 @@ import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.StateChange;
 import heartbeat4j.core.step.Wait;
 import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.OffEvidence;
 import heartbeat4j.core.voting.PeerOwnershipState;
 import heartbeat4j.core.voting.Voting;
 
@@ -296,10 +297,19 @@ public final class Fences {
         Optional<Generation> known = generationReportedOff(member);
         if (known.filter(generation -> !isNewer(member.newestKnownGeneration(), generation))
                 .isPresent()) {
-            member.confirmOff(known.get());
+            boolean shutDown =
+                    member.peer().hasShutDownCleanly()
+                            && member.peer().generation().equals(known.get());
+            member.confirmOff(
+                    known.get(), shutDown ? OffEvidence.SHUTDOWN : OffEvidence.PEER_REPORT);
             outbox.logDecision(
-                    INFO, "Node %s is off".formatted(member.name()), "another node has fenced it");
-            if (!member.peer().hasShutDownCleanly()) {
+                    INFO,
+                    "Node %s is off".formatted(member.name()),
+                    "it " + member.offEvidence().describe());
+            // A node that this generation has never seen may have shut down long ago.
+            if (member.peer().hasBeenSeen()
+                    && !member.peer().hasShutDownCleanly()
+                    && (isFenceable(member) || policy.quorum().selfFence())) {
                 outbox.recordStateChange(
                         new StateChange.FenceConfirmed(member.name(), /* byOperator= */ false));
             }
@@ -473,7 +483,7 @@ public final class Fences {
     private void markVictimOff(PeerOwnershipState victim) {
         Generation fenced = fencedGenerations.get(victim.name());
         if (!isNewer(victim.peer().generation(), fenced)) {
-            victim.confirmOff(fenced);
+            victim.confirmOff(fenced, OffEvidence.FENCED);
         }
     }
 
@@ -499,7 +509,7 @@ public final class Fences {
         ManualConfirmation.log(outbox, node);
         broadcastResult(node, FenceResult.Verdict.OK);
         Optional.ofNullable(fences.get(node)).ifPresent(Fence::confirmByOperator);
-        member.get().confirmOff(newestGeneration(member.get()));
+        member.get().confirmOff(newestGeneration(member.get()), OffEvidence.OPERATOR);
         return CommandResult.accepted();
     }
 
@@ -518,7 +528,8 @@ public final class Fences {
     public String explainDecision(Moment now, NodeName node) {
         PeerOwnershipState member = electorate.findPeer(node).orElseThrow();
         if (member.isConfirmedOff()) {
-            return "no: it has been fenced and has sent no heartbeat since";
+            return "no: it %s and has sent no heartbeat since"
+                    .formatted(member.offEvidence().describe());
         }
         if (member.peer().isDead() && pairDelay.isPresent() && isKnownToRunNothing(member)) {
             return "no: it is known to run no resources";

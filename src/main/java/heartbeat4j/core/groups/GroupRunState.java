@@ -13,6 +13,7 @@ import heartbeat4j.core.step.StateChange;
 final class GroupRunState {
     static final String OWNED = "this node is its owner";
     static final String RELEASED = "this node is releasing it";
+    static final String STOPPED = "all its resources have stopped";
 
     private final GroupLine line;
     private final Outbox outbox;

@@ -311,6 +311,9 @@ public final class GroupRunner {
     /** Clears the recorded failures and retries any pending start now. */
     void clearFailures() {
         resourceMonitors.clearFailures();
+        if (runState.is(GroupState.STOPPED)) {
+            runState.setReason(GroupRunState.STOPPED);
+        }
         line.retryStartAt(Moment.LONG_AGO);
         retryFailedStart("an operator cleared its failures");
     }
@@ -351,6 +354,10 @@ public final class GroupRunner {
                 }
             }
             case RUNNING -> {
+                if (target == TargetState.WANTED && isFullyStarted()) {
+                    // Whatever caused the last start or partial stop is over.
+                    runState.setReason(GroupRunState.OWNED);
+                }
                 if (target == TargetState.UNWANTED) {
                     beginStoppingGroup(GroupState.STOPPED, GroupRunState.RELEASED);
                 } else if (target == TargetState.WANTED) {
@@ -625,17 +632,30 @@ public final class GroupRunner {
                         runState.isKnownToRun()
                                 || group().resources().stream()
                                         .anyMatch(scripts.resourceStates()::isPossiblyActive);
-                runState.transitionTo(
-                        active ? GroupState.RUNNING : GroupState.STOPPED,
-                        (target == TargetState.UNMANAGED
-                                        ? "it is in maintenance"
-                                        : "another node may run it")
-                                + "; no further resource is started here");
+                boolean unmanaged = target == TargetState.UNMANAGED;
+                if (active) {
+                    runState.transitionTo(
+                            GroupState.RUNNING,
+                            (unmanaged ? "it is in maintenance" : "another node may run it")
+                                    + "; no further resource is started here");
+                } else {
+                    // In the past tense, because this reason stays until the next start.
+                    runState.transitionTo(
+                            GroupState.STOPPED,
+                            "its start was cancelled "
+                                    + (unmanaged
+                                            ? "for maintenance"
+                                            : "while another node could run it"));
+                }
             }
             case DONE -> {
                 runState.setAllResourcesStarted(true);
                 established |= !truncated && !line.hasPendingChange();
-                runState.transitionTo(GroupState.RUNNING, runState.reason());
+                runState.transitionTo(
+                        GroupState.RUNNING,
+                        target == TargetState.WANTED
+                                ? GroupRunState.OWNED
+                                : "all its resources have started");
             }
         }
     }
@@ -710,9 +730,7 @@ public final class GroupRunner {
         resourceLost |= nextState == GroupState.RUNNING;
         runState.transitionTo(
                 nextState,
-                nextState == GroupState.STOPPED
-                        ? "all its resources have stopped"
-                        : runState.reason());
+                nextState == GroupState.STOPPED ? GroupRunState.STOPPED : runState.reason());
         if (nextState == GroupState.FAILED) {
             runState.scheduleRetry(now.plus(RETRY));
         }

@@ -362,7 +362,7 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     @Override
     public void evaluate(boolean communicationUp) {
         if (resourceSets.isPeerConfirmedOff() && !peerState.isDeadOrShutDown()) {
-            onPeerGone("has been fenced");
+            onPeerGone("is confirmed off");
         }
         if (phase().isStable() && standby.isIdle()) {
             cancelledHandover.advanceIfAcknowledged();

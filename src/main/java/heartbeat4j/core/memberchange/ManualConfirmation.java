@@ -12,10 +12,7 @@ public final class ManualConfirmation {
 
     /** Logs an operator's confirmation that the node is off. */
     public static void log(Outbox outbox, NodeName node) {
-        outbox.logDecision(
-                WARN,
-                "Fencing of node %s confirmed by an operator".formatted(node),
-                "manual confirmation that the node is off");
+        outbox.logDecision(WARN, "Node %s is off".formatted(node), "an operator has confirmed it");
         outbox.recordStateChange(new StateChange.FenceConfirmed(node, /* byOperator= */ true));
     }
 }

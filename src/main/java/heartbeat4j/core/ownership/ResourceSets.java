@@ -176,7 +176,7 @@ public final class ResourceSets {
                     other.hasShutDown()
                             ? "it has shut down cleanly"
                             : other.isConfirmedOff()
-                                    ? "it has been fenced"
+                                    ? "it " + other.offEvidence().describe()
                                     : "no heartbeats are received from it");
         }
         peerWasGone = other.isGone(now);

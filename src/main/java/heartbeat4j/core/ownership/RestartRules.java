@@ -15,6 +15,7 @@ import heartbeat4j.core.step.Role;
 import heartbeat4j.core.voting.Candidacies;
 import heartbeat4j.core.voting.Candidacy;
 import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.OffEvidence;
 import heartbeat4j.core.voting.PeerOwnershipState;
 import heartbeat4j.core.voting.Voting;
 
@@ -247,7 +248,7 @@ public final class RestartRules {
                         yield "it had shut down cleanly";
                     }
                     case OFF -> {
-                        member.confirmOff(absent.upTo());
+                        member.confirmOff(absent.upTo(), OffEvidence.PREVIOUS_DAEMON);
                         yield "it was confirmed off";
                     }
                     case IDLE -> "it was dead and held no group";

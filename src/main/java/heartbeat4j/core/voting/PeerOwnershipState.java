@@ -88,6 +88,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     private boolean confirmedOff;
 
     private Generation offUpTo = Generation.UNKNOWN;
+    private OffEvidence offEvidence = OffEvidence.PEER_REPORT;
 
     /**
      * Derived by the fencing rules in each step: it is dead, and blocks takeover until it is off.
@@ -325,7 +326,7 @@ public final class PeerOwnershipState implements OnlyPeer {
         awaitsTiebreak = undecided;
     }
 
-    /** Whether the peer was fenced and has sent no heartbeat since. */
+    /** Whether the peer was confirmed off, and has sent no heartbeat since. */
     public boolean isConfirmedOff() {
         return confirmedOff;
     }
@@ -335,8 +336,14 @@ public final class PeerOwnershipState implements OnlyPeer {
         return offUpTo;
     }
 
-    /** Records that fencing or an operator has confirmed the end of all generations up to this. */
-    public void confirmOff(Generation generation) {
+    /** Meaningful while the peer {@linkplain #isConfirmedOff is confirmed off}. */
+    public OffEvidence offEvidence() {
+        return offEvidence;
+    }
+
+    /** Records that all generations up to this one have ended. */
+    public void confirmOff(Generation generation, OffEvidence evidence) {
+        offEvidence = evidence;
         confirmedOff = true;
         offUpTo = generation;
         awaitsFence = false;
