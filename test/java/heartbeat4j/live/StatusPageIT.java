@@ -8,13 +8,14 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /** The status page of a real daemon in Chromium; writes screenshots to target. */
 @LabTest
 class StatusPageIT {
     private static final String WARNING = "WARNING";
     private static final String URL = "http://127.0.0.1:9694/";
+    private static final String FILTER = "getComputedStyle(document.querySelector('main')).filter";
+    private static final String GREY = "grayscale(1)";
     private static final String PASSWORD = "hunter2";
     private static final String MARKUP = "<img>&amp";
 
@@ -47,7 +48,7 @@ class StatusPageIT {
                     .formatted(Cluster.FLOATING);
 
     @Test
-    void openPageFollowsAFailoverAndTurnsUnknownWithoutItsDaemon() throws IOException {
+    void openPageFollowsAFailoverAndTurnsGreyWithoutItsDaemon() throws IOException {
         LabCondition.need("chromium", "chromium");
         LabCondition.need("chromedriver", "chromium-driver");
         try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1, "metrics 127.0.0.1:9694")) {
@@ -85,14 +86,16 @@ class StatusPageIT {
 
             host.pause();
             awaitUnknown(lab, browser);
+            browser.display(1100, 990, "light");
+            browser.screenshot(Path.of("target/status-page-stale.png"));
             host.resume();
-            await(lab, browser, "Recent failovers");
+            awaitCurrent(lab, browser);
             host.kill();
             awaitUnknown(lab, browser);
             assertEquals("true", browser.evaluate("window.notReloaded"));
 
             host.startDaemon();
-            await(lab, browser, "Recent failovers");
+            awaitCurrent(lab, browser);
             assertWorksWithoutScripts(lab, browser);
         }
     }
@@ -102,11 +105,10 @@ class StatusPageIT {
         browser.open(URL);
         await(lab, browser, "started Database in");
         // Skips the wait for an overdue refresh.
-        String overdue =
-                "(document.getAnimations().forEach(it => it.finish()), document.body.innerText)";
-        lab.await("the data is hidden", () -> showsUnknown(browser.evaluate(overdue)));
-        // Only the refresh can show it again.
-        await(lab, browser, "started Database in");
+        String overdue = "(document.getAnimations().forEach(it => it.finish()), " + FILTER + ")";
+        lab.await("the data is grey", () -> browser.evaluate(overdue).equals(GREY));
+        // Only the refresh can restore its colours.
+        awaitCurrent(lab, browser);
     }
 
     private static void await(Lab lab, LabBrowser browser, String... texts) {
@@ -116,12 +118,17 @@ class StatusPageIT {
     }
 
     private static void awaitUnknown(Lab lab, LabBrowser browser) {
-        lab.await("the page shows UNKNOWN and no data", () -> showsUnknown(browser.text()));
+        await(lab, browser, "UNKNOWN", "The state below is", " s old", "Recent failovers");
+        assertEquals(GREY, browser.evaluate(FILTER));
+        assertTrue(browser.evaluate("document.title").startsWith("UNKNOWN"));
     }
 
-    private static boolean showsUnknown(String text) {
-        return text.contains("UNKNOWN")
-                && Stream.of(Cluster.FLOATING, WARNING).noneMatch(text::contains);
+    private static void awaitCurrent(Lab lab, LabBrowser browser) {
+        lab.await(
+                "the data is current",
+                () ->
+                        browser.evaluate(FILTER).equals("none")
+                                && !browser.text().contains("UNKNOWN"));
     }
 
     private static void takeScreenshots(LabBrowser browser) throws IOException {

@@ -87,6 +87,21 @@ class StatusPageTest {
     }
 
     @Test
+    void pastFailureOfAGroupThatRunsIsGreyAndExplained() throws IOException {
+        Failover failed = failover("192.0.2.10/24/eth0", START, 100, Failover.Result.FAILED);
+        failovers.add(
+                new Failover(
+                        failed.group(), "", "primary", "unowned", failed.result(), failed.steps()));
+
+        assertInOrder(
+                text("recovered"),
+                "192.0.2.10 failed, but the group runs now",
+                "no node was running the group");
+        String html = Files.readString(Path.of("target/status-page-recovered.html"));
+        assertFalse(html.substring(html.indexOf("<main>")).contains("critical"), html);
+    }
+
+    @Test
     void failoversOfOneNodeFailureShareOneTimeline() throws IOException {
         losePeer();
         failovers.add(failover("192.0.2.11", START - 60_000, 5, Failover.Result.OK));

@@ -12,6 +12,7 @@ import heartbeat4j.history.TimedEvent;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /** Draws this node's recent failovers on the status page, without arguments and script output. */
 final class FailoverTimelines {
@@ -26,6 +27,19 @@ final class FailoverTimelines {
     private static final Comparator<Failover> WORST_FIRST =
             Comparator.comparing((Failover it) -> Tone.ofResult(it.result()))
                     .thenComparingLong(it -> -it.durationMillis());
+
+    /** The causes whose code does not explain them. */
+    private static final Map<String, String> CAUSES =
+            Map.of(
+                    OwnershipReason.UNOWNED.code(), "no node was running the group",
+                    OwnershipReason.OPERATOR.code(), "requested by an operator",
+                    OwnershipReason.HEALTH.code(), "a health check or monitor failed",
+                    OwnershipReason.PING_NODES.code(), "this node reached more ping nodes",
+                    OwnershipReason.QUORUM.code(), "the owner lost quorum",
+                    OwnershipReason.CONFLICT.code(), "two nodes owned the group",
+                    OwnershipReason.CONFIGURATION.code(), "the configuration changed",
+                    OwnershipReason.WATCHDOG.code(), "the owner had no armed watchdog",
+                    OwnershipReason.LEGACY_PEER.code(), "requested by Heartbeat 3");
 
     private final Html html;
     private final PublicStatus status;
@@ -83,11 +97,11 @@ final class FailoverTimelines {
                 "<h3>{}{} ",
                 subject,
                 failover.from().isEmpty() ? "" : " from " + ConfigText.printable(failover.from()));
-        html.addState(Tone.ofResult(failover.result()), failover.result().code());
+        addResult(failover);
         html.add(
                 "</h3><p class=note>{} &middot; {} &middot; <span class=time>total {}</span>",
                 PageTimes.formatDate(failover.startMillis()),
-                failover.reason().replace('_', ' '),
+                describeCause(failover.reason()),
                 failover.result() == Failover.Result.INCOMPLETE
                         ? "unknown"
                         : Formats.secondsWithMillis(failover.durationMillis()));
@@ -101,6 +115,23 @@ final class FailoverTimelines {
         html.add("</p>");
     }
 
+    /** A failure is a matter of the past once its group runs, is disabled or has been removed. */
+    private void addResult(Failover failover) {
+        PublicStatus.ResourceGroup group = status.groups().get(publicName(failover));
+        String code = failover.result().code();
+        if (failover.result() == Failover.Result.OK
+                || (group != null && !group.disabled() && !group.cluster().started())) {
+            html.addState(Tone.ofResult(failover.result()), code);
+        } else {
+            boolean runs = group != null && group.cluster().started();
+            html.addState(Tone.DISABLED, code + (runs ? ", but the group runs now" : ""));
+        }
+    }
+
+    private static String describeCause(String code) {
+        return CAUSES.getOrDefault(code, code.replace('_', ' '));
+    }
+
     private void addOtherGroups(Failover shown, List<Failover> others) {
         html.add("<p class=note>The steps are those of {}. Other groups:", publicName(shown));
         for (int i = 0; i < Math.min(others.size(), NAMES_MAX); i++) {
@@ -108,7 +139,7 @@ final class FailoverTimelines {
             html.add("{} {}", i == 0 ? "" : ",", publicName(other));
             if (other.result() != Failover.Result.OK) {
                 html.add(" ");
-                html.addState(Tone.ofResult(other.result()), other.result().code());
+                addResult(other);
             }
         }
         html.add("</p>");

@@ -10,7 +10,7 @@ import java.util.Base64;
  * upgrade replaces the jar under a running daemon.
  */
 final class PageAssets {
-    /** Without the script, an animation hides the data when the page's refresh is overdue. */
+    /** Without the script, an animation greys the data out when the page's refresh is overdue. */
     static final String STYLE =
             """
             :root { color-scheme: light dark; --page: #f3f5f8; --card: #fff; --text: #1b2330;
@@ -77,53 +77,66 @@ final class PageAssets {
               #balancer th:first-child { width: 42% }
               ol li { grid-template-columns: 4.5rem 1fr }
               svg { grid-column: 2 } }
-            #stale { position: absolute; visibility: hidden }
+            #stale { position: absolute; visibility: hidden; margin-bottom: .75rem }
             .stale #stale { position: static; visibility: visible }
-            .stale main { display: none }
-            html:not(.scripted) #stale { animation: show 0s 6s forwards }
-            html:not(.scripted) main { animation: hide 0s 6s forwards }
+            .stale main { filter: grayscale(1); opacity: .6 }
+            .stale #verdict .state { font-size: 1rem }
+            .stale #verdict .state::before { content: "Last known state:" }
+            html:not(.scripted) #stale { animation: show 0s 6s forwards; top: 3rem; z-index: 1 }
+            html:not(.scripted) main { animation: grey 0s 6s forwards }
             @keyframes show { to { visibility: visible } }
-            @keyframes hide { to { visibility: hidden } }
+            @keyframes grey { to { filter: grayscale(1); opacity: .6 } }
             """;
 
-    /** Replaces only the sections that have changed, so that a selection in the others stays. */
+    /**
+     * Replaces only the sections that have changed, so that a selection in the others stays. One
+     * request is outstanding at a time. It may take longer than the state stays current, so that a
+     * slow daemon still updates the page, and the pause after it grows with its duration.
+     */
     static final String SCRIPT =
             """
-            const POLL_MS = 400, STALE_MS = 3000;
+            const POLL_MS = 400, STALE_MS = 3000, RETRY_MS = 2000, TIMEOUT_MS = 20000;
             const root = document.documentElement, main = document.querySelector('main');
-            let updated = Date.now();
+            let updated = Date.now(), failed = false, title = document.title;
             root.classList.add('scripted');
-            function expire() {
-              root.classList.add('stale');
-              document.title = 'UNKNOWN - ' + document.querySelector('h1').textContent;
-              document.getElementById('since').textContent =
-                'Last update: ' + new Date(updated).toLocaleString();
+            function formatAge(seconds) {
+              return seconds < 120 ? seconds + ' s' : Math.floor(seconds / 60) + ' min';
             }
-            function checkAge() {
-              if (Date.now() - updated > STALE_MS) expire();
+            function showAge() {
+              const age = Date.now() - updated, hasState = main.querySelector('#nodes') !== null;
+              const stale = hasState && (failed || age > STALE_MS);
+              root.classList.toggle('stale', stale);
+              const name = document.querySelector('h1').textContent;
+              document.title = stale ? 'UNKNOWN - ' + name : title;
+              if (stale) document.getElementById('since').textContent =
+                'The state below is ' + formatAge(Math.floor(age / 1000)) + ' old, from '
+                + new Date(updated).toLocaleString() + '.';
             }
             function show(page) {
               const next = [...page.querySelector('main').children], old = [...main.children];
               if (next.length !== old.length) main.replaceChildren(...next);
               else next.forEach((it, i) => it.isEqualNode(old[i]) || old[i].replaceWith(it));
               document.querySelector('header').replaceWith(page.querySelector('header'));
-              document.title = page.title;
-              root.classList.remove('stale');
+              title = page.title;
             }
             async function poll() {
-              const requested = Date.now();
+              const requested = Date.now(), signal = AbortSignal.timeout(TIMEOUT_MS);
               try {
-                const answer = await fetch(location.href, {signal: AbortSignal.timeout(STALE_MS)});
-                show(new DOMParser().parseFromString(await answer.text(), 'text/html'));
-                updated = requested;
-                checkAge();
+                const answer = await fetch(location.href, {signal}), text = await answer.text();
+                failed = !answer.ok;
+                if (answer.ok) {
+                  show(new DOMParser().parseFromString(text, 'text/html'));
+                  updated = requested;
+                }
               } catch {
-                expire();
+                failed = true;
               }
-              setTimeout(poll, POLL_MS);
+              showAge();
+              const pause = Math.min(RETRY_MS, Math.max(POLL_MS, (Date.now() - requested) / 2));
+              setTimeout(poll, failed ? RETRY_MS : pause);
             }
-            setInterval(checkAge, POLL_MS);
-            document.addEventListener('visibilitychange', checkAge);
+            setInterval(showAge, POLL_MS);
+            document.addEventListener('visibilitychange', showAge);
             setTimeout(poll, POLL_MS);
             """;
 

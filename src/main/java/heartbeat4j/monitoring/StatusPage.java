@@ -91,7 +91,7 @@ final class StatusPage {
                 "version " + Version.text(),
                 name,
                 viewpoint);
-        html.add(UNKNOWN, "stale", "The daemon does not answer.");
+        html.add(UNKNOWN, "stale", "The daemon is slow or does not answer.");
         html.add("<p id=since class=note></p></section><main>");
     }
 
