@@ -207,6 +207,7 @@ class FenceAgentIT {
         cluster.lab.await(
                 "the device is reported",
                 () -> survivor.log("ha-log").contains("fence_ipmilan not operational"));
+        assertEquals(1, survivor.command("ha", "fence", "--dry-run", "primary").exit());
 
         cluster.primary.powerCut();
 

@@ -1,6 +1,7 @@
 package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,6 +34,7 @@ class FenceCommandIT {
                 PowerSwitch power = PowerSwitch.of(cluster.lab)) {
             aSilentHostIsPoweredOffBeforeTheTakeover(cluster, power);
             restorePrimary(cluster, power);
+            theStatusFollowsTheLatestTest(cluster);
             anOperatorPreviewsAndRequestsFencing(cluster, power);
         }
     }
@@ -74,6 +76,29 @@ class FenceCommandIT {
             assertEquals(List.of("primary"), power.fencedHosts());
             assertEquals("on", cluster.secondary.power());
         }
+    }
+
+    private static void theStatusFollowsTheLatestTest(Cluster cluster) {
+        LabHost host = cluster.secondary;
+        assertFalse(reportsDeviceFailure(host), "the last attempt has succeeded");
+        String script = host.read("ha.d/fence");
+        host.write("ha.d/fence", "rw-r--r--", script);
+
+        Shell.Output failed = host.command("ha", "fence", "--dry-run", "primary");
+        assertEquals(1, failed.exit(), failed.text());
+        assertTrue(failed.text().contains("is not executable"), failed.text());
+        assertTrue(reportsDeviceFailure(host));
+
+        host.write("ha.d/fence", "rwxr-xr-x", script);
+        host.command("ha", "reload").mustSucceed();
+        cluster.lab.await("the reload tests the device", () -> !reportsDeviceFailure(host));
+        String history = host.command("ha", "history").text();
+        assertTrue(history.contains("test of the fence device failed"), history);
+        assertTrue(history.contains("test of the fence device passed"), history);
+    }
+
+    private static boolean reportsDeviceFailure(LabHost host) {
+        return host.command("ha", "status", "--json").text().contains(" is not operational: ");
     }
 
     private static void anOperatorPreviewsAndRequestsFencing(Cluster cluster, PowerSwitch power) {

@@ -1,6 +1,7 @@
 package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Order;
@@ -21,7 +22,11 @@ class ThreeNodesIT {
             """;
 
     static Lab build(String members, String failback, String resources) {
-        Lab lab = Lab.up(Pair.JJ, 1, NAMES.toArray(String[]::new));
+        return build(1, members, failback, resources);
+    }
+
+    private static Lab build(int links, String members, String failback, String resources) {
+        Lab lab = Lab.up(Pair.JJ, links, NAMES.toArray(String[]::new));
         for (LabHost host : lab.hosts()) {
             host.write(
                     "ha.d/ha.cf",
@@ -194,10 +199,15 @@ class ThreeNodesIT {
     @Test
     void aWitnessDecidesBetweenTwoAndRunsNothing() {
         String resources = "alpha 198.51.100.100/24/eth0 Svc::a\nbeta Svc::b\n";
-        try (Lab lab = build("node alpha beta\nwitness gamma", "on", resources)) {
+        try (Lab lab = build(2, "node alpha beta\nwitness gamma\nbcast eth1", "on", resources)) {
+            lab.host("gamma").removeInterface("eth1");
+            lab.host("beta").silence("eth1");
             lab.hosts().forEach(LabHost::startDaemon);
             awaitOwner(lab, "a", "alpha");
             awaitOwner(lab, "b", "beta");
+            aDirectCableIsExpectedOnlyBetweenTheNodes(lab);
+
+            lab.host("alpha").cut("eth1", "both");
             lab.host("alpha").cut("eth0", "both");
             awaitOwner(lab, "a", "beta");
             lab.host("beta").powerCut();
@@ -206,5 +216,29 @@ class ThreeNodesIT {
             SvcLog.of(lab).assertNotStarted("gamma", "a");
             SvcLog.of(lab).assertNotStarted("gamma", "b");
         }
+    }
+
+    /** All three share one ha.cf, and the cable has been broken since before the start. */
+    private static void aDirectCableIsExpectedOnlyBetweenTheNodes(Lab lab) {
+        String broken = awaitStatus(lab, lab.host("alpha"), "link eth1 to beta is dead");
+        assertFalse(broken.contains("eth1 to gamma"), broken);
+
+        lab.host("beta").heal("eth1");
+
+        lab.hosts().forEach(host -> awaitStatus(lab, host, "OK: 3 of 3 nodes online"));
+        String onWitness = awaitStatus(lab, lab.host("gamma"), "witness");
+        assertFalse(onWitness.contains("eth1"), onWitness);
+        String check = lab.host("gamma").command("ha", "check").text();
+        assertFalse(check.contains("warning: bcast"), check);
+        assertEquals(
+                "dead",
+                lab.host("alpha").command("cl_status", "hblinkstatus", "gamma", "eth1").line());
+    }
+
+    private static String awaitStatus(Lab lab, LabHost host, String text) {
+        lab.await(
+                host.name() + " reports " + text,
+                () -> host.command("ha", "status").text().contains(text));
+        return host.command("ha", "status").text();
     }
 }

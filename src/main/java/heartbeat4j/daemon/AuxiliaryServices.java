@@ -45,11 +45,14 @@ final class AuxiliaryServices {
             DaemonContext context,
             SystemdNotifier systemd,
             Path runDirectory,
-            Path stateDirectory) {
+            Path stateDirectory,
+            Fencer.TestListener fenceTests) {
         this.context = context;
         this.systemd = systemd;
         this.watchdog = new WatchdogManager(context, systemd);
-        this.fencer = new Fencer(context, stateDirectory, runDirectory, AgentMetadata::readFile);
+        this.fencer =
+                new Fencer(
+                        context, stateDirectory, runDirectory, AgentMetadata::readFile, fenceTests);
         this.reboot = new Reboot(System.getenv().getOrDefault("HA_REBOOT", ""));
         this.programs =
                 new RespawnedPrograms(
@@ -132,8 +135,9 @@ final class AuxiliaryServices {
         systemd.limitWatchdogToDeadtime(context.configuration().timing().deadtime());
         if (joined) {
             if (!current.fencing().equals(old.fencing())) {
-                fencer.startPeriodicDeviceTests();
+                fencer.onDeviceChanged();
             }
+            fencer.startPeriodicDeviceTests();
             configureRespawnedPrograms();
             takeoverCheck.start();
         }

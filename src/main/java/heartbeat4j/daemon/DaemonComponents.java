@@ -77,6 +77,7 @@ final class DaemonComponents implements LinkListener {
     private final AtomicLong loopedBack = new AtomicLong();
     private final RecentPackets sentPackets = new RecentPackets();
     private final SerialLinks serialLinks;
+    private final LinkExpectations linkExpectations;
     private LinkSet links;
     private PingLinks pings;
 
@@ -103,7 +104,11 @@ final class DaemonComponents implements LinkListener {
                 new GenerationFile(context.options().paths().state().resolve("hb_generation"));
         services =
                 new AuxiliaryServices(
-                        context, systemd, runDirectory, context.options().paths().state());
+                        context,
+                        systemd,
+                        runDirectory,
+                        context.options().paths().state(),
+                        (node, result) -> historyService().onFenceDeviceTested(node, result));
         health =
                 new HealthManager(
                         context, interfaces, runDirectory, context.options().paths().state());
@@ -112,6 +117,7 @@ final class DaemonComponents implements LinkListener {
                         context, markers, runDirectory, context.options().paths().state());
         silentPeers = new SilentPeerDiagnosis(context);
         links = createLinks(context.configuration());
+        linkExpectations = new LinkExpectations(context, this::links);
         serialLinks = new SerialLinks(context, this::onPacketDropped);
         pings = createPingLinks(context.configuration());
         history = new HistoryService(context);
@@ -209,6 +215,10 @@ final class DaemonComponents implements LinkListener {
         return links;
     }
 
+    LinkExpectations linkExpectations() {
+        return linkExpectations;
+    }
+
     void sendOnUdpLinks(byte[] packet) {
         sentPackets.add(packet);
         links.send(packet);
@@ -292,9 +302,14 @@ final class DaemonComponents implements LinkListener {
 
     @Override
     public void onFailed(Link link, LinkFailure failure) {
+        Configuration configuration = context.configuration();
+        // A witness shares ha.cf with the nodes, but not their direct cable.
+        boolean expected =
+                failure.kind() == LinkFailure.Kind.NO_INTERFACE
+                        && configuration.quorum().witnesses().contains(configuration.self());
         Log.write(
                 new Notice(
-                        Notice.Level.ERROR,
+                        expected ? Notice.Level.INFO : Notice.Level.ERROR,
                         "Link %s cannot be used: %s".formatted(link, failure.cause()),
                         failure.fix()));
     }
@@ -325,7 +340,7 @@ final class DaemonComponents implements LinkListener {
 
     StatusDocument buildStatus(Engine engine) {
         Moment now = context.now();
-        Status status = engine.status(now);
+        Status status = linkExpectations.applyTo(engine.status(now), engine.peers());
         List<StatusDocument.Counters> linkCounters =
                 packetCountsByLink().entrySet().stream()
                         .map(e -> new StatusDocument.Counters(e.getKey(), e.getValue()))

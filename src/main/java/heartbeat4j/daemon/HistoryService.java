@@ -11,6 +11,7 @@ import heartbeat4j.core.membership.PeerVersion;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.engine.Engine;
 import heartbeat4j.history.EventKind;
 import heartbeat4j.history.History;
@@ -76,6 +77,15 @@ final class HistoryService {
     void onAddressAnnounced(Resource address) {
         context.runOnEventLoop(
                 () -> history.runCatchingErrors(() -> recorder.onAddressAnnounced(address)));
+    }
+
+    void onFenceDeviceTested(Optional<NodeName> node, FenceResult result) {
+        history.record(
+                HistoryEvent.of(EventKind.FENCE_TEST)
+                        .withPeer(node.map(NodeName::text).orElse(""))
+                        .withOutcome(
+                                result.verdict() == FenceResult.Verdict.OK ? "passed" : "failed")
+                        .withDetail(result.reason()));
     }
 
     private String redactedPage(long seconds, long before) {

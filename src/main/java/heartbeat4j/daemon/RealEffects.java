@@ -274,7 +274,8 @@ final class RealEffects implements Effects {
     @Override
     public List<Message.Text> extraHeartbeatFields() {
         return Stream.concat(
-                        components.vipManager().macHeartbeatFields().stream(), Stream.of(version))
+                        components.vipManager().macHeartbeatFields().stream(),
+                        Stream.of(version, components.linkExpectations().heartbeatField()))
                 .toList();
     }
 
@@ -295,6 +296,7 @@ final class RealEffects implements Effects {
     public void observePeers(List<Peer> peers) {
         components.vipManager().recordLivePeerAddresses(peers);
         components.silentPeerDiagnosis().probeIfDue(peers);
+        components.linkExpectations().observe(peers);
     }
 
     @Override

@@ -9,6 +9,7 @@ import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.status.HelperStatus;
 import heartbeat4j.control.status.PendingFence;
 import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
@@ -19,34 +20,55 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
+import heartbeat4j.fencing.DeviceTestResults.Source;
 import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Fences nodes with the device configured in ha.cf, and tests that device every hour. Called on the
+ * Fences nodes with the device configured in ha.cf, and tests that device regularly. Called on the
  * event loop's thread.
  */
 public final class Fencer implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofHours(1);
+
+    /** A failed test is repeated after this time, which doubles up to the regular interval. */
+    private static final Duration FIRST_RETRY = Duration.ofMinutes(1);
+
     private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
 
     private final DaemonContext context;
     private final StonithCommand command;
     private final FenceScript script;
     private final FenceAgent agent;
-    // The error of the last device test; empty if it passed.
-    private final AtomicReference<String> lastError = new AtomicReference<>("");
+    private final TestListener listener;
+    private final DeviceTestResults results = new DeviceTestResults();
+
+    /** The running attempts that have not been cancelled; only their failure is the device's. */
+    private final Set<FenceId> attempts = new HashSet<>();
+
     private Optional<Thread> monitorThread = Optional.empty();
+
+    /** Set by {@link #close}, which kills the running tests; their failure means nothing. */
+    private volatile boolean closed;
+
+    /** Receives the result of each device test, on the event loop's thread. */
+    public interface TestListener {
+        /** The node is absent if the test covers a device for all nodes. */
+        void onTested(Optional<NodeName> node, FenceResult result);
+    }
 
     /** The nodes that were off according to the last test of their agent. */
     private final Map<NodeName, OffReport> reportedOff = new HashMap<>();
@@ -58,8 +80,10 @@ public final class Fencer implements AutoCloseable {
             DaemonContext context,
             Path workingDirectory,
             Path runDirectory,
-            Function<Path, Optional<AgentInterface>> metadataParser) {
+            Function<Path, Optional<AgentInterface>> metadataParser,
+            TestListener listener) {
         this.context = context;
+        this.listener = listener;
         this.command = new StonithCommand(workingDirectory, runDirectory.resolve("stonith"));
         this.script = new FenceScript(workingDirectory, runDirectory.resolve("fence"));
         this.agent =
@@ -95,6 +119,7 @@ public final class Fencer implements AutoCloseable {
             reportResult(action, new FenceResult(Verdict.BAD, "no fence device is configured"));
             return;
         }
+        attempts.add(action.attempt());
         switch (method.get()) {
             case FenceMethod.Stonith stonith ->
                     command.fence(
@@ -134,10 +159,32 @@ public final class Fencer implements AutoCloseable {
         }
         context.eventLoop()
                 .postWithoutBlocking(
-                        engine -> engine.onFenceFinished(context.now(), action.attempt(), result));
+                        engine -> {
+                            recordAttempt(action, result);
+                            engine.onFenceFinished(context.now(), action.attempt(), result);
+                        });
+    }
+
+    private void recordAttempt(Action.Fence action, FenceResult result) {
+        if (attempts.remove(action.attempt()) && configuredMethod().isPresent()) {
+            FenceMethod method = configuredMethod().get();
+            boolean provesDeviceOfAll =
+                    result.verdict() == Verdict.OK && !(method instanceof FenceMethod.Agents);
+            results.record(
+                    results.nextSequence(),
+                    Source.ATTEMPT,
+                    provesDeviceOfAll ? coveredNodes(method) : List.of(action.node()),
+                    errorOf(result)
+                            .map(it -> "fencing of %s failed: %s".formatted(action.node(), it)));
+        }
+    }
+
+    private static Optional<String> errorOf(FenceResult result) {
+        return result.verdict() == Verdict.OK ? Optional.empty() : Optional.of(result.reason());
     }
 
     public void cancel(FenceId attempt) {
+        attempts.remove(attempt);
         command.cancel(attempt);
         script.cancel(attempt);
         agent.cancel(attempt);
@@ -145,119 +192,131 @@ public final class Fencer implements AutoCloseable {
 
     // ---- device tests ----
 
-    /** Tests the device, if there is one, now and every hour; called again after a change. */
+    /** Tests the device, if there is one, now and every hour; called again after each reload. */
     public void startPeriodicDeviceTests() {
         monitorThread.ifPresent(Thread::interrupt);
-        lastError.set("");
-        reportedOff.clear();
         monitorThread =
                 configuredMethod()
                         .map(
                                 method ->
                                         Thread.ofPlatform()
                                                 .daemon()
+                                                .name("fence device test")
                                                 .start(() -> testDevicePeriodically(method)));
     }
 
-    private void testDevicePeriodically(FenceMethod device) {
+    /** Forgets what the agents have reported, because a line may now select another machine. */
+    public void onDeviceChanged() {
+        reportedOff.clear();
+    }
+
+    private void testDevicePeriodically(FenceMethod method) {
         try {
-            while (true) {
-                testDeviceAndRecord(device);
-                Thread.sleep(CHECK_INTERVAL);
+            Duration retry = FIRST_RETRY;
+            for (Source source = Source.REQUESTED_TEST; ; source = Source.PERIODIC_TEST) {
+                boolean passed = testAllDevices(method, source);
+                Thread.sleep(passed ? CHECK_INTERVAL : retry);
+                retry = passed ? FIRST_RETRY : Durations.shorter(retry.plus(retry), CHECK_INTERVAL);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void testDeviceAndRecord(FenceMethod method) {
+    /** Tests one device after the other, because several nodes may share a power switch. */
+    private boolean testAllDevices(FenceMethod method, Source source) throws InterruptedException {
         if (method instanceof FenceMethod.Stonith(String type, _, _)) {
             context.log(Notice.Level.INFO, "Checking status of STONITH device [" + type + "]");
         }
-        testDevice(
-                method,
-                peersWithFenceAgent(method),
-                CHECK_TIMEOUT,
-                result -> recordTestResult(method, result));
+        List<NodeName> nodes = coveredNodes(method);
+        boolean passed = true;
+        for (NodeName node : method instanceof FenceMethod.Agents ? nodes : nodes.subList(0, 1)) {
+            BlockingQueue<FenceResult> done = new ArrayBlockingQueue<>(1);
+            testAndRecord(method, node, source, CHECK_TIMEOUT, done::add);
+            passed &= done.take().verdict() == Verdict.OK;
+        }
+        return passed;
     }
 
-    /** The nodes that have a device of their own, without this one. */
-    private List<NodeName> peersWithFenceAgent(FenceMethod method) {
-        NodeName self = context.configuration().self();
+    /** The nodes on which a result says something; this node's own agent is of no use here. */
+    private List<NodeName> coveredNodes(FenceMethod method) {
         return method instanceof FenceMethod.Agents agents
-                ? agents.byNode().keySet().stream().filter(it -> !it.equals(self)).toList()
-                : List.of();
+                ? context.configuration().peers().stream()
+                        .filter(agents.byNode()::containsKey)
+                        .toList()
+                : context.configuration().nodes();
     }
 
-    /** Tests the device for these nodes without fencing; the result is delivered once. */
-    private void testDevice(
+    /**
+     * Tests the device without fencing; may be called on any thread.
+     *
+     * @param node selects the agent; the other kinds have one device for all nodes
+     * @param whenDone called once, on the event loop's thread, when the status shows the result
+     */
+    private void testAndRecord(
             FenceMethod method,
-            List<NodeName> nodes,
+            NodeName node,
+            Source source,
             Duration limit,
             Consumer<FenceResult> whenDone) {
+        long sequence = results.nextSequence();
+        Consumer<FenceResult> done =
+                result ->
+                        context.eventLoop()
+                                .postWithoutBlocking(
+                                        engine -> {
+                                            if (!closed
+                                                    && configuredMethod()
+                                                            .equals(Optional.of(method))) {
+                                                recordTest(method, node, sequence, source, result);
+                                                recordReportedPowerState(
+                                                        node, result, engine.peers());
+                                            }
+                                            whenDone.accept(result);
+                                        });
         switch (method) {
             case FenceMethod.Stonith stonith ->
                     command.testDevice(
                             toStonithDevice(stonith),
                             context.scriptEnvironment().forResources(),
                             limit,
-                            whenDone);
+                            done);
             case FenceMethod.Command fenceCommand ->
-                    whenDone.accept(FenceScript.checkPermissions(Path.of(fenceCommand.path())));
-            case FenceMethod.Agents agents -> testAgents(agents, nodes, limit, whenDone);
+                    done.accept(FenceScript.checkPermissions(Path.of(fenceCommand.path())));
+            case FenceMethod.Agents agents ->
+                    agentRequest(agents, node, limit)
+                            .ifPresentOrElse(
+                                    it -> agent.testDevice(it, done),
+                                    () -> done.accept(noAgentResult(node)));
         }
     }
 
-    /** Checks one device after the other, up to the first that fails. */
-    private void testAgents(
-            FenceMethod.Agents agents,
-            List<NodeName> nodes,
-            Duration limit,
-            Consumer<FenceResult> whenDone) {
-        if (nodes.isEmpty()) {
-            whenDone.accept(new FenceResult(Verdict.OK, ""));
-            return;
-        }
-        NodeName node = nodes.getFirst();
-        Consumer<FenceResult> next =
-                result -> {
-                    context.eventLoop()
-                            .postWithoutBlocking(
-                                    engine ->
-                                            recordReportedPowerState(
-                                                    node, result, engine.status(context.now())));
-                    if (result.verdict() != Verdict.OK) {
-                        String reason = "for %s: %s".formatted(node, result.reason());
-                        whenDone.accept(new FenceResult(result.verdict(), reason));
-                    } else if (nodes.size() == 1) {
-                        whenDone.accept(result);
-                    } else {
-                        testAgents(agents, nodes.subList(1, nodes.size()), limit, whenDone);
-                    }
-                };
-        agentRequest(agents, node, limit)
-                .ifPresentOrElse(
-                        it -> agent.testDevice(it, next),
-                        () -> whenDone.accept(noAgentResult(node)));
+    private void recordTest(
+            FenceMethod method, NodeName node, long sequence, Source source, FenceResult result) {
+        Optional<NodeName> tested =
+                Optional.of(node).filter(_ -> method instanceof FenceMethod.Agents);
+        Optional<String> error =
+                errorOf(result)
+                        .map(it -> tested.isPresent() ? "for %s: %s".formatted(node, it) : it);
+        results.record(
+                sequence,
+                source,
+                tested.map(List::of).orElseGet(() -> coveredNodes(method)),
+                error);
+        error.ifPresent(
+                it -> Log.write(new Notice(Notice.Level.ERROR, deviceFailureMessage(method), it)));
+        listener.onTested(tested, result);
     }
 
-    private void recordReportedPowerState(NodeName node, FenceResult test, Status status) {
+    private void recordReportedPowerState(NodeName node, FenceResult test, List<Peer> peers) {
         reportedOff.remove(node);
         if (test.verdict() != Verdict.OK || test.reason().isEmpty()) {
             return;
         }
-        for (Status.Node peer : status.nodes()) {
+        for (Peer peer : peers) {
             if (peer.name().equals(node)) {
                 reportedOff.put(node, new OffReport(peer.generation(), context.now()));
             }
-        }
-    }
-
-    private void recordTestResult(FenceMethod method, FenceResult result) {
-        lastError.set(result.verdict() == Verdict.OK ? "" : result.reason());
-        if (result.verdict() != Verdict.OK) {
-            Log.write(
-                    new Notice(Notice.Level.ERROR, deviceFailureMessage(method), result.reason()));
         }
     }
 
@@ -270,7 +329,7 @@ public final class Fencer implements AutoCloseable {
     }
 
     /**
-     * Describes what fencing the node would do, without doing it.
+     * Tests the device, and describes what fencing the node would do without doing it.
      *
      * @param advice whether the node would be fenced automatically now
      */
@@ -280,18 +339,26 @@ public final class Fencer implements AutoCloseable {
             reply.accept(new ControlAnswer.Refused(advice));
             return;
         }
-        String command = "would run   " + describeCommand(method.get(), node);
-        String allowed = "automatic   " + advice;
-        testDevice(
+
+        testAndRecord(
                 method.get(),
-                List.of(node),
+                node,
+                Source.REQUESTED_TEST,
                 ControlRequest.Fence.DRY_RUN_TIMEOUT,
-                result ->
-                        reply.accept(
-                                ControlAnswer.Ok.of(
-                                        command,
-                                        describeTestResult(method.get(), result),
-                                        allowed)));
+                result -> reply.accept(dryRunAnswer(method.get(), node, result, advice)));
+    }
+
+    private static ControlAnswer dryRunAnswer(
+            FenceMethod method, NodeName node, FenceResult result, String advice) {
+        if (result.verdict() != Verdict.OK) {
+            return new ControlAnswer.Failed(
+                    "the test of %s for %s failed: %s"
+                            .formatted(method.name(), node, result.reason()));
+        }
+        return ControlAnswer.Ok.of(
+                "would run   " + describeCommand(method, node),
+                describePassedTest(method, result),
+                "automatic   " + advice);
     }
 
     /** Describes the command without its parameters, which may contain a password. */
@@ -313,10 +380,7 @@ public final class Fencer implements AutoCloseable {
         };
     }
 
-    private static String describeTestResult(FenceMethod method, FenceResult result) {
-        if (result.verdict() != Verdict.OK) {
-            return "device      " + result.reason();
-        }
+    private static String describePassedTest(FenceMethod method, FenceResult result) {
         return switch (method) {
             case FenceMethod.Agents _ when !result.reason().isEmpty() ->
                     "device      responds, but %s; if it is running, correct plug= or ip="
@@ -344,7 +408,7 @@ public final class Fencer implements AutoCloseable {
         if (unsafeReason.isPresent()) {
             return new StatusDocument.Helper(name, HelperStatus.UNSAFE, unsafeReason.get(), true);
         }
-        String error = lastError.get();
+        String error = results.firstError(coveredNodes(method)).orElse("");
         return error.isEmpty()
                 ? new StatusDocument.Helper(name, HelperStatus.READY, "", false)
                 : new StatusDocument.Helper(name, HelperStatus.NOT_OPERATIONAL, error, true);
@@ -388,6 +452,7 @@ public final class Fencer implements AutoCloseable {
 
     @Override
     public void close() {
+        closed = true;
         monitorThread.ifPresent(Thread::interrupt);
         command.cancelAll();
         script.cancelAll();

@@ -24,8 +24,10 @@ public enum EventKind {
     LINK,
     QUORUM,
     HEALTH_CHECK,
+    FENCE_TEST,
     FENCE_STARTED,
     FENCE_FAILED,
+    /** With a reason, the node was not fenced here: an operator or a peer confirmed it as off. */
     FENCED,
     /** Not stored: a failover's first step, from the duration of its release or acquisition. */
     OUTAGE_BEGAN,

@@ -2,6 +2,7 @@ package heartbeat4j.history;
 
 import heartbeat4j.core.ControlCharacters;
 import heartbeat4j.core.ScriptText;
+import heartbeat4j.core.step.OwnershipReason;
 
 import java.util.function.UnaryOperator;
 
@@ -148,9 +149,14 @@ public record HistoryEvent(
                             + (peer + " is " + outcome);
             case QUORUM -> "quorum " + outcome;
             case HEALTH_CHECK -> "health check " + subject + " " + outcome;
+            case FENCE_TEST ->
+                    "test of the fence device" + prefixIfPresent(" for ", peer) + " " + outcome;
             case FENCE_STARTED -> "fencing " + peer;
             case FENCE_FAILED -> "fencing of " + peer + " " + outcome;
-            case FENCED -> "node " + peer + " fenced" + prefixIfPresent(", confirmed by ", reason);
+            case FENCED ->
+                    "node "
+                            + peer
+                            + (reason.isEmpty() ? " fenced" : " is off, confirmed by " + reason);
             case OUTAGE_BEGAN -> "outage of group " + group + " began";
             case GROUP_RELEASED ->
                     "releasing group " + group + prefixIfPresent(" to ", peer) + reasonSuffix();
@@ -173,6 +179,9 @@ public record HistoryEvent(
     }
 
     private String reasonSuffix() {
+        if (reason.equals(OwnershipReason.UNOWNED.code())) {
+            return " (no node was running it)";
+        }
         return reason.isEmpty() ? "" : " (" + reason.replace('_', ' ') + ")";
     }
 

@@ -58,6 +58,8 @@ public final class Link {
     private final Thread sender;
     private long nextLookupNanos = Long.MIN_VALUE;
     private volatile LinkSockets sockets;
+    private volatile LinkEndpoint endpoint;
+    private volatile boolean carrier;
     private volatile boolean closed;
 
     /** Set by the first {@link #onNetworkChanged}, which shows that changes are reported. */
@@ -70,6 +72,7 @@ public final class Link {
         this.media = List.copyOf(media);
         this.medium = media.getFirst();
         this.routing = new Routing(media, devices);
+        this.endpoint = LinkEndpoint.withoutAddress(medium.interfaceName());
         this.devices = devices;
         this.listener = listener;
         this.clock = clock;
@@ -91,6 +94,16 @@ public final class Link {
     /** The lines of ha.cf that this link serves. */
     public List<Medium> media() {
         return List.copyOf(media);
+    }
+
+    /** This host's end of the link, as of the last check of its interface. */
+    public LinkEndpoint endpoint() {
+        return endpoint;
+    }
+
+    /** Whether the sockets are open on an interface that has a carrier. */
+    public boolean isOperational() {
+        return sockets != null && carrier;
     }
 
     public LinkCounts packetCounts() {
@@ -174,6 +187,8 @@ public final class Link {
         Optional<LinkFailure> failure;
         try {
             Routing.View view = routing.resolveCurrentRoute();
+            endpoint = routing.endpointOf(view);
+            carrier = view.device().carrier();
             LinkSockets current = sockets;
             if (current == null
                     || !current.areOpen()
@@ -189,6 +204,7 @@ public final class Link {
         } catch (IOException | RuntimeException e) {
             // Catch everything: if the monitor thread died, the link would never recover.
             closeSockets();
+            endpoint = LinkEndpoint.withoutAddress(name());
             failure = Optional.of(LinkFailures.fromOpenError(e, medium));
         }
         stateTracker.recordMonitorResult(failure);

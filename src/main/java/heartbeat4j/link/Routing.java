@@ -169,4 +169,22 @@ final class Routing {
     private static LinkFailure unknownHostFailure(Medium.Ucast medium, String reason) {
         return LinkFailures.unknownHost(medium.toString(), reason);
     }
+
+    /** This host's end of the link, according to that inspection. */
+    LinkEndpoint endpointOf(View view) {
+        List<Device.Address> addresses =
+                new ArrayList<>(sources.nonVirtualAddressesOrAll(view.device()));
+        if (medium instanceof Medium.Mcast mcast && mcast.ttl() > 1) {
+            // Routers forward it, so the group connects members of different subnets.
+            int bits = mcast.group().getAddress().length * Byte.SIZE;
+            addresses.addFirst(new Device.Address(mcast.group(), bits, Optional.empty()));
+        }
+        List<InetAddress> targets =
+                medium instanceof Medium.Ucast
+                        ? view.route().destinations().stream()
+                                .map(it -> it.to().getAddress())
+                                .toList()
+                        : List.of();
+        return new LinkEndpoint(medium.interfaceName(), addresses, targets);
+    }
 }

@@ -208,7 +208,7 @@ record PublicStatus(
                 ConfigText.printable(node.name()),
                 node.isPingNode(),
                 state.witnesses().stream().anyMatch(it -> it.text().equals(node.name())),
-                node.state(),
+                node.effectiveState(),
                 standby,
                 node.silentMillis(),
                 node.self() ? List.of() : node.links());

@@ -179,4 +179,28 @@ class ExplainCommandTest {
                         directory.resolve("control"), Optional.empty(), writer, writer));
         assertEquals("Heartbeat is not running on this machine.\n", out.toString());
     }
+
+    @Test
+    void groupThatRunsNowhereIsNotSaidToRunOnItsOwner() throws IOException {
+        StatusEditor status =
+                new StatusEditor().group("secondary", "web").finding("not_running", "web");
+
+        explain(status.document(), Optional.of("web"));
+
+        assertTrue(
+                out.toString().contains("runs on       nobody; its owner is secondary\n"),
+                out::toString);
+    }
+
+    @Test
+    void groupOfADeadOwnerMayStillRun() throws IOException {
+        explain(
+                new StatusEditor().group("secondary", "web").peerDead().document(),
+                Optional.of("web"));
+
+        assertTrue(
+                out.toString()
+                        .contains("runs on       unknown; its owner secondary is not in contact"),
+                out::toString);
+    }
 }

@@ -182,4 +182,20 @@ class ShortViewTest {
     void ageIsFormattedInASingleUnit(long millis, String text) {
         assertEquals(text, GroupTable.formatAge(OptionalLong.of(millis)));
     }
+
+    @Test
+    void witnessIsMarked() {
+        String text = screen(new StatusEditor().set("nodes.1.witness", "true"));
+
+        assertTrue(text.contains("secondary  active  witness  0.4 s ago"), text);
+    }
+
+    @Test
+    void nodeThatHasShutDownIsOfflineBeforeDeadtime() {
+        String text = screen(new StatusEditor().set("nodes.1.shutDown", "true"));
+
+        assertTrue(text.startsWith("WARNING: 1 of 2 nodes online"), text);
+        assertTrue(text.contains("node secondary has shut down"), text);
+        assertTrue(text.contains("secondary  dead"), text);
+    }
 }

@@ -153,12 +153,12 @@ class StatusCommandTest {
         String json =
                 StatusJson.write(text)
                         .replaceFirst("\"state\":\"running\"", "\"state\":\"blocked\"")
-                        .replaceFirst("\"state\":\"up\"", "\"state\":\"dead\"");
+                        .replaceFirst("(\"name\":\"secondary\".*?\"state\":)\"up\"", "$1\"dead\"");
 
         assertEquals(
                 List.of(
                         "group 192.0.2.10 is blocked: this node owns it",
-                        "link eth0 to primary is dead"),
+                        "link eth0 to secondary is dead"),
                 problemsOf(json));
     }
 

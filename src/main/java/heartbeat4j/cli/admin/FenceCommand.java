@@ -23,8 +23,8 @@ import java.util.concurrent.Callable;
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:fencing has started, or the dry run has completed",
-            " 1:refused, or heartbeat is not running",
+            " 0:fencing has started, or the device has passed the test of --dry-run",
+            " 1:refused, the test has failed, or heartbeat is not running",
             " 2:invalid arguments",
             "12:the daemon did not respond within 5 s (45 s with --dry-run)"
         })

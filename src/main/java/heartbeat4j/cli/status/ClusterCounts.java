@@ -16,7 +16,9 @@ record ClusterCounts(long online, long nodes, long started, long startedLocally,
     static ClusterCounts of(StatusDocument document, List<GroupSummary> groups) {
         List<Node> members = document.nodes().stream().filter(node -> !node.isPingNode()).toList();
         return new ClusterCounts(
-                members.stream().filter(node -> node.state().is(NodeStatus.ACTIVE)).count(),
+                members.stream()
+                        .filter(node -> node.effectiveState().is(NodeStatus.ACTIVE))
+                        .count(),
                 members.size(),
                 groups.stream().filter(GroupSummary::isStarted).count(),
                 countStartedOn(document.self(), groups),

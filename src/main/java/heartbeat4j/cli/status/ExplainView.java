@@ -1,5 +1,7 @@
 package heartbeat4j.cli.status;
 
+import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.control.status.GroupSummary;
 import heartbeat4j.control.status.OpenEnum;
 import heartbeat4j.control.status.PendingFence;
 import heartbeat4j.control.status.SettingKind;
@@ -8,6 +10,7 @@ import heartbeat4j.control.status.StatusDocument.Decision;
 import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusDocument.Node;
 import heartbeat4j.control.status.StatusDocument.ResourceView;
+import heartbeat4j.core.status.Finding;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +100,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
                                 Optional.of("no node: none is eligible now")
                                         .filter(_ -> owners.isEmpty()))
                 .ifPresent(text -> lines.add("  wanted on     " + text));
-        lines.add("  runs on       " + (owners.isEmpty() ? "nobody" : String.join(", ", owners)));
+        lines.add("  runs on       " + describeWhereItRuns(group, owners));
         document.fences()
                 .forEach(
                         fence ->
@@ -124,15 +127,41 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
                 .forEach(line -> lines.add("  " + line.substring(prefix.length())));
     }
 
+    /**
+     * A node keeps the ownership of a group that has failed there, and until it is known to be off.
+     */
+    private String describeWhereItRuns(GroupView group, List<String> owners) {
+        if (owners.isEmpty()) {
+            return "nobody";
+        }
+        String names = String.join(", ", owners);
+        OpenEnum<GroupStatus> state = GroupSummary.of(document, group).state();
+        if (owners.stream().anyMatch(document::isDead)) {
+            return "unknown; its owner " + names + " is not in contact";
+        }
+        boolean down =
+                state.is(GroupStatus.FAILED)
+                        || state.is(GroupStatus.STOPPED)
+                        || document.firstFindingText(Finding.Kind.NOT_RUNNING, group).isPresent();
+        return down ? "nobody; its owner is " + names : names;
+    }
+
     private String explainNode(Node node) {
         StringJoiner lines = new StringJoiner("\n");
-        lines.add("node " + node.name() + (node.self() ? " (this node)" : ""));
+        lines.add(
+                "node "
+                        + node.name()
+                        + (node.self() ? " (this node)" : "")
+                        + (node.witness() ? ", a witness" : ""));
         String lastHeartbeat =
                 node.silentMillis().isPresent()
                         ? ", last heartbeat "
                                 + StatusView.formatAgo(node.silentMillis().getAsLong())
                         : node.self() ? "" : ", no heartbeat received";
-        lines.add("  state         " + node.state() + lastHeartbeat);
+        lines.add("  state         " + node.effectiveState() + lastHeartbeat);
+        if (node.shutDown()) {
+            lines.add("  because       it has shut down cleanly");
+        }
         String diagnosis = document.condition().diagnoses().get(node.name());
         if (diagnosis != null) {
             lines.add("  because       " + diagnosis);

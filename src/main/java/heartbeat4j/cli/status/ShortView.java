@@ -189,7 +189,7 @@ final class ShortView {
                     List.of(
                             node.name(),
                             nodeStateText(node),
-                            started,
+                            node.witness() ? StatusView.WITNESS : started,
                             StatusView.formatLastSeen(node),
                             StatusView.formatLinks(node)));
         }
@@ -201,11 +201,11 @@ final class ShortView {
             boolean standby =
                     setting.kind().is(SettingKind.STANDBY)
                             && setting.target().equals(Optional.of(node.name()));
-            if (standby && node.state().is(NodeStatus.ACTIVE)) {
+            if (standby && node.effectiveState().is(NodeStatus.ACTIVE)) {
                 return OpenEnum.textOf(SettingKind.STANDBY);
             }
         }
-        return node.state().text();
+        return node.effectiveState().text();
     }
 
     private void addGroups(StringJoiner lines) {

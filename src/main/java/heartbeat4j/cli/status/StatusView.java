@@ -20,6 +20,9 @@ public record StatusView(StatusDocument document, boolean coloured) {
     static final String RED = "31";
     static final String BOLD = "1";
 
+    /** Takes the place of the groups that a node runs. */
+    static final String WITNESS = "witness";
+
     /** Renders the status, without a trailing newline. */
     public String render() {
         StringJoiner lines = new StringJoiner("\n");
@@ -114,8 +117,8 @@ public record StatusView(StatusDocument document, boolean coloured) {
             rows.add(
                     List.of(
                                     node.name(),
-                                    node.state().text(),
-                                    formatHoldings(node),
+                                    node.effectiveState().text(),
+                                    node.witness() ? WITNESS : formatHoldings(node),
                                     formatLastSeen(node),
                                     formatLinks(node),
                                     version)

@@ -53,6 +53,9 @@ public final class ConfigDraft {
     /** Members that vote but run no resources. */
     public final Set<NodeName> witnesses = new LinkedHashSet<>();
 
+    /** The links whose device is missing, with a description; reported once the roles are known. */
+    final List<Map.Entry<Place, String>> missingLinkDevices = new ArrayList<>();
+
     public final Set<String> stonithHosts = new LinkedHashSet<>();
 
     int nodeCount;

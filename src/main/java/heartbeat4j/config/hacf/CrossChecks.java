@@ -38,6 +38,7 @@ public final class CrossChecks {
     public static void run(ConfigDraft draft) {
         CrossChecks checks = new CrossChecks(draft);
         checks.checkMedia();
+        checks.reportMissingLinkDevices();
         checks.checkNodes();
         UnicastChecks.run(draft);
         checks.checkTwoNodeSettings();
@@ -68,6 +69,21 @@ public final class CrossChecks {
                     .warn(
                             "no configured medium carries heartbeats; add a ucast, bcast or"
                                     + " mcast line");
+        }
+    }
+
+    /** A witness that has another link need not have the direct cable between the nodes. */
+    private void reportMissingLinkDevices() {
+        long links = draft.media.stream().filter(it -> it.link().isPresent()).count();
+        boolean harmless =
+                draft.witnesses.contains(draft.self) && links > draft.missingLinkDevices.size();
+        for (var missing : draft.missingLinkDevices) {
+            if (harmless) {
+                missing.getKey().note("%s; this witness uses its other links", missing.getValue());
+            } else {
+                missing.getKey()
+                        .warn("%s; the link works as soon as it appears", missing.getValue());
+            }
         }
     }
 

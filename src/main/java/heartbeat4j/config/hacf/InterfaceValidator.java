@@ -5,6 +5,7 @@ import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HostFacts.NetworkInterface;
 import heartbeat4j.diagnostics.Problems.Place;
 
+import java.util.Map;
 import java.util.Optional;
 
 /** Validates the interface that a medium directive names. */
@@ -25,9 +26,10 @@ final class InterfaceValidator {
         String quotedName = ConfigText.quoted(name);
         Optional<NetworkInterface> networkInterface = draft.hostFacts.networkInterface(name);
         if (networkInterface.isEmpty()) {
-            place.warn(
-                    "%s: there is no interface %s now; the link works as soon as it appears",
-                    medium, quotedName);
+            draft.missingLinkDevices.add(
+                    Map.entry(
+                            place,
+                            "%s: there is no interface %s now".formatted(medium, quotedName)));
             return true;
         }
         warnOfMissingAddress(place, medium, networkInterface.get());

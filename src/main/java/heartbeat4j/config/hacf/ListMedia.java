@@ -11,6 +11,7 @@ import heartbeat4j.diagnostics.Problems.Place;
 
 import java.net.Inet4Address;
 import java.net.Inet6Address;
+import java.util.Map;
 import java.util.Optional;
 
 /** Parses one value of a medium directive that takes a list: bcast, serial, ping, ping6. */
@@ -59,9 +60,8 @@ final class ListMedia {
         }
         FileKind kind = draft.hostFacts.fileKind(device);
         if (kind == FileKind.MISSING) {
-            place.warn(
-                    "serial %s does not exist now; the link works as soon as it appears",
-                    quotedDevice);
+            draft.missingLinkDevices.add(
+                    Map.entry(place, "serial %s does not exist now".formatted(quotedDevice)));
         } else if (kind != FileKind.TERMINAL) {
             place.error("serial %s is not a serial port", quotedDevice);
             return;

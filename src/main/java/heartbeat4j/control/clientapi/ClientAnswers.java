@@ -1,5 +1,7 @@
 package heartbeat4j.control.clientapi;
 
+import heartbeat4j.control.status.LinkStatus;
+import heartbeat4j.control.status.OpenEnum;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Answers client queries about nodes, links, parameters and resources, in Heartbeat's format. */
 final class ClientAnswers {
@@ -138,12 +141,23 @@ final class ClientAnswers {
     private List<ClientMessage> answerLinkStatus(ClientMessage request) {
         String wanted = request.text("ifname").orElse("");
         return List.of(
-                requestedNode(request).stream()
-                        .flatMap(node -> node.links().stream())
-                        .filter(link -> link.name().equals(wanted))
-                        .findFirst()
-                        .map(link -> ok("ifstatus", "st", link.state().text()))
+                requestedNode(request)
+                        .flatMap(node -> linkState(node, wanted))
+                        .map(state -> ok("ifstatus", "st", state))
                         .orElseGet(() -> badRequest("ifstatus", INVALID)));
+    }
+
+    /** As in Heartbeat, a link that leads only to other members is dead for this one. */
+    private Optional<String> linkState(StatusDocument.Node node, String name) {
+        Predicate<StatusDocument.Link> named = link -> link.name().equals(name);
+        Optional<String> state =
+                node.links().stream().filter(named).findFirst().map(link -> link.state().text());
+        boolean leadsElsewhere =
+                state.isEmpty()
+                        && !node.isPingNode()
+                        && daemon.status().nodes().stream()
+                                .anyMatch(it -> it.self() && it.links().stream().anyMatch(named));
+        return leadsElsewhere ? Optional.of(OpenEnum.textOf(LinkStatus.DEAD)) : state;
     }
 
     private List<ClientMessage> answerParameter(ClientMessage request) {

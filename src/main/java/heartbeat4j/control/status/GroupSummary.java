@@ -39,6 +39,16 @@ public record GroupSummary(GroupView group, OpenEnum<GroupStatus> state, List<St
                 .toList();
     }
 
+    /** The summary of one group of a daemon's status. */
+    public static GroupSummary of(StatusDocument document, GroupView group) {
+        return of(
+                document,
+                group,
+                document.admin().transitions().stream()
+                        .filter(it -> it.group().equals(group.name()))
+                        .toList());
+    }
+
     private static GroupSummary of(
             StatusDocument document, GroupView group, List<AdminView.Transition> transitions) {
         List<String> owners = document.owners(group);

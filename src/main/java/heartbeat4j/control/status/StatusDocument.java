@@ -96,7 +96,9 @@ public record StatusDocument(
      *
      * @param silentMillis the time since its last heartbeat; absent if none was received, and for
      *     this node
+     * @param links those that should reach it
      * @param version a peer's software version, once known
+     * @param shutDown it has announced a clean shutdown; its state follows after deadtime
      */
     public record Node(
             String name,
@@ -107,13 +109,20 @@ public record StatusDocument(
             OptionalLong silentMillis,
             Optional<OpenEnum<Holdings>> holdings,
             List<Link> links,
-            Optional<String> version) {
+            Optional<String> version,
+            boolean witness,
+            boolean shutDown) {
         public Node {
             links = List.copyOf(links);
         }
 
         public boolean isPingNode() {
             return type.is(Status.Kind.PING);
+        }
+
+        /** The state for operators, in which a node is dead as soon as it has shut down. */
+        public OpenEnum<NodeStatus> effectiveState() {
+            return shutDown ? OpenEnum.of(NodeStatus.DEAD) : state;
         }
     }
 
@@ -386,7 +395,9 @@ public record StatusDocument(
                 node.silentMillis(),
                 node.holdings().map(OpenEnum::of),
                 node.links().stream().map(StatusDocument::of).toList(),
-                Optional.of(node.version()).filter(it -> !it.isEmpty()));
+                Optional.of(node.version()).filter(it -> !it.isEmpty()),
+                node.witness(),
+                node.shutDown());
     }
 
     private static Link of(Status.Link link) {

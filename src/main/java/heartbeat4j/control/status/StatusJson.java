@@ -119,6 +119,12 @@ public final class StatusJson {
         node.holdings().ifPresent(it -> json.addProperty("holdings", it.text()));
         json.add("links", writeArray(node.links(), StatusJson::writeLink));
         node.version().ifPresent(version -> json.addProperty("version", version));
+        if (node.witness()) {
+            json.addProperty("witness", true);
+        }
+        if (node.shutDown()) {
+            json.addProperty("shutDown", true);
+        }
         return json;
     }
 
@@ -344,7 +350,9 @@ public final class StatusJson {
                 Optional.ofNullable(json.get("holdings"))
                         .map(it -> OpenEnum.parse(Holdings.values(), it.getAsString())),
                 readList(json, "links", StatusJson::readLink),
-                Optional.ofNullable(json.get("version")).map(JsonElement::getAsString));
+                Optional.ofNullable(json.get("version")).map(JsonElement::getAsString),
+                json.has("witness") && json.get("witness").getAsBoolean(),
+                json.has("shutDown") && json.get("shutDown").getAsBoolean());
     }
 
     private static StatusDocument.Link readLink(JsonObject json) {

@@ -175,6 +175,10 @@ public record StatusProblems(List<StatusProblem> list) {
             String name = node.name();
             String diagnosis = document.condition().diagnoses().get(name);
             String cause = diagnosis == null ? "" : ": " + diagnosis;
+            if (node.shutDown() && !isDeadMember(node)) {
+                add(Code.NODE_DEAD, WARNING, name, "node " + name + " has shut down");
+                return;
+            }
             if (!node.state().is(NodeStatus.ACTIVE) && !node.state().is(NodeStatus.PING)) {
                 Code code =
                         node.isPingNode()
@@ -190,7 +194,8 @@ public record StatusProblems(List<StatusProblem> list) {
                 add(Code.HEARTBEATS_LOST, WARNING, name, "node " + name + cause);
             }
             for (StatusDocument.Link link : node.links()) {
-                if (!link.state().is(LinkStatus.UP)) {
+                // A fault of a local interface is reported for the peers that it cuts off.
+                if (!node.self() && !link.state().is(LinkStatus.UP)) {
                     String text = "link " + link.name() + " to " + name + " is " + link.state();
                     add(Code.LINK_DEAD, WARNING, name, text);
                 }

@@ -31,6 +31,9 @@ public final class Peer {
     public static final String ACTIVE = "active";
     public static final String DEAD = "dead";
 
+    /** The heartbeat field in which a daemon describes its links. */
+    public static final String LINKS_FIELD = "h4j_links";
+
     /** The heartbeats that two nodes need after a partition to acknowledge each other again. */
     public static final int RECONNECT_BEATS = 3;
 
@@ -104,6 +107,7 @@ public final class Peer {
     private Optional<AdminReport> admin = Optional.empty();
     private Optional<ServiceReport> services = Optional.empty();
     private String version = "";
+    private String advertisedLinks = "";
     private Optional<Duration> startupWait = Optional.empty();
 
     public Peer(NodeName name, Moment now, Duration deadtime, Jitter jitter) {
@@ -200,6 +204,11 @@ public final class Peer {
     /** Its software version; empty while unknown. */
     public String version() {
         return version;
+    }
+
+    /** The {@link #LINKS_FIELD} of its last heartbeat; empty if that had none. */
+    public String advertisedLinks() {
+        return advertisedLinks;
     }
 
     /** The fencing state from its last heartbeat. */
@@ -365,6 +374,7 @@ public final class Peer {
             recordHeartbeat(now, header.sequence(), status);
             endpoints = endpoints.withMacsOf(message);
             version = PeerVersion.of(message, status);
+            advertisedLinks = Message.findFieldValue(message.extra(), LINKS_FIELD).orElse("");
             return new Receipt(
                     Classification.HEARTBEAT, returned ? PeerChange.RETURNED : change, linkCameUp);
         }

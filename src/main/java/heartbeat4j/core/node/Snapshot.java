@@ -133,7 +133,10 @@ final class Snapshot {
                 transmitter.generation(),
                 OptionalLong.empty(),
                 Optional.of(ownership.ownHoldings()),
-                policy.links().stream().map(link -> new Status.Link(link, "up")).toList());
+                policy.links().stream().map(link -> new Status.Link(link, "up")).toList(),
+                /* version= */ "",
+                policy.quorum().witnesses().contains(policy.self()),
+                /* shutDown= */ false);
     }
 
     private static Status.Node peerStatus(
@@ -156,6 +159,8 @@ final class Snapshot {
                 silentMillis,
                 ownership.holdingsOf(peer),
                 links,
-                peer.version());
+                peer.version(),
+                policy.quorum().witnesses().contains(peer.name()),
+                peer.hasShutDownCleanly());
     }
 }

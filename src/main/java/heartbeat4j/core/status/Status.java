@@ -60,6 +60,27 @@ public record Status(
         decisions = List.copyOf(decisions);
     }
 
+    public Status withNodes(List<Node> changed) {
+        return new Status(
+                self,
+                state,
+                phase,
+                settled,
+                holdings,
+                failback,
+                generation,
+                changed,
+                groups,
+                pings,
+                quorum,
+                fences,
+                overlaps,
+                condition,
+                checks,
+                admin,
+                decisions);
+    }
+
     /** The groups that may have an active resource on this node. */
     public List<Group> possiblyActiveGroups() {
         return groups.stream()
@@ -83,6 +104,7 @@ public record Status(
      *     a dead ping node, and for this node
      * @param holdings the resource sets that it reports, from its viewpoint; absent if unknown
      * @param version of a peer's program; empty when not known
+     * @param shutDown it has announced a clean shutdown; its state follows after deadtime
      */
     public record Node(
             NodeName name,
@@ -93,12 +115,14 @@ public record Status(
             OptionalLong silentMillis,
             Optional<Holdings> holdings,
             List<Link> links,
-            String version) {
+            String version,
+            boolean witness,
+            boolean shutDown) {
         public Node {
             links = List.copyOf(links);
         }
 
-        /** Without a version. */
+        /** Without a version; it is no witness, and has not shut down. */
         public Node(
                 NodeName name,
                 Kind kind,
@@ -108,7 +132,33 @@ public record Status(
                 OptionalLong silentMillis,
                 Optional<Holdings> holdings,
                 List<Link> links) {
-            this(name, kind, self, state, generation, silentMillis, holdings, links, "");
+            this(
+                    name,
+                    kind,
+                    self,
+                    state,
+                    generation,
+                    silentMillis,
+                    holdings,
+                    links,
+                    "",
+                    false,
+                    false);
+        }
+
+        public Node withLinks(List<Link> changed) {
+            return new Node(
+                    name,
+                    kind,
+                    self,
+                    state,
+                    generation,
+                    silentMillis,
+                    holdings,
+                    changed,
+                    version,
+                    witness,
+                    shutDown);
         }
     }
 
