@@ -7,6 +7,7 @@ import static heartbeat4j.config.TestConfig.notes;
 import static heartbeat4j.config.TestConfig.warnings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -363,6 +364,14 @@ class HaCfTest {
 
         assertTrue(assertAccepted(result).policy().links().contains(new LinkName("/dev/ttyUSB0")));
         assertEquals(warns, warnings(result).toString().contains("do not fit"));
+    }
+
+    @Test
+    void serialCableBetweenTwoOfThreeMembersNeedsNoWarningWithANetwork() {
+        ConfigResult result = haCfWith("witness carol\nserial /dev/ttyUSB0\n");
+
+        assertAccepted(result);
+        assertFalse(warnings(result).toString().contains("reaches one node"), result::toString);
     }
 
     @Test

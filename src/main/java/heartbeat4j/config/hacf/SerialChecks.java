@@ -13,6 +13,7 @@ public final class SerialChecks {
     private static final int BASE_BYTES = 500;
     private static final int NODE_BYTES = 40;
     private static final int GROUP_BYTES = 40;
+    private static final int LINK_BYTES = 40;
 
     /** More groups than this are run-length encoded. */
     private static final int ROWS_MAX = 8;
@@ -42,7 +43,10 @@ public final class SerialChecks {
                                     + " on both nodes",
                             baud);
         }
-        if (configuration.nodes().size() > 2) {
+        boolean onlySerial =
+                configuration.media().stream()
+                        .allMatch(it -> it instanceof MediumConfig.Serial || it.link().isEmpty());
+        if (configuration.nodes().size() > 2 && onlySerial) {
             draft.placeOf(Directive.SERIAL)
                     .warn(
                             "a serial link reaches one node, which does not forward; connect"
@@ -67,6 +71,7 @@ public final class SerialChecks {
                         : Math.max(nodes, ROWS_MAX);
         return BASE_BYTES
                 + (long) NODE_BYTES * nodes
+                + (long) LINK_BYTES * configuration.policy().links().size()
                 + (long) GROUP_BYTES * Math.min(rowsMax, configuration.groups().size());
     }
 }
