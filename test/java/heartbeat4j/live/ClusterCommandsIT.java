@@ -81,6 +81,8 @@ class ClusterCommandsIT {
         assertFails("setsid -w " + INIT, "bob: cannot log in: Host key verification failed");
         alice.write("etc/ssh/lab/known_hosts", "rw-r--r--", known);
         assertFails(INIT.replace(" --yes", ""), "add --yes");
+        // This is the address of carol.
+        assertFails(INIT.replace(VIP, "198.51.100.7"), "already uses 198.51.100.7");
         assertFalse(bob.has("ha.d/authkeys"));
         if (EVERY_STEP) {
             loseConnection(
