@@ -3,6 +3,8 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.core.resource.StatusText;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -90,7 +92,9 @@ class SystemdResourcesIT {
         String script = Program.HOME.toAbsolutePath() + "/share/heartbeat/systemd-resource";
 
         host.run(script, "all.target", "start").mustSucceed();
-        assertEquals("running", host.run(script, "all.target", "status").line());
+        assertEquals(
+                "running: " + StatusText.CONFIRMED_BY_SYSTEMD,
+                host.run(script, "all.target", "status").line());
         host.run(script, "all.target", "stop").mustSucceed();
 
         assertEquals(List.of("member"), events(host, "stop"));

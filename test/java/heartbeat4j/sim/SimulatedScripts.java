@@ -5,6 +5,7 @@ import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.StatusText;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.step.Action;
 
@@ -415,8 +416,12 @@ final class SimulatedScripts {
         }
         boolean stopped = text.equals("stopped");
         int code = job.verb() == Verb.STATUS ? (stopped ? 3 : 0) : fails ? 1 : 0;
+        boolean activeUnit = text.equals("running") && job.resource().script().endsWith(".service");
         return new ScriptResult(
-                late && !injectedFailure ? AddressMachine.TOO_LATE : code, killed, text, "");
+                late && !injectedFailure ? AddressMachine.TOO_LATE : code,
+                killed,
+                activeUnit ? text + ": " + StatusText.CONFIRMED_BY_SYSTEMD : text,
+                "");
     }
 
     private void setRunning(ResourceSlot slot, boolean on) {

@@ -12,6 +12,7 @@ import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
 import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.StatusText;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
@@ -58,7 +59,7 @@ final class StrayChecks {
     private final Map<Resource, Target> targets = new LinkedHashMap<>();
 
     /** Some scripts always report "running", so only these resources can be found stray. */
-    private final Set<Resource> seenStopped = new LinkedHashSet<>();
+    private final Set<Resource> canReportStopped = new LinkedHashSet<>();
 
     private final Set<Resource> strays = new LinkedHashSet<>();
 
@@ -79,7 +80,7 @@ final class StrayChecks {
         if (!monitors.isEmpty() && !policy.quorum().witnesses().contains(policy.self())) {
             addTargets(policy.groups(), monitors);
         }
-        seenStopped.retainAll(targets.keySet());
+        canReportStopped.retainAll(targets.keySet());
         strays.retainAll(targets.keySet());
     }
 
@@ -102,7 +103,7 @@ final class StrayChecks {
     /** The result of the previous generation's check may still arrive. */
     void continueFrom(StrayChecks previous) {
         running = previous.running;
-        seenStopped.addAll(previous.seenStopped);
+        canReportStopped.addAll(previous.canReportStopped);
         strays.addAll(previous.strays);
         strays.retainAll(targets.keySet());
     }
@@ -156,12 +157,16 @@ final class StrayChecks {
         deferred.add(call);
     }
 
-    /** Learns from every status call whether the script can report a stopped resource. */
+    /**
+     * Learns from every status call whether the script can report a stopped resource, as systemd
+     * always can.
+     */
     void recordIfSeenStopped(Action.RunScript call, ScriptResult result) {
         if (call.verb() == Verb.STATUS
                 && targets.containsKey(call.resource())
-                && ResourceStatus.of(call.resource(), result) == ResourceStatus.STOPPED) {
-            seenStopped.add(call.resource());
+                && (ResourceStatus.of(call.resource(), result) == ResourceStatus.STOPPED
+                        || result.output().contains(StatusText.CONFIRMED_BY_SYSTEMD))) {
+            canReportStopped.add(call.resource());
         }
     }
 
@@ -188,7 +193,7 @@ final class StrayChecks {
     /** A failed status proves nothing: the script's files may be on a disk that is not mounted. */
     private void recordCheckResult(Moment now, Target target, ResourceStatus status) {
         Resource resource = target.resource;
-        boolean stray = status == ResourceStatus.RUNNING && seenStopped.contains(resource);
+        boolean stray = status == ResourceStatus.RUNNING && canReportStopped.contains(resource);
         if (stray && strays.add(resource)) {
             outbox.logDecision(
                     Notice.Level.CRIT,

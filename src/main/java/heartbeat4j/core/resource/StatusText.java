@@ -22,6 +22,9 @@ public final class StatusText {
             Pattern.compile(
                     "(?i)(\\S+ is |\\S+: )?(stopped|down|dead|inactive|unmounted|not mounted)\\.?");
 
+    /** The script systemd-resource prints this for an active unit. */
+    public static final String CONFIRMED_BY_SYSTEMD = "active according to systemd";
+
     private StatusText() {}
 
     /**
