@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * Decides whether a node counts as dead after a failed login: none of its addresses may answer.
  *
- * @param others all other members, locked
+ * @param others the members that were reached, locked
  */
 record DeathCheck(Coordinator coordinator, List<ClusterNode> others, String name) {
     /** Why the node may be up; empty if it counts as dead. */

@@ -134,7 +134,7 @@ record OfflineMembers(
                             + " still sends heartbeats; repair the login, or if the node has just"
                             + " failed, wait until ha status shows it as dead");
         }
-        if (failures.get(name).kind() != NodeException.Kind.UNREACHABLE) {
+        if (new DeathCheck(coordinator, nodes, name).findDoubt(failures.get(name)).isPresent()) {
             return Stream.of(name + " may be running; repair the login, or power the host off");
         }
         if (nodes.stream().allMatch(it -> it.daemon.isEmpty())) {
