@@ -113,6 +113,7 @@ class AddressInterfacesTest {
                         List.of(unweightedWatch("enp3s0")),
                         true,
                         List.of(),
+                        Map.of(),
                         Duration.ZERO,
                         Optional.empty(),
                         List.of(),

@@ -1,6 +1,7 @@
 package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,26 @@ class MonitorIT {
         cluster.awaitOwner("p", cluster.primary);
         cluster.awaitRscStatus("local", "local");
         SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
+    }
+
+    @Test
+    void aServiceThatRunsButFailsItsCommandIsRestartedAndThenMoved() {
+        String line =
+                "monitor Svc::p interval=500ms grace=0 command=\"test ! -e /run/sick -a s3cret\"";
+        try (Cluster cluster = Cluster.running("on", line)) {
+            cluster.primary.run("touch", "/run/sick").mustSucceed();
+
+            cluster.awaitOwner("p", cluster.secondary);
+
+            assertEquals(2, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
+            SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
+            String status = cluster.primary.command("ha", "status", "--verbose").text();
+            assertTrue(status.matches("(?s).*\nSvc::p +status and command .*"), status);
+            String log = cluster.primary.log("ha-log");
+            assertTrue(log.contains("Svc::p fails its command check: exit code 1"), log);
+            String history = cluster.primary.command("ha", "history").text();
+            assertFalse((status + log + history).contains("s3cret"), status + log + history);
+        }
     }
 
     @Test

@@ -5,6 +5,7 @@ import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.HealthRules;
 import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +31,13 @@ final class HealthSettings {
                 interfaceName = Optional.of(words[1]);
                 interfaceGroups = Arrays.stream(words).skip(2).map(GroupName::new).toList();
             }
-            case "monitor" -> monitors.add(monitor(words));
+            case "monitor" -> monitors.add(monitor(Optional.empty(), words));
+            // monitor_url RESOURCE GROUP INTERVAL FALL RESTARTS [GRACE]
+            case "monitor_url" ->
+                    monitors.add(
+                            monitor(
+                                    Optional.of(Resource.parse(words[1])),
+                                    Arrays.copyOfRange(words, 1, words.length)));
             case "preempt_delay" -> preemptDelay = Duration.ofSeconds(Integer.parseInt(words[1]));
             case "failback_window" -> failbackHours = Optional.of(words[1] + " and " + words[2]);
             default -> throw new IllegalArgumentException("no such setting: " + words[0]);
@@ -65,17 +72,20 @@ final class HealthSettings {
     /**
      * Parses {@code monitor GROUP INTERVAL FALL RESTARTS [GRACE]}: the whole group, with rise 1 and
      * a timeout of 3 s.
+     *
+     * @param application instead of the whole group, this resource, which also gets a URL check
      */
-    private static Monitor monitor(String... words) {
+    private static Monitor monitor(Optional<Resource> application, String... words) {
         return new Monitor(
                 new GroupName(words[1]),
-                Optional.empty(),
+                application,
                 Duration.ofSeconds(Integer.parseInt(words[2])),
                 Duration.ofSeconds(3),
                 Integer.parseInt(words[3]),
                 1,
                 Integer.parseInt(words[4]),
-                Duration.ofSeconds(words.length > 5 ? Integer.parseInt(words[5]) : 0));
+                Duration.ofSeconds(words.length > 5 ? Integer.parseInt(words[5]) : 0),
+                application.isPresent() ? Monitor.Method.URL : Monitor.Method.STATUS);
     }
 
     void watchCarrier(SimulatedChecks watched) {

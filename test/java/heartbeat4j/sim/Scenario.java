@@ -151,7 +151,12 @@ final class Scenario {
                             new FlapLimit(
                                     Integer.parseInt(words[1]),
                                     Duration.ofSeconds(Integer.parseInt(words[2])));
-            case "check", "interface", "monitor", "preempt_delay", "failback_window" ->
+            case "check",
+                    "interface",
+                    "monitor",
+                    "monitor_url",
+                    "preempt_delay",
+                    "failback_window" ->
                     health.set(words);
             case "tiebreaker" -> tiebreakers = List.of(words).subList(1, words.length);
             case "ping" -> pings = Arrays.copyOfRange(words, 1, words.length);
@@ -282,7 +287,7 @@ final class Scenario {
             case "reset" -> submit(words[3], new OperatorCommand.Fence(machine(words[1]).name()));
             case "confirm" ->
                     submit(words[1], new OperatorCommand.ConfirmFence(machine(words[2]).name()));
-            case "carrier", "check", "failback_window", "die", "cure", "clear" ->
+            case "carrier", "check", "failback_window", "die", "sick", "cure", "clear" ->
                     changeHealth(words);
             // reason GROUP on MACHINE: prints that node's explanation of the group's state
             case "reason" -> showReason(new GroupName(words[1]), machine(words[3]));
@@ -405,6 +410,8 @@ final class Scenario {
             case "failback_window" -> world().checks().openWindow(words[1].equals("open"));
             // die RESOURCE on MACHINE [always]: it crashes; with "always", after each start too
             case "die" -> crashService(words[1], machine(words[3]), words.length > 4);
+            // sick RESOURCE on MACHINE [always|hangs]: it runs, but fails its application check
+            case "sick" -> sickenService(words);
             // clear GROUP on MACHINE: an operator has repaired it there
             case "clear" -> submit(words[3], new OperatorCommand.Clear(new GroupName(words[1])));
             case "cure" -> machine(words[1]).scripts().stopCrashing();
@@ -455,6 +462,20 @@ final class Scenario {
                         .collect(Collectors.joining(" "));
         String description = machine.status().map(this::describeStatus).orElse("no daemon");
         output.add("      %s: %s; runs [%s]".formatted(machine.name(), description, runs));
+    }
+
+    private void sickenService(String... words) {
+        Machine machine = machine(words[3]);
+        SimulatedScripts.Sickness sickness =
+                words.length > 4
+                        ? SimulatedScripts.Sickness.valueOf(words[4].toUpperCase(Locale.ROOT))
+                        : SimulatedScripts.Sickness.UNTIL_STOPPED;
+        for (Group group : machine.groups()) {
+            int index = group.resources().indexOf(Resource.parse(words[1]));
+            if (index >= 0) {
+                machine.scripts().sicken(new ResourceSlot(group, index), sickness);
+            }
+        }
     }
 
     private void crashService(String resource, Machine machine, boolean always) {

@@ -2,6 +2,8 @@ package heartbeat4j.sim;
 
 import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.sim.SimulatedScripts.Sickness;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,8 +12,9 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Makes monitored services crash, some of them again after every start on one machine. Uses its own
- * random generator, so that the other faults of a seed are unaffected.
+ * Makes monitored services crash, or fail their application check while they run, some of them
+ * again after every start on one machine. Uses its own random generators, so that the other faults
+ * of a seed are unaffected.
  */
 final class ServiceChaos {
     /** One run in this many has crashing services. */
@@ -19,19 +22,44 @@ final class ServiceChaos {
 
     private final World world;
     private final Random random;
+    private final Random applicationRandom;
     private final List<Monitor> monitors = new ArrayList<>();
     private boolean healed;
 
     ServiceChaos(World world, long seed) {
         this.world = world;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 7);
+        this.applicationRandom = new Random(seed * 0x9E3779B97F4A7C15L + 0x51C4);
         boolean drawn = random.nextInt(ONE_IN) == 0;
         // Heartbeat 3 does not monitor services.
         if (!world.clusterSetup().hasHeartbeat3()
                 && (drawn || world.sabotage() == Sabotage.NOTHING_IS_MONITORED)) {
             world.groups().forEach(group -> monitors.add(drawMonitor(group)));
+            if (applicationRandom.nextBoolean()) {
+                world.groups().forEach(this::addApplicationCheck);
+            }
             world.checks().monitor(monitors);
         }
+    }
+
+    /** Gives the group's last resource a URL, with the timing of the group's monitor. */
+    private void addApplicationCheck(Group group) {
+        if (SimulatedLeases.isAddress(group, group.resources().size() - 1)) {
+            return;
+        }
+        Resource last = group.resources().getLast();
+        Monitor rule = Monitor.ruleFor(group.name(), last, monitors).orElseThrow();
+        monitors.add(
+                new Monitor(
+                        group.name(),
+                        Optional.of(last),
+                        rule.interval(),
+                        rule.timeout(),
+                        rule.fall(),
+                        rule.rise(),
+                        rule.restarts(),
+                        rule.grace(),
+                        Monitor.Method.URL));
     }
 
     /** Lines that an edit has added or renamed are monitored too. */
@@ -78,7 +106,19 @@ final class ServiceChaos {
         boolean permanently = random.nextInt(3) == 0;
         // Addresses do not crash; LeaseChaos removes them.
         if (!SimulatedLeases.isAddress(group, index)) {
-            machine.scripts().crash(group.name(), index, permanently);
+            breakService(machine, group, index, permanently);
+        }
+    }
+
+    private void breakService(Machine machine, Group group, int index, boolean permanently) {
+        SimulatedScripts scripts = machine.scripts();
+        if (scripts.hasApplicationCheck(group, group.resources().get(index))
+                && applicationRandom.nextInt(4) > 0) {
+            Sickness passing =
+                    applicationRandom.nextBoolean() ? Sickness.HANGS : Sickness.UNTIL_STOPPED;
+            scripts.sicken(new ResourceSlot(group, index), permanently ? Sickness.ALWAYS : passing);
+        } else {
+            scripts.crash(group.name(), index, permanently);
         }
     }
 
@@ -107,7 +147,7 @@ final class ServiceChaos {
                 .anyMatch(check -> check.good().equals(Optional.of(false)));
     }
 
-    /** Verifies that a service that keeps crashing on one node of a pair moves to the other. */
+    /** Verifies that a service that keeps failing on one node of a pair moves to the other. */
     void verifyPlacement(Runnable awaitLiveness, long bound) {
         if (!isEnabled() || world.clusterSetup().isMultiNode()) {
             return;
@@ -122,7 +162,7 @@ final class ServiceChaos {
         if (SimulatedLeases.isAddress(group, last)) {
             return;
         }
-        owner.scripts().crash(group.name(), last, true);
+        breakService(owner, group, last, true);
         long end = world.now() + bound;
         while (!world.other(owner).scripts().runsAll(group.name())) {
             Verifier.require(

@@ -1,9 +1,11 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.core.address.AddressMachine;
+import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.StatusText;
 import heartbeat4j.core.resource.Verb;
@@ -27,6 +29,15 @@ import java.util.stream.IntStream;
 final class SimulatedScripts {
     /** A failure or hang that is injected into the next calls of a script. */
     record InjectedFailure(int times, boolean hangs) {}
+
+    /** How a service fails its application check while its status reports it running. */
+    enum Sickness {
+        UNTIL_STOPPED,
+        /** A restart does not help. */
+        ALWAYS,
+        /** The check gets no answer until the service is stopped. */
+        HANGS
+    }
 
     private record RunningOperation(Verb verb, boolean strayCheck, TreeSet<ResourceSlot> places) {}
 
@@ -55,6 +66,7 @@ final class SimulatedScripts {
     private final Map<ResourceSlot, Integer> crashCounts = new TreeMap<>();
     private final Map<Verb, Long> failedAt = new EnumMap<>(Verb.class);
     private final TreeSet<ResourceSlot> crashing = new TreeSet<>();
+    private final Map<ResourceSlot, Sickness> sick = new TreeMap<>();
     private final Set<ResourceSlot> failedLastStart = new TreeSet<>();
     private final Map<String, Long> delays = new TreeMap<>();
 
@@ -82,6 +94,7 @@ final class SimulatedScripts {
     void powerCut() {
         killScripts();
         running.clear();
+        sick.values().removeIf(it -> it != Sickness.ALWAYS);
     }
 
     /** Kills the scripts that the previous daemon left in progress; called at daemon start. */
@@ -196,9 +209,33 @@ final class SimulatedScripts {
         }
     }
 
-    /** Whatever is started from now on stays alive. */
+    /** Like a crash, this uses up a restart of the service's monitor. */
+    void sicken(ResourceSlot slot, Sickness sickness) {
+        if (runs(slot) || sickness == Sickness.ALWAYS) {
+            world.trace(machine.name(), "%s IS SICK".formatted(slot.resource()));
+            sick.put(slot, sickness);
+            crashCounts.merge(slot, 1, Integer::sum);
+        }
+    }
+
+    /** Whether a running service of the line would fail the application check that it has. */
+    boolean failsApplicationCheck(Group line) {
+        return !sick.isEmpty()
+                && slots(line.name()).stream()
+                        .filter(it -> runs(it) && sick.containsKey(it))
+                        .anyMatch(it -> hasApplicationCheck(line, it.resource()));
+    }
+
+    boolean hasApplicationCheck(Group line, Resource resource) {
+        return Monitor.ruleFor(line.name(), resource, world.checks().rules().monitors())
+                .filter(it -> it.methodFor(resource) != Monitor.Method.STATUS)
+                .isPresent();
+    }
+
+    /** Whatever is started from now on stays alive, and no service is sick. */
     void stopCrashing() {
         crashing.clear();
+        sick.clear();
     }
 
     /** Whether the service has crashed, which the daemon may not know yet. */
@@ -248,13 +285,17 @@ final class SimulatedScripts {
     void run(Action.RunScript job, Consumer<ScriptResult> whenDone) {
         ResourceSlot slot = slotOf(job);
         register(job, slot);
-        Long slow = delays.remove(job.resource() + " " + job.verb().word());
+        boolean application = job.purpose() == Action.RunScript.Purpose.APPLICATION_CHECK;
+        boolean injectable = !application;
+        Long slow = injectable ? delays.remove(job.resource() + " " + job.verb().word()) : null;
         long length =
                 (slow == null ? 0 : slow)
                         + (long) (faults.scriptLength() * (0.2 + random(job).nextDouble()));
-        Optional<InjectedFailure> injectedFailure = takeInjectedFailure(job);
+        Optional<InjectedFailure> injectedFailure =
+                injectable ? takeInjectedFailure(job) : Optional.empty();
         boolean hangs =
                 random(job).nextDouble() < faults.scriptHangs()
+                        || (application && sick.get(slot) == Sickness.HANGS)
                         || injectedFailure.map(InjectedFailure::hangs).orElse(false);
         boolean killed = hangs || length > job.limit().toNanos();
         long launchEpoch = epoch;
@@ -279,7 +320,14 @@ final class SimulatedScripts {
                     if (aborts.remove(job.job(), abort)) {
                         onScriptEnded(job.group(), slot);
                         whenDone.accept(
-                                end(job, slot, killed, injectedFailure.isPresent(), leased));
+                                application
+                                        ? endApplicationCheck(slot, killed)
+                                        : end(
+                                                job,
+                                                slot,
+                                                killed,
+                                                injectedFailure.isPresent(),
+                                                leased));
                     }
                 });
     }
@@ -367,6 +415,14 @@ final class SimulatedScripts {
         return new ResourceSlot(line, line.resources().indexOf(job.resource()));
     }
 
+    private ScriptResult endApplicationCheck(ResourceSlot slot, boolean killed) {
+        boolean passes = !killed && runs(slot) && !sick.containsKey(slot);
+        String failure = killed ? "no answer" : runs(slot) ? "HTTP 503" : "connection refused";
+        String text = passes ? "HTTP 200" : failure;
+        world.trace(machine.name(), "request " + slot.resource() + " " + text);
+        return new ScriptResult(passes ? 0 : 1, false, "", text);
+    }
+
     private ScriptResult end(
             Action.RunScript job,
             ResourceSlot slot,
@@ -429,7 +485,11 @@ final class SimulatedScripts {
             if (on) {
                 crashedAt.remove(slot);
             }
+            if (on && sick.containsKey(slot)) {
+                crashCounts.merge(slot, 1, Integer::sum);
+            }
             if (!on) {
+                sick.computeIfPresent(slot, (_, it) -> it == Sickness.ALWAYS ? it : null);
                 machine.leases().onRemoved(slot);
             }
             world.verifier().onResourceChanged(machine, slot, on);

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  * Compares each node's verdict with what the hosts really run. When a group has not run exactly
  * once for longer than the manual allows, no node may report OK; if all nodes have been in contact
  * with the same files and version, each must report the group as critical. In a settled, healthy
- * cluster no node may report a problem.
+ * cluster no node may report a problem. A service that fails its application check does not count
+ * as running.
  *
  * <p>A group is not checked while its status script lies, while one of its services has crashed
  * without a monitor, while a node runs Heartbeat 3, or while an operator has disabled any group.
@@ -54,7 +55,8 @@ final class VerdictCheck {
 
     private boolean runsOnce(Group line) {
         List<SimulatedScripts> hosts = world.machines().stream().map(Machine::scripts).toList();
-        return hosts.stream().anyMatch(it -> it.runsAll(line.name()))
+        return hosts.stream()
+                        .anyMatch(it -> it.runsAll(line.name()) && !it.failsApplicationCheck(line))
                 && hosts.stream().filter(it -> it.runsAny(line.name())).count() <= 1;
     }
 

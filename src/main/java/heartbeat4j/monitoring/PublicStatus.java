@@ -171,7 +171,9 @@ record PublicStatus(
         return new ResourceGroup(
                 name,
                 localState(document, group),
-                configuredGroup.resources().stream().map(PublicNames::ofResource).toList(),
+                configuredGroup.resources().stream()
+                        .map(it -> describeResource(it, group))
+                        .toList(),
                 document.owners(group).stream().map(ConfigText::printable).toList(),
                 document.isDisabled(group),
                 document.admin().unmanaged().contains(group.name()),
@@ -180,6 +182,17 @@ record PublicStatus(
                         summary.nodes().stream().map(ConfigText::printable).toList(),
                         summary.isStarted(),
                         group.ageMillis()));
+    }
+
+    /** The public name and, for a service or a monitored resource, how it is monitored. */
+    private static String describeResource(Resource resource, GroupView group) {
+        return PublicNames.ofResource(resource)
+                + group.resources().stream()
+                        .filter(it -> it.text().equals(resource.text()))
+                        .findFirst()
+                        .flatMap(StatusDocument.ResourceView::describeMonitor)
+                        .map(" (monitor: %s)"::formatted)
+                        .orElse("");
     }
 
     /**

@@ -88,6 +88,29 @@ class CheckCommandTest {
     }
 
     @Test
+    void summaryShowsAnApplicationCheckWithoutItsSecrets() throws IOException {
+        write(HA_CF + "monitor web url=http://bob:secret@localhost/health?token=secret\n");
+
+        check("--node", "alice", "--verbose");
+        check("--node", "alice");
+
+        assertTrue(
+                out.toString()
+                        .contains("Health checks  monitor web url=http://localhost/health?...\n"),
+                out.toString());
+        assertFalse(out.toString().contains("secret"), out.toString());
+    }
+
+    @Test
+    void summaryListsTheServicesWithoutAMonitor() throws IOException {
+        write(HA_CF);
+
+        check("--node", "alice");
+
+        assertTrue(out.toString().contains("\nNot monitored  web\n"), out.toString());
+    }
+
+    @Test
     void settingsThatHeartbeat3RefusesShareOneNoteInVerboseOutput() throws IOException {
         write(HA_CF + "auto_failback after 60s\nmonitor web\nkeepalive 2s\n");
 

@@ -53,6 +53,11 @@ class MaskerTest {
             HA_CF track_script db interval=2s "redis-cli -a %% ping"
             HA_CF track_script db env PGPASSWORD=%% psql
             HA_CF track_script db sh -c 'check --password %% | grep ok'
+            HA_CF monitor nginx url=http://bob:%%@localhost/health
+            HA_CF monitor nginx interval=2s url=http://localhost/health?k=%%
+            HA_CF monitor mysql command="mysqladmin -p%% ping" user=nobody
+            HA_CF monitor redis command='redis-cli -a %% ping'
+            HA_CF monitor db command=check %%
             HA_CF track_script web curl -u bob:%% localhost
             HA_CF track_script web curl https://bob:%%@example.org/
             HA_CF notify curl -H "Authorization: Bearer %%" example.org
@@ -129,6 +134,8 @@ class MaskerTest {
                 "HA_CF node alice bob\nucast eth0 192.0.2.6\ndeadtme 10\napiauth dopd"
                         + " uid=hacluster\n",
                 "HA_CF fence_agent bob fence_ipmilan ip=bmc.example.org lanplus=1 username=ADMIN",
+                "HA_CF monitor nginx url=http://localhost/health interval=500ms grace=1m",
+                "HA_CF monitor postgresql command=\"pg_isready -q\" user=postgres fall=3",
                 "HA_CF track_script web fall=3 user=nobody \"curl -fs http://localhost/health\"",
                 "HA_CF track_script web systemctl is-active --quiet nginx\r\nmetrics"
                         + " [::1]:9694\r\n",

@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.config.FakeHostFacts;
+import heartbeat4j.config.TestConfig;
+import heartbeat4j.config.model.ApplicationCheck;
+import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.Probe;
 import heartbeat4j.core.CheckName;
@@ -18,6 +22,7 @@ import heartbeat4j.core.step.Role;
 
 import org.junit.jupiter.api.Test;
 
+import java.net.URI;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.List;
@@ -78,6 +83,47 @@ class HealthDirectiveParserTest {
                                 "monitor 198.51.100.50\nmonitor httpd interval=10 timeout=500ms"
                                         + " fall=3 rise=2 restart=0\n")
                         .monitors());
+    }
+
+    @Test
+    void monitorWithAUrlReplacesALineWithoutOptionsAndHasAGracePeriod() {
+        String url = "https://bob:secret@localhost:8443/health?a=1&b=2";
+
+        HealthConfig config = healthConfig("monitor httpd\nmonitor httpd url=" + url + "\n");
+
+        assertEquals(List.of(seconds(15)), config.monitors().stream().map(Monitor::grace).toList());
+        ApplicationCheck check =
+                config.applicationCheckOf(WEB, Resource.parse("httpd")).orElseThrow();
+        assertEquals(new ApplicationCheck.Url(URI.create(url)), check);
+        assertEquals("url=https://localhost:8443/health?...", check.abbreviated());
+    }
+
+    @Test
+    void monitorCommandMayHoldQuotationMarksAndWordsThatLookLikeOptions() {
+        HealthConfig config =
+                healthConfig("monitor httpd command=\"logger \\\"a b\\\" user=x\" user=nobody\n");
+
+        assertEquals(
+                Optional.of(
+                        new ApplicationCheck.Command(
+                                "/usr/bin/logger \"a b\" user=x",
+                                "/usr/bin/logger",
+                                List.of("a b", "user=x"),
+                                "nobody")),
+                config.applicationCheckOf(WEB, Resource.parse("httpd")));
+    }
+
+    @Test
+    void witnessNeedsNoProgramOfAMonitor() {
+        String haCf =
+                "bcast eth0\nnode secondary third\nwitness primary\nmonitor httpd command=/opt/absent\n";
+
+        Configuration witness =
+                assertAccepted(
+                        TestConfig.validate(
+                                haCf, new FakeHostFacts(), "secondary 198.51.100.50 httpd\n"));
+
+        assertEquals(Monitor.Method.COMMAND, witness.health().monitors().getFirst().method());
     }
 
     @Test

@@ -218,7 +218,7 @@ public final class StatusFixture {
                         runs && !preferred.equals(PRIMARY)
                                 ? new Status.Wanted(PRIMARY, "secondary is dead")
                                 : new Status.Wanted(preferred, "it is its own node, and alive")),
-                List.of(new Status.ResourceView(name, "status: OK")));
+                List.of(new Status.ResourceView(name, "status: OK", Optional.empty())));
     }
 
     private static StatusDocument.DaemonState daemonState() {

@@ -41,6 +41,7 @@ class ResourceMonitorsTest {
     private final TreeSet<String> dying = new TreeSet<>();
     private boolean statusHangs;
     private boolean statusUnknown;
+    private int applicationExitCode;
     private long jobs;
     private Moment now = START;
     private final GroupRunner runner =
@@ -92,6 +93,10 @@ class ResourceMonitorsTest {
 
     private ScriptResult result(Action.RunScript run) {
         String name = run.resource().text();
+        if (run.purpose() == Action.RunScript.Purpose.APPLICATION_CHECK) {
+            calls.add("check " + name);
+            return new ScriptResult(applicationExitCode, false, "stopped", "HTTP 503");
+        }
         boolean monitored = run.limit().equals(seconds(3));
         if (monitored || run.verb() != Verb.STATUS) {
             calls.add(run.verb().word() + " " + name);
@@ -127,6 +132,81 @@ class ResourceMonitorsTest {
 
     private GroupCondition condition() {
         return runner.inspect().condition(now, RESOURCES.resources());
+    }
+
+    private void monitorApplication(Optional<String> resource, Monitor.Method method) {
+        Monitor rule =
+                new Monitor(
+                        GROUP,
+                        resource.map(Resource::parse),
+                        seconds(5),
+                        seconds(3),
+                        1,
+                        1,
+                        1,
+                        Duration.ZERO,
+                        method);
+        runner.applyReloadedLine(RESOURCES, Fixture.LIMITS, List.of(rule));
+    }
+
+    /** In LSB, the exit code 3 and this output would mean "stopped". */
+    @Test
+    void serviceThatFailsItsApplicationCheckIsStoppedBeforeItIsStarted() {
+        monitorApplication(Optional.of("web"), Monitor.Method.COMMAND);
+        startAndConfirm();
+        applicationExitCode = 3;
+
+        advance(TargetState.WANTED, seconds(3));
+
+        assertEquals(
+                List.of(
+                        "status web",
+                        "check web",
+                        "stop log",
+                        "stop web",
+                        "start web",
+                        "start log"),
+                calls);
+    }
+
+    @Test
+    void applicationCheckThatCannotRunIsReportedAndRestartsNothing() {
+        monitorApplication(Optional.of("web"), Monitor.Method.COMMAND);
+        startAndConfirm();
+        applicationExitCode = ScriptResult.NOT_FOUND;
+
+        advance(TargetState.WANTED, seconds(8));
+
+        assertEquals(List.of("status web", "check web", "status web", "check web"), calls);
+        assertTrue(runner.inspect().hasUnknownStatus());
+        assertEquals(
+                "status: unknown, command check: HTTP 503",
+                runner.inspect().view().resources().get(1).lastRun());
+    }
+
+    @Test
+    void applicationCheckOfAGroupRunsOnceInEachInterval() {
+        monitorApplication(Optional.empty(), Monitor.Method.URL);
+        startAndConfirm();
+
+        advance(TargetState.WANTED, seconds(3));
+
+        assertEquals(List.of("status ip", "check ip", "status web", "status log"), calls);
+    }
+
+    @Test
+    void reloadAddsChangesAndRemovesAnApplicationCheckWithoutARestart() {
+        monitor(1, 1, 1);
+        startAndConfirm();
+
+        for (Monitor.Method method :
+                List.of(Monitor.Method.URL, Monitor.Method.COMMAND, Monitor.Method.STATUS)) {
+            monitorApplication(Optional.of("web"), method);
+            advance(TargetState.WANTED, seconds(3));
+        }
+
+        assertEquals(
+                List.of("status web", "check web", "status web", "check web", "status web"), calls);
     }
 
     @Test
@@ -353,7 +433,8 @@ class ResourceMonitorsTest {
                         2,
                         1,
                         1,
-                        seconds(graceSeconds));
+                        seconds(graceSeconds),
+                        Monitor.Method.STATUS);
         runner.applyReloadedLine(RESOURCES, Fixture.LIMITS, List.of(web));
     }
 

@@ -29,6 +29,8 @@ final class NamedFiles {
                     "(?m)^\\h*(?:track_script|notify\\w*|respawn|failfast"
                             + "|fence_command|fence_agent)"
                             + "\\h([^#\n]*)");
+    private static final Pattern MONITOR_COMMAND =
+            Pattern.compile("(?m)^\\h*monitor\\h[^#\n]*?\\bcommand=([^#\n]*)");
     private static final Pattern SETTING = Pattern.compile("(?m)^\\h*\\w+\\h*=([^#\n]*)");
     private static final Pattern TOKEN_FILE = Pattern.compile("(?m)^\\h*token_file\\h*=([^#\n]*)");
     private static final Pattern QUOTED_PATH = Pattern.compile("(?<=[\"'])/[^\"']+(?=[\"'])");
@@ -54,7 +56,9 @@ final class NamedFiles {
                 .forEach(it -> files.mountPoints.add(Path.of(it.arguments().get(1))));
         resources.stream().map(Resource::script).distinct().forEach(files::addResourceScript);
         resources.forEach(files::addArguments);
-        files.pathsIn(directory.resolve(ConfigFiles.HA_CF), COMMAND_LINE).forEach(files::addScript);
+        Stream.of(COMMAND_LINE, MONITOR_COMMAND)
+                .flatMap(lines -> files.pathsIn(directory.resolve(ConfigFiles.HA_CF), lines))
+                .forEach(files::addScript);
         return List.copyOf(files.names);
     }
 

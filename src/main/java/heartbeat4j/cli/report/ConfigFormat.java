@@ -30,6 +30,8 @@ enum ConfigFormat {
     private static final Pattern AUTH_LINE = Pattern.compile("\\s*auth\\s*\\d{1,2}\\s*");
     private static final Pattern SETTING =
             Pattern.compile("(?s)\\s*(?:export\\s+)?([A-Za-z_][\\w-]*)\\s*=\\s*([^=].*)");
+    private static final Pattern MONITOR_COMMAND = Pattern.compile("(?s)command=(.+)");
+    private static final Pattern MONITOR_NUMBER = Pattern.compile("[a-z]+=[0-9.]{1,5}[a-z]{0,3},?");
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"?");
     private static final Pattern SCRIPT_LITERAL = Pattern.compile("[^$`%\\s]+");
     private static final Pattern STONITH_HOST =
@@ -95,10 +97,22 @@ enum ConfigFormat {
                             .filter(word -> !word.text().matches("fence_\\w+"))
                             .forEach(scanner::scanArgument);
             case ENV, METRICS -> scanner.scanArguments(line.afterWords(1));
+            case MONITOR -> scanMonitor(line.afterWords(2), scanner);
             case TRACK_SCRIPT, RESPAWN, FAILFAST -> scanner.scanCommand(line.afterWords(2));
             case FENCE_COMMAND, NOTIFY, NOTIFY_MASTER, NOTIFY_BACKUP, NOTIFY_FAULT, NOTIFY_STOP ->
                     scanner.scanCommand(line.afterWords(1));
             default -> {}
+        }
+    }
+
+    private static void scanMonitor(Span options, ArgumentScanner scanner) {
+        for (Span option : options.shellWords()) {
+            Matcher command = option.matcher(MONITOR_COMMAND);
+            if (command.matches()) {
+                scanner.scanCommand(option.group(command, 1));
+            } else if (!option.matcher(MONITOR_NUMBER).matches()) {
+                scanner.scanArgument(option);
+            }
         }
     }
 

@@ -13,6 +13,19 @@ import java.util.OptionalLong;
 final class HealthView {
     private HealthView() {}
 
+    /** One row for each service, and for each other resource that has a monitor. */
+    static List<List<String>> monitorRows(StatusDocument document) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("RESOURCE", "MONITOR", "GROUP"));
+        for (StatusDocument.GroupView group : document.groups()) {
+            for (StatusDocument.ResourceView resource : group.resources()) {
+                resource.describeMonitor()
+                        .ifPresent(it -> rows.add(List.of(resource.text(), it, group.name())));
+            }
+        }
+        return rows;
+    }
+
     static List<List<String>> healthCheckRows(StatusDocument document) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(

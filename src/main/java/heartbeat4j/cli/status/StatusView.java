@@ -53,6 +53,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         addTableIfNotEmpty(AddressTable.duplicateAddressRiskRows(document), lines);
         addHelpers(lines);
         addBalancer(lines);
+        addTableIfNotEmpty(HealthView.monitorRows(document), lines);
         addTableIfNotEmpty(HealthView.healthCheckRows(document), lines);
         addTableIfNotEmpty(HealthView.notifyCommandRows(document), lines);
         addDecisions(lines);

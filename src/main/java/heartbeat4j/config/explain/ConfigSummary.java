@@ -46,6 +46,10 @@ public final class ConfigSummary {
         table.addRows(
                 "Groups", configuration.groups().stream().map(ConfigSummary::formatGroup).toList());
         table.addRows("Health checks", formatChecks(configuration.health()));
+        List<String> unmonitored = HealthExplanation.unmonitoredServices(configuration);
+        if (!unmonitored.isEmpty()) {
+            table.addRow("Not monitored", String.join(" ", unmonitored));
+        }
         configuration
                 .daemon()
                 .metrics()
@@ -105,14 +109,18 @@ public final class ConfigSummary {
 
     private static List<String> formatChecks(HealthConfig health) {
         return Stream.concat(
-                        health.monitors().stream().map(ConfigSummary::formatMonitor),
+                        health.monitors().stream().map(it -> formatMonitor(it, health)),
                         health.watches().stream().map(it -> "track " + it.check().name().text()))
                 .map(ConfigText::printable)
                 .toList();
     }
 
-    private static String formatMonitor(Monitor monitor) {
-        return "monitor " + monitor.resource().map(Resource::text).orElse(monitor.group().text());
+    private static String formatMonitor(Monitor monitor, HealthConfig health) {
+        return "monitor "
+                + monitor.resource().map(Resource::text).orElse(monitor.group().text())
+                + HealthExplanation.applicationOption(monitor, health)
+                        .map(it -> " " + it)
+                        .orElse("");
     }
 
     private static String formatDuration(Duration time) {

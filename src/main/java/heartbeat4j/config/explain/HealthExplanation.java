@@ -1,5 +1,6 @@
 package heartbeat4j.config.explain;
 
+import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.HealthConfig;
@@ -11,7 +12,10 @@ import heartbeat4j.core.Durations;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.AddressArgument;
+import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +29,7 @@ public final class HealthExplanation {
     static List<String> of(Configuration configuration) {
         HealthConfig health = configuration.health();
         List<String> lines = new ArrayList<>();
-        health.monitors().forEach(monitor -> lines.add(describeMonitor(monitor)));
+        health.monitors().forEach(monitor -> lines.add(describeMonitor(monitor, health)));
         if (health.monitors().isEmpty() && !configuration.groups().isEmpty()) {
             lines.add(
                     "no monitor: a service that crashes stays down; add \"monitor %s\""
@@ -37,6 +41,10 @@ public final class HealthExplanation {
                                                             .name()
                                                             .text()))
                             + " to check that group");
+        } else if (!unmonitoredServices(configuration).isEmpty()) {
+            lines.add(
+                    "not monitored, and so not restarted after a crash: "
+                            + String.join(" ", unmonitoredServices(configuration)));
         }
         health.watches().forEach(watch -> lines.add(describeTrackedCheck(watch)));
         health.notifies().forEach(notify -> lines.add(describeNotify(notify)));
@@ -61,7 +69,31 @@ public final class HealthExplanation {
                                 .formatted(linkDown));
     }
 
-    private static String describeMonitor(Monitor monitor) {
+    /** The services that no monitor covers. */
+    static List<String> unmonitoredServices(Configuration configuration) {
+        List<Monitor> monitors = configuration.health().monitors();
+        List<String> services = new ArrayList<>();
+        for (Group group : configuration.groups()) {
+            for (Resource resource : group.resources()) {
+                if (ResourceIdentity.isService(resource)
+                        && Monitor.ruleFor(group.name(), resource, monitors).isEmpty()) {
+                    services.add(printable(resource.text()));
+                }
+            }
+        }
+        return services.stream().distinct().toList();
+    }
+
+    /** The monitor's URL or command, abbreviated; empty if it calls only {@code status}. */
+    static Optional<String> applicationOption(Monitor monitor, HealthConfig health) {
+        if (monitor.method() == Monitor.Method.STATUS) {
+            return Optional.empty();
+        }
+        ApplicationCheck check = health.applicationChecks().get(monitor);
+        return Optional.of(check == null ? monitor.method().word() + "=..." : check.abbreviated());
+    }
+
+    private static String describeMonitor(Monitor monitor, HealthConfig health) {
         String group = "group " + printable(monitor.group().text());
         String subject =
                 monitor.resource()
@@ -70,10 +102,13 @@ public final class HealthExplanation {
         Duration hangDetectionTime =
                 Durations.multiply(monitor.interval().plus(monitor.timeout()), monitor.fall());
         String moves = monitor.resource().isPresent() ? group + " moves" : "the group moves";
-        return "%s checked every %s; after %s %s%s"
+        return "%s checked every %s%s; after %s %s%s"
                 .formatted(
                         subject,
                         formatDuration(monitor.interval()),
+                        applicationOption(monitor, health)
+                                .map(it -> " with status and " + printable(it))
+                                .orElse(""),
                         describeDetectionTime(
                                 monitor.fall(), monitor.interval(), hangDetectionTime),
                         switch (monitor.restarts()) {

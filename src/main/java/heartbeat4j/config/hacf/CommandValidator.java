@@ -47,6 +47,22 @@ final class CommandValidator {
             }
             return Optional.empty();
         }
+        CommandValidator validator = new CommandValidator(host, options, user);
+        return validator
+                .read(text)
+                .filter(validator::hasNoMisplacedOption)
+                .flatMap(validator::validate)
+                .map(CommandText::text);
+    }
+
+    /** As {@link #parse}, for a command that is the value of an option. */
+    static Optional<CommandText> parseValue(
+            HostFacts host, DirectiveOptions options, String text, String user) {
+        CommandValidator validator = new CommandValidator(host, options, user);
+        return validator.read(text).flatMap(validator::validate);
+    }
+
+    private Optional<CommandText> read(String text) {
         if (!host.userExists(user) || host.user(user).isEmpty()) {
             options.error("there is no user %s on this host", ConfigText.quoted(user));
             return Optional.empty();
@@ -56,12 +72,11 @@ final class CommandValidator {
                 options.error("%s", ConfigText.printable(error));
                 yield Optional.empty();
             }
-            case Reading.Good(CommandText command) ->
-                    new CommandValidator(host, options, user).validate(command);
+            case Reading.Good(CommandText command) -> Optional.of(command);
         };
     }
 
-    private Optional<String> validate(CommandText command) {
+    private boolean hasNoMisplacedOption(CommandText command) {
         List<String> optionArguments =
                 command.arguments().stream().filter(options::isOption).toList();
         // Version 4.1.0 accepts these two as arguments of the command, so they cannot be errors.
@@ -86,8 +101,11 @@ final class CommandValidator {
                     "option %s must precede the command; to pass it as an argument, quote the"
                             + " whole command",
                     ConfigText.quoted(misplaced.get()));
-            return Optional.empty();
         }
+        return misplaced.isEmpty();
+    }
+
+    private Optional<CommandText> validate(CommandText command) {
         // "script" is keepalived's keyword; the program script(1) is never meant here.
         if (command.program().equals("script")) {
             options.error("remove the keyword \"script\" before the command");
@@ -104,7 +122,7 @@ final class CommandValidator {
                 return Optional.empty();
             }
         }
-        return Optional.of(command.withProgram(path.get()).text());
+        return Optional.of(command.withProgram(path.get()));
     }
 
     /** Whether the name is that of a program in the search path. */

@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 final class DirectiveOptions {
     private static final String SEPARATORS = " \t\n\r\f,";
     private static final Pattern KEY = Pattern.compile("([A-Za-z_]+)=");
+    private static final Pattern QUOTED_COMMAND =
+            Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*+'");
     private static final Pattern SEPARATED_UNIT =
             Pattern.compile("(" + ValueParser.UNITS + ")(\\s.*)?");
 
@@ -40,6 +42,10 @@ final class DirectiveOptions {
     private static final String WITHOUT_SPACES = "write %s without spaces";
     private static final List<String> DURATION_KEYS =
             List.of("interval", "timeout", "grace", "start", "stop");
+
+    /** Their values can hold passwords, so no message quotes them: messages reach the log. */
+    private static final List<String> PRIVATE_KEYS =
+            List.of(ApplicationCheckParser.URL, ApplicationCheckParser.COMMAND);
 
     private final Place place;
     private final String subject;
@@ -87,7 +93,11 @@ final class DirectiveOptions {
         while (key.lookingAt()) {
             rest = rest.substring(key.end());
             String name = key.group(1);
-            addOption(name, consumeValue(isListOption(name) || name.equals(NODES)));
+            addOption(
+                    name,
+                    name.equals(ApplicationCheckParser.COMMAND) && keys.contains(name)
+                            ? consumeCommand()
+                            : consumeValue(isListOption(name) || name.equals(NODES)));
             rest = ConfigText.withoutLeading(SEPARATORS, rest);
             key = KEY.matcher(rest);
         }
@@ -97,6 +107,21 @@ final class DirectiveOptions {
 
     private static boolean isListOption(String key) {
         return key.equals("group") || key.equals(GROUPS);
+    }
+
+    /** Consumes a command with its quotation marks; further words must be options. */
+    private String consumeCommand() {
+        Matcher quoted = QUOTED_COMMAND.matcher(rest);
+        String command = quoted.lookingAt() ? quoted.group() : ConfigText.firstWord(rest);
+        rest = rest.substring(command.length());
+        String next = ConfigText.firstWord(ConfigText.withoutLeading(SEPARATORS, rest));
+        if (!command.isEmpty() && !next.isEmpty() && !isOption(next)) {
+            error(
+                    "put the whole command in quotation marks, as in command=\"pg_isready -q\";"
+                            + " in ha.cf, # starts a comment even inside them");
+            rest = "";
+        }
+        return command;
     }
 
     /** Consumes one value. A list continues after a comma, even with spaces around it. */
@@ -142,6 +167,9 @@ final class DirectiveOptions {
                                                             + String.join("=, ", keys)
                                                             + "=");
             error("unknown option %s%s", ConfigText.quoted(writtenKey + "="), hint);
+        } else if (value.isEmpty() && PRIVATE_KEYS.contains(key)) {
+            error("%s= has no value; write it directly after the equals sign", key);
+            rest = "";
         } else if (value.isEmpty()) {
             String next = ConfigText.firstWord(ConfigText.withoutLeadingWhitespace(rest));
             rest = ConfigText.withoutLeadingWhitespace(rest).substring(next.length());
@@ -177,7 +205,9 @@ final class DirectiveOptions {
         } else if (keys.contains(key) && next.size() > 1 && !program) {
             String value = next.get(1).replace("=", "");
             String shown = value.isEmpty() && next.size() > 2 ? next.get(2) : value;
-            error(WITHOUT_SPACES, ConfigText.quoted(key + "=" + shown));
+            error(
+                    WITHOUT_SPACES,
+                    ConfigText.quoted(key + "=" + (PRIVATE_KEYS.contains(key) ? "..." : shown)));
             rest = "";
         }
     }
@@ -275,6 +305,15 @@ final class DirectiveOptions {
                     subject, weight, -weight, HealthExplanation.formatPoints(weight));
         }
         return weight == 0 ? OptionalInt.empty() : OptionalInt.of(Math.abs(weight));
+    }
+
+    boolean has(String key) {
+        return values.containsKey(key);
+    }
+
+    /** Whether the line sets no option. */
+    boolean isEmpty() {
+        return values.isEmpty();
     }
 
     String valueOrDefault(String key, String fallback) {

@@ -8,6 +8,7 @@ import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.Probe;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.step.Role;
 import heartbeat4j.diagnostics.Problems.Place;
 
@@ -26,6 +27,10 @@ final class HealthDirectiveParser {
 
     private static final Duration MONITOR_INTERVAL = Duration.ofSeconds(5);
     private static final Duration MONITOR_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Many services answer only a moment after their start script has returned. */
+    private static final Duration APPLICATION_GRACE = Duration.ofSeconds(15);
+
     private static final Duration SCRIPT_INTERVAL = Duration.ofSeconds(2);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(60);
@@ -61,8 +66,22 @@ final class HealthDirectiveParser {
     }
 
     private void parseMonitor(Place place, String rest) {
-        List<String> keys = List.of("interval", "timeout", "fall", "rise", "restart", "grace");
+        List<String> keys =
+                List.of(
+                        "interval",
+                        "timeout",
+                        "fall",
+                        "rise",
+                        "restart",
+                        "grace",
+                        ApplicationCheckParser.URL,
+                        ApplicationCheckParser.COMMAND,
+                        ApplicationCheckParser.USER);
         DirectiveOptions options = DirectiveOptions.parse(place, "monitor", rest, keys);
+        if (options.operands().stream().skip(1).anyMatch(it -> it.contains("://"))) {
+            options.error("write url= before the URL, as in url=http://localhost/health");
+            return;
+        }
         Optional<String> target =
                 requireSingleOperand(
                         options, "a group or resource of haresources, as \"monitor httpd\"");
@@ -72,7 +91,9 @@ final class HealthDirectiveParser {
         options.warnIfTimeoutTooLong(interval, timeout, fall);
         int rise = parseRiseOrFall(options, "rise", 1);
         int restarts = options.parseNumber("restart", RESTARTS_DEFAULT, 0, Check.STREAK_MAX);
-        Duration grace = options.parseDuration("grace", Duration.ZERO, Duration.ZERO, GRACE_MAX);
+        Monitor.Method method = ApplicationCheckParser.parseMethod(options);
+        Duration defaultGrace = method == Monitor.Method.STATUS ? Duration.ZERO : APPLICATION_GRACE;
+        Duration grace = options.parseDuration("grace", defaultGrace, Duration.ZERO, GRACE_MAX);
         if (options.isValid()) {
             draft.health.monitored.add(
                     new Monitored(
@@ -83,7 +104,9 @@ final class HealthDirectiveParser {
                             fall,
                             rise,
                             restarts,
-                            grace));
+                            grace,
+                            method,
+                            options));
         }
     }
 

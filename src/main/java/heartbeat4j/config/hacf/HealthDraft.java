@@ -3,6 +3,7 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.Probe;
 import heartbeat4j.core.CheckName;
+import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.step.Role;
 import heartbeat4j.diagnostics.Problems.Place;
 
@@ -44,7 +45,11 @@ final class HealthDraft {
             List<String> groups,
             boolean required) {}
 
-    /** A {@code monitor} line. */
+    /**
+     * A {@code monitor} line.
+     *
+     * @param options validated further once it is known whether this node may run the group
+     */
     record Monitored(
             Place place,
             String target,
@@ -53,7 +58,9 @@ final class HealthDraft {
             int fall,
             int rise,
             int restarts,
-            Duration grace) {}
+            Duration grace,
+            Monitor.Method method,
+            DirectiveOptions options) {}
 
     /** A {@code notify} line. */
     record NotifyLine(

@@ -3,6 +3,7 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.hacf.HealthDraft.Monitored;
 import heartbeat4j.config.hacf.HealthDraft.NotifyLine;
 import heartbeat4j.config.hacf.HealthDraft.Tracked;
+import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.HealthConfig.Notify;
@@ -67,10 +68,21 @@ public final class HealthTargets {
     }
 
     public HealthConfig buildHealthConfig() {
+        List<Monitor> monitors = new ArrayList<>();
+        Map<Monitor, ApplicationCheck> applicationChecks = new HashMap<>();
+        for (Map.Entry<Target, Monitored> line : resolveMonitorLines().entrySet()) {
+            Monitor monitor = createMonitor(line.getValue(), line.getKey());
+            monitors.add(monitor);
+            if (mayRunHere(line.getKey().group())) {
+                ApplicationCheckParser.parse(configDraft.hostFacts, line.getValue().options())
+                        .ifPresent(check -> applicationChecks.put(monitor, check));
+            }
+        }
         return new HealthConfig(
                 resolveTrackedChecks(),
                 healthDraft.trackAddressInterfaces,
-                resolveMonitors(),
+                monitors,
+                applicationChecks,
                 healthDraft.failbackAfter.or(() -> healthDraft.preemptDelay).orElse(Duration.ZERO),
                 healthDraft.failbackWindow,
                 resolveNotifyCommands(),
@@ -98,6 +110,9 @@ public final class HealthTargets {
                 continue;
             }
             List<GroupName> names = resolveGroups(line.place(), line.groups());
+            if (configDraft.nodes.size() > 1) {
+                TrackedServiceWarning.report(line, names, groups);
+            }
             watches.add(
                     new Watch(
                             line.probe(),
@@ -112,17 +127,33 @@ public final class HealthTargets {
         return watches;
     }
 
-    private List<Monitor> resolveMonitors() {
-        List<Monitor> monitors = new ArrayList<>();
-        Set<Target> seen = new LinkedHashSet<>();
+    /** A line without options, as {@code ha init} writes it, yields to another for its target. */
+    private Map<Target, Monitored> resolveMonitorLines() {
+        Map<Target, Monitored> lines = new LinkedHashMap<>();
         for (Monitored line : healthDraft.monitored) {
-            Optional<Target> found = resolveOrReport(line.place(), line.target());
-            if (found.isPresent() && !seen.add(found.get())) {
-                line.place().error("monitor %s: occurs twice", ConfigText.printable(line.target()));
-            }
-            found.ifPresent(target -> monitors.add(createMonitor(line, target)));
+            resolveOrReport(line.place(), line.target())
+                    .ifPresent(target -> lines.merge(target, line, HealthTargets::chooseLine));
         }
-        return monitors;
+        return lines;
+    }
+
+    private static Monitored chooseLine(Monitored earlier, Monitored later) {
+        if (later.options().isEmpty()) {
+            return earlier;
+        }
+        if (!earlier.options().isEmpty()) {
+            later.place()
+                    .error(
+                            "monitor %s: occurs twice; put all options in line %d",
+                            ConfigText.printable(later.target()), earlier.place().line());
+        }
+        return later;
+    }
+
+    /** Other nodes, such as a witness, need not have the programs that test the group. */
+    private boolean mayRunHere(Group group) {
+        return !configDraft.witnesses.contains(configDraft.self)
+                && (group.order().size() == 1 || group.order().contains(configDraft.self));
     }
 
     private Monitor createMonitor(Monitored line, Target target) {
@@ -135,7 +166,8 @@ public final class HealthTargets {
                         line.fall(),
                         line.rise(),
                         line.restarts(),
-                        line.grace());
+                        line.grace(),
+                        line.method());
         HealthConfigValidator.checkStatusAction(configDraft, line, target.group(), monitor);
         return monitor;
     }

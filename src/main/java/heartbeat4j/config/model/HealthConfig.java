@@ -5,17 +5,21 @@ import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.HealthRules;
 import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.step.Role;
 
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * The ha.cf settings for health checks, failback and notify commands.
  *
  * @param trackAddressInterfaces whether the interface of each virtual IP is tracked too
+ * @param applicationChecks the URL or command of each monitor that has one; empty on a node that
+ *     may not run the monitor's group
  * @param failbackWindow the hours of the day to which automatic failback is restricted
  * @param nodeSpecificChecks the checks that other nodes need not have
  */
@@ -23,6 +27,7 @@ public record HealthConfig(
         List<Watch> watches,
         boolean trackAddressInterfaces,
         List<Monitor> monitors,
+        Map<Monitor, ApplicationCheck> applicationChecks,
         Duration preemptDelay,
         Optional<Window> failbackWindow,
         List<Notify> notifies,
@@ -33,6 +38,7 @@ public record HealthConfig(
                     List.of(),
                     true,
                     List.of(),
+                    Map.of(),
                     Duration.ZERO,
                     Optional.empty(),
                     List.of(),
@@ -41,6 +47,7 @@ public record HealthConfig(
     public HealthConfig {
         watches = List.copyOf(watches);
         monitors = List.copyOf(monitors);
+        applicationChecks = Map.copyOf(applicationChecks);
         notifies = List.copyOf(notifies);
         nodeSpecificChecks = List.copyOf(nodeSpecificChecks);
     }
@@ -77,6 +84,13 @@ public record HealthConfig(
             String command,
             String user,
             Duration timeout) {}
+
+    /** The URL or command for a resource of that group. */
+    public Optional<ApplicationCheck> applicationCheckOf(GroupName group, Resource resource) {
+        return Monitor.ruleFor(group, resource, monitors)
+                .filter(it -> it.names(resource))
+                .map(applicationChecks::get);
+    }
 
     HealthRules rules() {
         return new HealthRules(

@@ -6,6 +6,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonDeserializationContext;
 import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializationContext;
 import com.google.gson.JsonSerializer;
@@ -13,6 +14,7 @@ import com.google.gson.JsonSerializer;
 import heartbeat4j.config.model.StartupSettings;
 import heartbeat4j.core.ownership.ClusterSnapshot;
 import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Monitor;
 
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -39,6 +41,7 @@ public record PlanInput(
                         .registerTypeAdapter(Duration.class, new DurationJson())
                         .registerTypeAdapter(Optional.class, new OptionalJson())
                         .registerTypeAdapter(OptionalInt.class, new OptionalIntJson())
+                        .registerTypeAdapter(Monitor.Method.class, new MonitorMethodJson())
                         .registerTypeHierarchyAdapter(AddressLease.class, new LeaseJson())
                         .create();
     }
@@ -110,6 +113,17 @@ public record PlanInput(
             return json.getAsJsonArray().asList().stream()
                     .mapToInt(JsonElement::getAsInt)
                     .findFirst();
+        }
+    }
+
+    /** Omits the default, so that the JSON is that of 4.2.0 unless an application is checked. */
+    private record MonitorMethodJson() implements JsonSerializer<Monitor.Method> {
+        @Override
+        public JsonElement serialize(
+                Monitor.Method value, Type type, JsonSerializationContext context) {
+            return value == Monitor.Method.STATUS
+                    ? JsonNull.INSTANCE
+                    : new JsonPrimitive(value.name());
         }
     }
 

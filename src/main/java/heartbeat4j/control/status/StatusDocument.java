@@ -6,10 +6,12 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.observer.Observation;
 import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupFinder;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
 import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.status.Finding;
 import heartbeat4j.core.status.Status;
@@ -173,7 +175,29 @@ public record StatusDocument(
     public record Quorum(boolean present, String summary) {}
 
     /** A resource and the result of the last run of its script. */
-    public record ResourceView(String text, String lastRun) {
+    public record ResourceView(String text, String lastRun, Optional<String> monitor) {
+        /** The value of {@link #monitor} without a monitor; daemons before 4.3.0 send none. */
+        private static final String UNMONITORED = "none";
+
+        static ResourceView of(Status.ResourceView view) {
+            String monitor = view.monitor().map(Monitor.Method::word).orElse(UNMONITORED);
+            return new ResourceView(view.text(), view.lastRun(), Optional.of(monitor));
+        }
+
+        /** How it is monitored; empty for an unmonitored resource that is not a service. */
+        public Optional<String> describeMonitor() {
+            return monitor.filter(
+                            it ->
+                                    !it.equals(UNMONITORED)
+                                            || ResourceIdentity.isService(Resource.parse(text)))
+                    .map(
+                            it ->
+                                    it.equals(UNMONITORED)
+                                                    || it.equals(Monitor.Method.STATUS.word())
+                                            ? it
+                                            : "status and " + it);
+        }
+
         /** The name of its script, without the arguments. */
         public String script() {
             return Resource.parse(text).script();
@@ -413,9 +437,7 @@ public record StatusDocument(
                 group.reason(),
                 group.ownership().map(StatusDocument::of),
                 group.wanted().map(it -> new Wanted(it.node().text(), it.reason())),
-                group.resources().stream()
-                        .map(r -> new ResourceView(r.text(), r.lastRun()))
-                        .toList(),
+                group.resources().stream().map(ResourceView::of).toList(),
                 ageMillis);
     }
 

@@ -208,6 +208,7 @@ public final class StatusJson {
         JsonObject json = new JsonObject();
         json.addProperty("text", resource.text());
         json.addProperty("lastRun", resource.lastRun());
+        resource.monitor().ifPresent(monitor -> json.addProperty("monitor", monitor));
         return json;
     }
 
@@ -380,7 +381,10 @@ public final class StatusJson {
                         "resources",
                         r ->
                                 new StatusDocument.ResourceView(
-                                        readString(r, "text"), readString(r, "lastRun"))),
+                                        readString(r, "text"),
+                                        readString(r, "lastRun"),
+                                        Optional.ofNullable(r.get("monitor"))
+                                                .map(JsonElement::getAsString))),
                 json.has("ageMillis")
                         ? OptionalLong.of(json.get("ageMillis").getAsLong())
                         : OptionalLong.empty());

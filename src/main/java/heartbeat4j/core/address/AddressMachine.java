@@ -116,7 +116,9 @@ public final class AddressMachine {
             unavailable.clearStartBlocker(job.group());
             enqueueStart(job).sentinel =
                     vip.isPresent() ? Optional.empty() : findAddressToProbeFirst(now, job);
-        } else if (vip.isEmpty() || job.purpose() == RunScript.Purpose.STRAY_CHECK) {
+        } else if (vip.isEmpty() || job.purpose() == RunScript.Purpose.APPLICATION_CHECK) {
+            context.emit(new AddressAction.Run(job));
+        } else if (job.purpose() == RunScript.Purpose.STRAY_CHECK) {
             // A query would adopt a stray address, and renew its lease.
             context.emit(new AddressAction.Run(job));
         } else if (job.verb() == Verb.STOP) {

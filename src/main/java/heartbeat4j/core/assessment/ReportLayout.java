@@ -67,7 +67,7 @@ record ReportLayout(List<Group> groups, String linesChecksum, String checksCheck
     }
 
     private static String canonicalText(Monitor monitor) {
-        return "%s %s %s %s %d %d %d %s"
+        return "%s %s %s %s %d %d %d %s%s"
                 .formatted(
                         canonicalText(monitor.group()),
                         monitor.resource().map(ReportLayout::canonicalText).orElse("*"),
@@ -76,7 +76,9 @@ record ReportLayout(List<Group> groups, String linesChecksum, String checksCheck
                         monitor.fall(),
                         monitor.rise(),
                         monitor.restarts(),
-                        monitor.grace());
+                        monitor.grace(),
+                        // Older versions must arrive at the same checksum for their monitors.
+                        monitor.method() == Monitor.Method.STATUS ? "" : " " + monitor.method());
     }
 
     /** Whether the report refers to these groups. */

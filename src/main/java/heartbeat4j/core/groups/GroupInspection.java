@@ -38,7 +38,16 @@ record GroupInspection(
                                 .orElse(runState.reason()),
                 Optional.empty(),
                 Optional.empty(),
-                scripts.resourceViews(group));
+                group.resources().stream().map(this::resourceView).toList());
+    }
+
+    private Status.ResourceView resourceView(Resource resource) {
+        Optional<MonitoredService> service = monitors.serviceOf(resource);
+        return new Status.ResourceView(
+                resource.text(),
+                service.flatMap(MonitoredService::applicationProblem)
+                        .orElseGet(() -> scripts.describeLastRun(resource)),
+                service.map(MonitoredService::method));
     }
 
     /** The script for which a start or a stop is waiting. */
@@ -46,6 +55,12 @@ record GroupInspection(
         return runState.is(GroupState.STARTING) || runState.is(GroupState.STOPPING)
                 ? scripts.runningScript()
                 : Optional.empty();
+    }
+
+    /** Whether the status call or the application check of a resource was inconclusive. */
+    boolean hasUnknownStatus() {
+        return !scripts.resourceStates().resourcesWithUnknownStatus().isEmpty()
+                || monitors.hasUnknownApplicationStatus();
     }
 
     boolean mayBeActive(Resource resource) {

@@ -486,7 +486,7 @@ public final class GroupRunner {
             resourceMonitors.scheduleFirstChecks(now);
             resourceMonitors
                     .mostOverdueService(now)
-                    .ifPresent(it -> scripts.run(group(), Work.MONITOR, it.index(), it.timeout()));
+                    .ifPresent(it -> scripts.run(group(), it.nextWork(), it.index(), it.timeout()));
         }
         if (!isScriptRunning()) {
             rechecks.dueResourceIndex(now, group())
@@ -577,9 +577,9 @@ public final class GroupRunner {
             case START -> onStartProgress(now);
             case STOP -> onStopProgress(now, stops.onStopsFinished(now));
             case CHECK_STOPPED -> onStopProgress(now, stops.onStatusChecked());
-            case MONITOR ->
-                    resourceMonitors.recordCheckResult(
-                            now, singleResult().getKey(), singleResult().getValue());
+            case MONITOR, APPLICATION_CHECK ->
+                    resourceMonitors.recordResult(
+                            now, finishedWork, singleResult().getKey(), singleResult().getValue());
         }
     }
 

@@ -10,13 +10,11 @@ import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.StatusText;
 import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Action.RunScript.Purpose;
 import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +44,9 @@ final class GroupScripts {
         SURVEY(Verb.STATUS),
         /** Restores an address during maintenance. */
         RESTORE(Verb.START),
-        MONITOR(Verb.STATUS);
+        MONITOR(Verb.STATUS),
+        /** The URL or command of a monitor, after its status call. */
+        APPLICATION_CHECK(Verb.STATUS);
 
         private final Verb verb;
 
@@ -56,6 +56,15 @@ final class GroupScripts {
 
         Verb verb() {
             return verb;
+        }
+
+        private Purpose purpose() {
+            return switch (this) {
+                case MONITOR -> Purpose.MONITOR;
+                case APPLICATION_CHECK -> Purpose.APPLICATION_CHECK;
+                case PROBE, CHECK, START, STOP, CHECK_STOPPED, RECHECK, SURVEY, RESTORE ->
+                        Purpose.TRANSITION;
+            };
         }
     }
 
@@ -162,7 +171,7 @@ final class GroupScripts {
                             resource,
                             next.verb(),
                             timeout.apply(resource),
-                            next == Work.MONITOR ? Purpose.MONITOR : Purpose.TRANSITION));
+                            next.purpose()));
         }
     }
 
@@ -194,9 +203,12 @@ final class GroupScripts {
         results.put(index, result);
         Optional<Work> done = work;
         Verb verb = done.orElseThrow().verb();
-        lastRun.put(resources.get(index), describeResult(verb, index));
-        if (!aborted || verb != Verb.STATUS) {
-            states.recordScriptResult(resources.get(index), verb, result);
+        // Only the resource's own script can tell whether it is active.
+        if (done.orElseThrow() != Work.APPLICATION_CHECK) {
+            lastRun.put(resources.get(index), describeResult(verb, index));
+            if (!aborted || verb != Verb.STATUS) {
+                states.recordScriptResult(resources.get(index), verb, result);
+            }
         }
         if (!runningJobs.isEmpty()) {
             return Optional.empty();
@@ -235,13 +247,5 @@ final class GroupScripts {
     void retainResources(List<Resource> resources) {
         lastRun.keySet().retainAll(resources);
         states.retainResources(resources);
-    }
-
-    List<Status.ResourceView> resourceViews(Group group) {
-        List<Status.ResourceView> views = new ArrayList<>();
-        for (Resource resource : group.resources()) {
-            views.add(new Status.ResourceView(resource.text(), describeLastRun(resource)));
-        }
-        return views;
     }
 }

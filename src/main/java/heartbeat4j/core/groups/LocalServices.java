@@ -73,12 +73,7 @@ public final class LocalServices {
     /** Whether the status of a resource in a running group could not be determined. */
     public boolean hasUnknownResourceStatus() {
         for (GroupRunner runner : runners.values()) {
-            if (runner.state() == GroupState.RUNNING
-                    && !runner.inspect()
-                            .scripts()
-                            .resourceStates()
-                            .resourcesWithUnknownStatus()
-                            .isEmpty()) {
+            if (runner.state() == GroupState.RUNNING && runner.inspect().hasUnknownStatus()) {
                 return true;
             }
         }

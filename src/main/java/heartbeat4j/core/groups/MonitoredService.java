@@ -5,6 +5,7 @@ import heartbeat4j.core.Durations;
 import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.ScriptText;
+import heartbeat4j.core.groups.GroupScripts.Work;
 import heartbeat4j.core.message.HealthReport;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.Monitor;
@@ -19,7 +20,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The monitor state of one resource, whose {@code status} is polled while its group runs here.
+ * The monitor state of one resource, which is checked while its group runs here. A check is a
+ * {@code status} call and then, unless that has failed, the monitor's URL or command if it has one.
  *
  * <pre>
  * HEALTHY --fall failures--> DOWN --restart, while restarts are left--> HEALTHY
@@ -44,9 +46,17 @@ final class MonitoredService {
 
     private static final int NAME_MAX = 64;
 
+    /**
+     * The result of a whole check.
+     *
+     * @param symptom continues a sentence about the resource if the check has failed
+     */
+    record Outcome(ResourceStatus status, String symptom, String detail) {}
+
     private final int index;
     private final Resource resource;
     private final Monitor monitor;
+    private final Monitor.Method method;
     private Moment nextCheckAt = Moment.NEVER;
 
     /** When the next confirmation check is due; never after a success or a regular check. */
@@ -70,6 +80,12 @@ final class MonitoredService {
     /** Its last check failed within the grace period. */
     private boolean starting;
 
+    /** Set by a status call that has not failed; cleared by the application check after it. */
+    private boolean applicationCheckDue;
+
+    /** The result of the last check, if it came from the URL or command. */
+    private Optional<Outcome> applicationOutcome = Optional.empty();
+
     /**
      * Creates a monitor without results.
      *
@@ -79,6 +95,7 @@ final class MonitoredService {
         this.index = index;
         this.resource = resource;
         this.monitor = monitor;
+        this.method = monitor.methodFor(resource);
     }
 
     int index() {
@@ -87,6 +104,14 @@ final class MonitoredService {
 
     Resource resource() {
         return resource;
+    }
+
+    Monitor.Method method() {
+        return method;
+    }
+
+    boolean checksApplication() {
+        return method != Monitor.Method.STATUS;
     }
 
     Duration gracePeriod() {
@@ -145,8 +170,39 @@ final class MonitoredService {
         return !confirmationAt.equals(Moment.NEVER);
     }
 
-    void recordConfirmationResult(Moment now, ScriptResult result) {
-        if (ResourceStatus.of(resource, result) == ResourceStatus.RUNNING) {
+    /** The step of the check that runs next, or is running. */
+    Work nextWork() {
+        return applicationCheckDue ? Work.APPLICATION_CHECK : Work.MONITOR;
+    }
+
+    /** Takes the result of {@link #nextWork}; empty if the check has another step. */
+    Optional<Outcome> completeStep(ScriptResult result) {
+        if (applicationCheckDue) {
+            applicationCheckDue = false;
+            applicationOutcome = Optional.of(toApplicationOutcome(result));
+            return applicationOutcome;
+        }
+        ResourceStatus status = ResourceStatus.of(resource, result);
+        boolean failed = status == ResourceStatus.STOPPED || status == ResourceStatus.FAILED;
+        if (checksApplication() && !failed) {
+            applicationCheckDue = true;
+            return Optional.empty();
+        }
+        applicationOutcome = Optional.empty();
+        String symptom = result.timedOut() ? "does not respond" : "is not running";
+        return Optional.of(new Outcome(status, symptom, describeResult(result)));
+    }
+
+    /** The runner of an application check describes every result in the error line. */
+    private Outcome toApplicationOutcome(ScriptResult result) {
+        return new Outcome(
+                ResourceStatus.ofApplicationCheck(result),
+                "fails its %s check".formatted(method.word()),
+                ScriptText.truncate(result.errorLine(), DETAIL_MAX));
+    }
+
+    void recordConfirmationResult(Moment now, Outcome result) {
+        if (result.status() == ResourceStatus.RUNNING) {
             confirmationAt = Moment.NEVER;
             unsuccessfulRestarts = 0;
         } else {
@@ -159,13 +215,13 @@ final class MonitoredService {
      *
      * @param inGrace a failure does not count
      */
-    void recordCheckResult(Moment now, ScriptResult result, boolean inGrace) {
-        ResourceStatus status = ResourceStatus.of(resource, result);
+    void recordCheckResult(Moment now, Outcome result, boolean inGrace) {
+        ResourceStatus status = result.status();
         nextCheckAt = now.plus(monitor.interval());
         confirmationAt = Moment.NEVER;
         changedAt = Moment.earlier(changedAt, now);
         checkedAt = Optional.of(now);
-        detail = describeResult(result);
+        detail = result.detail();
         starting &= inGrace;
         if (status == ResourceStatus.UNKNOWN) {
             // Counts towards neither fall nor rise, and triggers no restart.
@@ -183,7 +239,7 @@ final class MonitoredService {
         down = !runs;
         streak = runs == healthy ? 0 : streak + 1;
         if (streak >= (healthy ? monitor.fall() : monitor.rise())) {
-            toggleHealth(now, result);
+            toggleHealth(now, result.symptom());
         }
         unsuccessfulRestarts = runs ? 0 : unsuccessfulRestarts;
         if (!runs) {
@@ -193,11 +249,10 @@ final class MonitoredService {
         }
     }
 
-    private void toggleHealth(Moment now, ScriptResult result) {
+    private void toggleHealth(Moment now, String symptom) {
         healthy = !healthy;
         changedAt = now;
         if (!healthy) {
-            String symptom = result.timedOut() ? "does not respond" : "is not running";
             String repetitions = streak > 1 ? ", %d times in a row".formatted(streak) : "";
             failure = "%s %s: %s%s".formatted(resource, symptom, detail, repetitions);
             retryAt = now.plus(GroupRunner.RETRY);
@@ -250,6 +305,8 @@ final class MonitoredService {
         healthy |= !areRestartsExhausted();
         nextCheckAt = Moment.NEVER;
         confirmationAt = Moment.NEVER;
+        applicationCheckDue = false;
+        applicationOutcome = Optional.empty();
         starting = false;
         streak = 0;
         down = false;
@@ -294,6 +351,21 @@ final class MonitoredService {
     /** Whether its last check has failed, or a restart has already failed to repair it. */
     boolean hasUnresolvedFailure() {
         return down || unsuccessfulRestarts > 1;
+    }
+
+    /** Whether its URL or command could not be run. */
+    boolean isApplicationStatusUnknown() {
+        return applicationOutcome.filter(it -> it.status() == ResourceStatus.UNKNOWN).isPresent();
+    }
+
+    /** The resource's state if its URL or command has not passed, which {@code status} misses. */
+    Optional<String> applicationProblem() {
+        return applicationOutcome
+                .filter(it -> it.status() != ResourceStatus.RUNNING)
+                .map(
+                        it ->
+                                "%s, %s check: %s"
+                                        .formatted(it.status().text(), method.word(), it.detail()));
     }
 
     int failureCount() {

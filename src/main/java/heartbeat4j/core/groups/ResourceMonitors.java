@@ -7,6 +7,8 @@ import static heartbeat4j.core.Notice.Level.WARN;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.groups.GroupScripts.Work;
+import heartbeat4j.core.groups.MonitoredService.Outcome;
 import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
@@ -49,7 +51,7 @@ final class ResourceMonitors {
     void setRules(List<Resource> resources, List<Monitor> monitors) {
         List<MonitoredService> next = new ArrayList<>();
         for (int i = 0; i < resources.size(); i++) {
-            Optional<Monitor> monitor = ruleFor(group, resources.get(i), monitors);
+            Optional<Monitor> monitor = Monitor.ruleFor(group, resources.get(i), monitors);
             if (monitor.isPresent()) {
                 var service = new MonitoredService(i, resources.get(i), monitor.get());
                 next.add(
@@ -62,16 +64,6 @@ final class ResourceMonitors {
         services = List.copyOf(next);
         startedAt.keySet().retainAll(resources);
         unhealthy = unhealthyReason().isPresent();
-    }
-
-    /** A resource's own rule overrides that of its group. */
-    static Optional<Monitor> ruleFor(GroupName group, Resource resource, List<Monitor> monitors) {
-        List<Monitor> groupMonitors =
-                monitors.stream().filter(m -> m.group().equals(group)).toList();
-        return groupMonitors.stream()
-                .filter(m -> m.resource().equals(Optional.of(resource)))
-                .findFirst()
-                .or(() -> groupMonitors.stream().filter(m -> m.resource().isEmpty()).findFirst());
     }
 
     /** Schedules a check of each resource that has none scheduled. */
@@ -95,20 +87,37 @@ final class ResourceMonitors {
         return services.stream().anyMatch(service -> service.index() == index);
     }
 
-    /** The start script of that resource has ended, which begins its grace period. */
-    void onResourceStarted(Moment now, Resource resource) {
-        startedAt.put(resource, now);
+    Optional<MonitoredService> serviceOf(Resource resource) {
+        return services.stream().filter(it -> it.resource().equals(resource)).findFirst();
     }
 
-    void recordCheckResult(Moment now, int index, ScriptResult result) {
-        // A reload may have removed the monitor meanwhile.
+    boolean hasUnknownApplicationStatus() {
+        return services.stream().anyMatch(MonitoredService::isApplicationStatusUnknown);
+    }
+
+    /**
+     * The start script of that resource has ended, which begins its grace period. It also begins
+     * that of each application check, because an application may need any resource of its group.
+     */
+    void onResourceStarted(Moment now, Resource resource) {
+        startedAt.put(resource, now);
         services.stream()
-                .filter(s -> s.index() == index)
-                .forEach(s -> recordCheckResult(now, s, result));
+                .filter(MonitoredService::checksApplication)
+                .forEach(it -> startedAt.put(it.resource(), now));
+    }
+
+    /** Records the result of a status call or of an application check. */
+    void recordResult(Moment now, Work work, int index, ScriptResult result) {
+        for (MonitoredService service : services) {
+            // A reload may have removed or changed the monitor meanwhile.
+            if (service.index() == index && service.nextWork() == work) {
+                service.completeStep(result).ifPresent(it -> recordCheckResult(now, service, it));
+            }
+        }
         logHealthChange("its monitored resources pass their checks");
     }
 
-    private void recordCheckResult(Moment now, MonitoredService service, ScriptResult result) {
+    private void recordCheckResult(Moment now, MonitoredService service, Outcome result) {
         if (service.isConfirming()) {
             service.recordConfirmationResult(now, result);
             return;
@@ -118,7 +127,7 @@ final class ResourceMonitors {
         Moment start = startedAt.get(resource);
         service.recordCheckResult(
                 now, result, start != null && !now.hasReached(start.plus(service.gracePeriod())));
-        boolean runs = ResourceStatus.of(resource, result) == ResourceStatus.RUNNING;
+        boolean runs = result.status() == ResourceStatus.RUNNING;
         if (runs) {
             startedAt.remove(resource);
         }

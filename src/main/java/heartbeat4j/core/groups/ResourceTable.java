@@ -397,6 +397,7 @@ public final class ResourceTable {
     private void recordScriptOutcome(Event.ScriptFinished end) {
         Action.RunScript call = jobs.get(end.job());
         if (call != null
+                && call.purpose() != Action.RunScript.Purpose.APPLICATION_CHECK
                 && !end.refused()
                 && (end.result().succeeded() || !runners.get(call.group()).wasScriptAborted())) {
             strayChecks.recordIfSeenStopped(call, end.result());

@@ -172,7 +172,7 @@ final class SharedResources {
                 switch (call.verb()) {
                     case START -> result.succeeded() || usage.healthy;
                     case STATUS ->
-                            switch (ResourceStatus.of(call.resource(), result)) {
+                            switch (statusOf(call, result)) {
                                 case RUNNING -> true;
                                 case STOPPED, FAILED -> false;
                                 case UNKNOWN -> usage.healthy;
@@ -190,6 +190,12 @@ final class SharedResources {
         if (!usage.busy && usage.users.isEmpty()) {
             usages.remove(call.resource().key());
         }
+    }
+
+    private static ResourceStatus statusOf(Action.RunScript call, ScriptResult result) {
+        return call.purpose() == Action.RunScript.Purpose.APPLICATION_CHECK
+                ? ResourceStatus.ofApplicationCheck(result)
+                : ResourceStatus.of(call.resource(), result);
     }
 
     /** A reload has moved the running resource into this group. */

@@ -93,7 +93,7 @@ final class StrayChecks {
             for (Resource resource : line.resources()) {
                 ResourceIdentity identity = ResourceIdentity.of(resource);
                 if (uses.get(identity) == 1 && identity.kind() != ResourceIdentity.Kind.STATELESS) {
-                    ResourceMonitors.ruleFor(line.name(), resource, monitors)
+                    Monitor.ruleFor(line.name(), resource, monitors)
                             .ifPresent(it -> targets.put(resource, new Target(resource, it)));
                 }
             }

@@ -6,10 +6,12 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A periodic {@code status} check of running resources.
+ * A periodic check of running resources.
  *
  * @param resource the monitored resource; absent: all resources of the group, left to right
  * @param interval from the end of one status call to the start of the next
@@ -19,6 +21,8 @@ import java.util.Optional;
  * @param restarts how often the resource is restarted in place before the group is handed over
  * @param grace failures do not count for this long after a start of the resource, or until its
  *     first successful check; zero: they always count
+ * @param method how it checks; in a rule for a whole group, the other resources than the first get
+ *     only {@code status}
  */
 public record Monitor(
         GroupName group,
@@ -28,8 +32,33 @@ public record Monitor(
         int fall,
         int rise,
         int restarts,
-        Duration grace) {
+        Duration grace,
+        Method method) {
+    /**
+     * What a check consists of. The URL or command itself is not part of the policy, which every
+     * user may read, because it can hold a password.
+     */
+    public enum Method {
+        STATUS("status"),
+        /** {@code status}, then an HTTP request. */
+        URL("url"),
+        /** {@code status}, then the operator's command. */
+        COMMAND("command");
+
+        private final String word;
+
+        Method(String word) {
+            this.word = word;
+        }
+
+        public String word() {
+            return word;
+        }
+    }
+
     public Monitor {
+        // The JSON for ha plan omits the default, as versions before 4.3.0 have no such field.
+        method = Objects.requireNonNullElse(method, Method.STATUS);
         check(interval.isPositive(), "%s: interval %s", group, interval);
         check(timeout.isPositive(), "%s: timeout %s", group, timeout);
         check(1 <= fall && fall <= Check.STREAK_MAX, "%s: fall %d", group, fall);
@@ -38,7 +67,7 @@ public record Monitor(
         check(!grace.isNegative(), "%s: grace %s", group, grace);
     }
 
-    /** Without a grace period. */
+    /** Calls only {@code status}, without a grace period. */
     public Monitor(
             GroupName group,
             Optional<Resource> resource,
@@ -47,6 +76,36 @@ public record Monitor(
             int fall,
             int rise,
             int restarts) {
-        this(group, resource, interval, timeout, fall, rise, restarts, Duration.ZERO);
+        this(
+                group,
+                resource,
+                interval,
+                timeout,
+                fall,
+                rise,
+                restarts,
+                Duration.ZERO,
+                Method.STATUS);
+    }
+
+    /** A resource's own rule overrides that of its group. */
+    public static Optional<Monitor> ruleFor(
+            GroupName group, Resource resource, List<Monitor> monitors) {
+        List<Monitor> groupMonitors =
+                monitors.stream().filter(m -> m.group().equals(group)).toList();
+        return groupMonitors.stream()
+                .filter(m -> m.resource().equals(Optional.of(resource)))
+                .findFirst()
+                .or(() -> groupMonitors.stream().filter(m -> m.resource().isEmpty()).findFirst());
+    }
+
+    /** Whether the rule names this resource; a group is named by its first resource. */
+    public boolean names(Resource candidate) {
+        return resource.orElseGet(() -> Resource.parse(group.text())).isSameAs(candidate);
+    }
+
+    /** How one of the resources that the rule covers is checked. */
+    public Method methodFor(Resource covered) {
+        return method != Method.STATUS && names(covered) ? method : Method.STATUS;
     }
 }

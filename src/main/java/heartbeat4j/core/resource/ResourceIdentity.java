@@ -49,6 +49,11 @@ public record ResourceIdentity(Kind kind, String name) {
         return new ResourceIdentity(kindOfAgent(script), device ? arguments.getFirst() : key);
     }
 
+    /** Whether the resource is neither an address nor storage, and holds a state. */
+    public static boolean isService(Resource resource) {
+        return of(resource).kind == Kind.SERVICE;
+    }
+
     private static Kind kindOfAgent(String agent) {
         if (ADDRESSES.contains(agent)) {
             return Kind.ADDRESS;

@@ -57,6 +57,20 @@ public enum ResourceStatus {
         };
     }
 
+    /**
+     * Interprets the result of a monitor's URL or command. It is never {@link #STOPPED}: a service
+     * that does not answer may still hold its data.
+     */
+    public static ResourceStatus ofApplicationCheck(ScriptResult result) {
+        if (result.succeeded()) {
+            return RUNNING;
+        }
+        boolean notRun =
+                result.exitCode() == ScriptResult.NOT_EXECUTED
+                        || result.exitCode() == ScriptResult.NOT_FOUND;
+        return notRun && !result.timedOut() ? UNKNOWN : FAILED;
+    }
+
     /** As shown to operators. */
     public String text() {
         return switch (this) {

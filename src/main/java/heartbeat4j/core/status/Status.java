@@ -7,6 +7,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
@@ -224,8 +225,13 @@ public record Status(
     /** Whether this node has quorum, and the vote counts as text. */
     public record Quorate(boolean present, String detail) {}
 
-    /** One resource and its last script run: the operation, the result and any error text. */
-    public record ResourceView(String text, String lastRun) {}
+    /**
+     * One resource of a group.
+     *
+     * @param lastRun the last script run: the operation, the result and any error text
+     * @param monitor how it is checked while it runs; absent without a monitor
+     */
+    public record ResourceView(String text, String lastRun, Optional<Monitor.Method> monitor) {}
 
     /** The state of a group's resources on this node. */
     public enum GroupState {

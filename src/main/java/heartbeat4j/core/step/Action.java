@@ -48,6 +48,11 @@ public sealed interface Action {
             /** The periodic check of a resource that runs on this node. */
             MONITOR,
             /**
+             * The URL or command of a monitor, which runs instead of the script. Its result says
+             * whether the service works, never whether it is stopped.
+             */
+            APPLICATION_CHECK,
+            /**
              * The periodic check that a resource does not run on this node. It changes no state.
              */
             STRAY_CHECK

@@ -2,7 +2,10 @@ package heartbeat4j.daemon.resource;
 
 import heartbeat4j.config.host.SystemdUnits;
 import heartbeat4j.config.model.AgentAdapter;
+import heartbeat4j.config.model.ApplicationCheck;
+import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Directive;
+import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.address.AddressAction;
 import heartbeat4j.core.policy.Monitor;
@@ -56,6 +59,7 @@ public final class ResourceExecutor implements AutoCloseable {
     private final AddressWorker worker;
     private final ScriptCache scripts;
     private final ResourceAdapters adapters;
+    private final ApplicationChecks applicationChecks;
     private final FailedScripts failures = new FailedScripts(Log::write);
 
     /** Running built-in operations that were not aborted, and so may fall back to their script. */
@@ -82,15 +86,47 @@ public final class ResourceExecutor implements AutoCloseable {
                         new SystemdUnits(new LocalHostFacts(configuration, Optional.empty())),
                         SystemdNotifier.ofThisProcess().isRunningUnderSystemd());
         this.worker = new AddressWorker(Netlink::open, context::makeCurrentThreadRealtime);
+        this.applicationChecks = new ApplicationChecks(createCheckRunner(context), context::log);
+    }
+
+    /** A runner of their own, so that the log can omit the arguments of an orphaned check. */
+    private static ScriptRunner createCheckRunner(DaemonContext context) {
+        RuntimePaths paths = context.options().paths();
+        ScriptRunner checks =
+                new ScriptRunner(
+                        paths.state(),
+                        paths.controlSocket().toAbsolutePath().resolveSibling("monitors"));
+        checks.reapedOrphans().stream()
+                .map(it -> new ScriptRunner.ReapedOrphan("of a monitor", it.pid(), it.gone()))
+                .forEach(context::logOrphanedScript);
+        return checks;
     }
 
     /** Runs an operation that needs no address state; the result goes to the engine. */
     public void run(Action.RunScript job) {
-        if (director.handlesResource(job.resource())) {
+        if (job.purpose() == Action.RunScript.Purpose.APPLICATION_CHECK) {
+            runApplicationCheck(job);
+        } else if (director.handlesResource(job.resource())) {
             director.runResourceOperation(job, result -> reportResult(job, result));
         } else {
             runJobs(List.of(job), false, false);
         }
+    }
+
+    private void runApplicationCheck(Action.RunScript job) {
+        Configuration configuration = context.configuration();
+        Optional<ApplicationCheck> check =
+                configuration.health().applicationCheckOf(job.group(), job.resource());
+        if (check.isEmpty()) {
+            reportResult(job, ApplicationChecks.notRun("a reload has removed the check"));
+            return;
+        }
+        applicationChecks.run(
+                job.job(),
+                check.get(),
+                context.scriptEnvironment().forOperatorCommands(configuration.env()),
+                job.limit(),
+                result -> reportResult(job, result));
     }
 
     public void queryAddresses(AddressAction.Query command) {
@@ -112,6 +148,7 @@ public final class ResourceExecutor implements AutoCloseable {
     public void abort(JobId job) {
         if (!mayFallBack.remove(job)) {
             runner.abort(job);
+            applicationChecks.abort(job);
         }
     }
 
@@ -336,5 +373,6 @@ public final class ResourceExecutor implements AutoCloseable {
     @Override
     public void close() {
         worker.close();
+        applicationChecks.close();
     }
 }

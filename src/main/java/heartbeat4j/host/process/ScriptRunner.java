@@ -152,7 +152,7 @@ public final class ScriptRunner {
      * @param extraArguments additional arguments, passed unchanged
      * @param environment as {@link #run}
      */
-    void runAsUser(
+    public void runAsUser(
             JobId id,
             String user,
             String command,
