@@ -286,7 +286,7 @@ final class SimulatedScripts {
         ResourceSlot slot = slotOf(job);
         register(job, slot);
         boolean application = job.purpose() == Action.RunScript.Purpose.APPLICATION_CHECK;
-        boolean injectable = !application;
+        boolean injectable = !application && !isUnmonitoredStrayCheck(job);
         Long slow = injectable ? delays.remove(job.resource() + " " + job.verb().word()) : null;
         long length =
                 (slow == null ? 0 : slow)
@@ -348,6 +348,16 @@ final class SimulatedScripts {
 
     private static boolean isStrayCheck(Action.RunScript job) {
         return job.purpose() == Action.RunScript.Purpose.STRAY_CHECK;
+    }
+
+    /**
+     * Every standby makes these calls. They leave injected failures to the calls that a scenario is
+     * about, and appear in its transcript only if they find a copy.
+     */
+    private boolean isUnmonitoredStrayCheck(Action.RunScript job) {
+        return isStrayCheck(job)
+                && Monitor.ruleFor(job.group(), job.resource(), world.checks().rules().monitors())
+                        .isEmpty();
     }
 
     /** The script dies after a delay, in which it may still add its address or finish. */
@@ -450,9 +460,11 @@ final class SimulatedScripts {
                 job.verb() != Verb.STATUS || killed || world.hasUnreliableStatus(job.group())
                         ? ""
                         : runs(slot) ? "running" : "stopped";
-        world.trace(
-                machine.name(),
-                job.verb().word() + " " + job.resource() + " " + !fails + " " + text);
+        if (runs(slot) || !isUnmonitoredStrayCheck(job)) {
+            world.trace(
+                    machine.name(),
+                    job.verb().word() + " " + job.resource() + " " + !fails + " " + text);
+        }
         if (job.verb() == Verb.START && fails) {
             failedLastStart.add(slot);
         } else if (job.verb() == Verb.START) {

@@ -31,8 +31,9 @@ import java.util.function.Supplier;
 
 /**
  * Checks now and then that the monitored resources of stopped groups do not run on this node, like
- * Pacemaker's monitor for the stopped role. It only reports. One check runs at a time, and it is
- * aborted as soon as its group needs a script.
+ * Pacemaker's monitor for the stopped role. Other services are checked only for a while after a
+ * daemon start or a reload. It only reports. One check runs at a time, and it is aborted as soon as
+ * its group needs a script.
  */
 final class StrayChecks {
     /** The shortest time between two checks of a resource that was found stopped. */
@@ -41,16 +42,39 @@ final class StrayChecks {
     /** A hanging script may be unkillable, so frequent calls would accumulate processes. */
     private static final Duration INTERVAL_AFTER_TIMEOUT = Duration.ofMinutes(10);
 
+    /** The interval of a service without a monitor. */
+    private static final Duration UNMONITORED_INTERVAL = Duration.ofSeconds(5);
+
+    /**
+     * A service without a monitor is left alone once this many checks have found no copy. They span
+     * about five minutes, because the host may start the service late in its boot.
+     */
+    private static final int UNMONITORED_CHECKS = 10;
+
     private static final class Target {
+        final GroupName group;
         final Resource resource;
-        final Monitor monitor;
+        final Optional<Monitor> monitor;
+        final Duration timeout;
 
         /** Never while the group is not eligible for checks. */
         Moment due = Moment.NEVER;
 
-        Target(Resource resource, Monitor monitor) {
+        int checksWithoutCopy;
+
+        Target(GroupName group, Resource resource, Optional<Monitor> monitor, Duration timeout) {
+            this.group = group;
             this.resource = resource;
             this.monitor = monitor;
+            this.timeout = timeout;
+        }
+
+        Duration interval() {
+            return monitor.map(Monitor::interval).orElse(UNMONITORED_INTERVAL);
+        }
+
+        boolean needsMoreChecks() {
+            return monitor.isPresent() || checksWithoutCopy < UNMONITORED_CHECKS;
         }
     }
 
@@ -58,7 +82,7 @@ final class StrayChecks {
     private final Consumer<Action.RunScript> calls;
     private final Map<Resource, Target> targets = new LinkedHashMap<>();
 
-    /** Some scripts always report "running", so only these resources can be found stray. */
+    /** Some scripts always exit with 0; the status of these resources is known to tell more. */
     private final Set<Resource> canReportStopped = new LinkedHashSet<>();
 
     private final Set<Resource> strays = new LinkedHashSet<>();
@@ -76,15 +100,15 @@ final class StrayChecks {
 
     void setPolicy(Policy policy) {
         targets.clear();
-        List<Monitor> monitors = policy.health().monitors();
-        if (!monitors.isEmpty() && !policy.quorum().witnesses().contains(policy.self())) {
-            addTargets(policy.groups(), monitors);
+        if (!policy.quorum().witnesses().contains(policy.self())) {
+            addTargets(policy);
         }
         canReportStopped.retainAll(targets.keySet());
         strays.retainAll(targets.keySet());
     }
 
-    private void addTargets(List<Group> lines, List<Monitor> monitors) {
+    private void addTargets(Policy policy) {
+        List<Group> lines = policy.groups();
         Map<ResourceIdentity, Integer> uses = new LinkedHashMap<>();
         for (Group line : lines) {
             line.resources().forEach(it -> uses.merge(ResourceIdentity.of(it), 1, Integer::sum));
@@ -93,10 +117,21 @@ final class StrayChecks {
             for (Resource resource : line.resources()) {
                 ResourceIdentity identity = ResourceIdentity.of(resource);
                 if (uses.get(identity) == 1 && identity.kind() != ResourceIdentity.Kind.STATELESS) {
-                    Monitor.ruleFor(line.name(), resource, monitors)
-                            .ifPresent(it -> targets.put(resource, new Target(resource, it)));
+                    addTarget(policy, line, resource);
                 }
             }
+        }
+    }
+
+    private void addTarget(Policy policy, Group line, Resource resource) {
+        Optional<Monitor> monitor =
+                Monitor.ruleFor(line.name(), resource, policy.health().monitors());
+        // A node that never runs the group may use the same service for something else.
+        if (monitor.isPresent()
+                || (ResourceIdentity.isService(resource)
+                        && policy.allowedOwners(line).contains(policy.self()))) {
+            Duration timeout = monitor.map(Monitor::timeout).orElse(policy.limits().status());
+            targets.put(resource, new Target(line.name(), resource, monitor, timeout));
         }
     }
 
@@ -116,26 +151,25 @@ final class StrayChecks {
     void launchDue(Moment now, Predicate<GroupName> eligible, Supplier<JobId> jobIds) {
         Optional<Target> next = Optional.empty();
         for (Target target : targets.values()) {
-            if (!eligible.test(target.monitor.group())) {
+            if (!target.needsMoreChecks() || !eligible.test(target.group)) {
                 target.due = Moment.NEVER;
                 strays.remove(target.resource);
             } else if (target.due.equals(Moment.NEVER)) {
-                target.due = now.plus(target.monitor.interval());
+                target.due = now.plus(target.interval());
             } else if (now.hasReached(target.due)
                     && (next.isEmpty() || target.due.compareTo(next.get().due) < 0)) {
                 next = Optional.of(target);
             }
         }
         if (running.isEmpty() && next.isPresent()) {
-            Monitor monitor = next.get().monitor;
             running =
                     Optional.of(
                             new Action.RunScript(
                                     jobIds.get(),
-                                    monitor.group(),
+                                    next.get().group,
                                     next.get().resource,
                                     Verb.STATUS,
-                                    monitor.timeout(),
+                                    next.get().timeout,
                                     Action.RunScript.Purpose.STRAY_CHECK));
             outbox.add(running.get());
         }
@@ -181,7 +215,7 @@ final class StrayChecks {
         Target target = targets.get(check.resource());
         if (deferred.isEmpty() && target != null && !target.due.equals(Moment.NEVER)) {
             recordIfSeenStopped(check, result);
-            recordCheckResult(now, target, ResourceStatus.of(check.resource(), result));
+            recordCheckResult(now, target, result);
             if (result.timedOut() && !strays.contains(check.resource())) {
                 target.due = Moment.later(target.due, now.plus(INTERVAL_AFTER_TIMEOUT));
             }
@@ -191,23 +225,37 @@ final class StrayChecks {
     }
 
     /** A failed status proves nothing: the script's files may be on a disk that is not mounted. */
-    private void recordCheckResult(Moment now, Target target, ResourceStatus status) {
+    private void recordCheckResult(Moment now, Target target, ScriptResult result) {
         Resource resource = target.resource;
-        boolean stray = status == ResourceStatus.RUNNING && canReportStopped.contains(resource);
+        ResourceStatus status = ResourceStatus.of(resource, result);
+        boolean stray = status == ResourceStatus.RUNNING && provesCopy(target, result);
         if (stray && strays.add(resource)) {
             outbox.logDecision(
                     Notice.Level.CRIT,
                     "%s is running on this node outside the cluster's control".formatted(resource),
                     "group %s is not started here; stop the resource manually"
-                            .formatted(target.monitor.group()));
+                            .formatted(target.group));
         } else if (status == ResourceStatus.STOPPED && strays.remove(resource)) {
             outbox.logDecision(
                     Notice.Level.INFO,
                     "%s no longer runs on this node".formatted(resource),
                     "its status reports it stopped");
         }
-        Duration interval = target.monitor.interval();
+        if (!strays.contains(resource) && target.monitor.isEmpty()) {
+            target.checksWithoutCopy++;
+        }
+        Duration interval = target.interval();
         target.due = now.plus(stray ? interval : Durations.longer(interval, INTERVAL_MIN));
+    }
+
+    /**
+     * An exit code of 0 alone proves nothing unless the script is known to have a real status
+     * action, as it must if a monitor names it.
+     */
+    private boolean provesCopy(Target target, ScriptResult result) {
+        return StatusText.reportsRunning(result)
+                || canReportStopped.contains(target.resource)
+                || target.monitor.filter(it -> it.names(target.resource)).isPresent();
     }
 
     boolean hasFoundAny(List<Resource> resources) {
