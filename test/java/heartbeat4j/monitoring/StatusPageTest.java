@@ -61,6 +61,21 @@ class StatusPageTest {
     }
 
     @Test
+    void pageShowsHowEachServiceIsMonitored() throws IOException {
+        cluster.group("secondary", "192.0.2.11 tomcat postfix")
+                .set(
+                        "groups.1.resources",
+                        """
+                        [{text:'192.0.2.11',lastRun:'',monitor:none},
+                        {text:tomcat,lastRun:'',monitor:url},{text:postfix,lastRun:'',monitor:none}]
+                        """);
+
+        assertInOrder(
+                text("monitors"),
+                "192.0.2.11, tomcat (monitor: status and url), postfix (monitor: none)");
+    }
+
+    @Test
     void problemsComeFirstInEveryList() throws IOException {
         losePeer();
         cluster.group("", "batch").set("admin.disabled", "[batch]");

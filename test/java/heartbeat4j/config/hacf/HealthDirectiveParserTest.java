@@ -116,7 +116,8 @@ class HealthDirectiveParserTest {
     @Test
     void witnessNeedsNoProgramOfAMonitor() {
         String haCf =
-                "bcast eth0\nnode secondary third\nwitness primary\nmonitor httpd command=/opt/absent\n";
+                "bcast eth0\nnode secondary third\nwitness primary\n"
+                        + "monitor httpd command=/opt/absent\n";
 
         Configuration witness =
                 assertAccepted(

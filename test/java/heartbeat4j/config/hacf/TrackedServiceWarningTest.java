@@ -20,7 +20,8 @@ class TrackedServiceWarningTest {
     private static List<String> warnings(String service, String line) {
         FakeHostFacts host = new FakeHostFacts();
         for (String program :
-                "curl wget nc pgrep systemctl pg_isready mysqladmin nginx test bash check.sh check_nginx.sh check_nginx_config.sh check_service"
+                ("curl wget nc pgrep systemctl pg_isready mysqladmin nginx test bash"
+                                + " check.sh check_nginx.sh check_nginx_config.sh check_service")
                         .split(" ", -1)) {
             host.files.put("/usr/bin/" + program, FileKind.EXECUTABLE);
         }
@@ -57,16 +58,26 @@ class TrackedServiceWarningTest {
                     nginx; track_script c sh -c 'pidof nginx >/dev/null || exit 1'; monitor nginx
                     app; track_script c systemctl is-active --quiet app.service; monitor app
                     postgresql; track_script c pgrep -x postgres; monitor postgresql
-                    nginx; track_script c wget -q https://127.0.0.1/health; monitor nginx url=https://localhost/health
-                    nginx; track_script c curl http://bob:secret@localhost/secret; monitor nginx url=http://localhost/...
-                    tomcat10; track_script c curl -f localhost:8080; monitor tomcat10 url=http://localhost:8080/
-                    app; track_script c curl http://198.51.100.50:81/; monitor app url=http://localhost:81/
-                    postgresql; track_script c pg_isready -q; monitor postgresql command="/usr/bin/pg_isready -q"
-                    postgresql; track_script c nc -z localhost 5432; monitor postgresql command="/usr/bin/nc -z localhost ..."
-                    mariadb; track_script c mysqladmin -psecret ping; monitor mariadb command="/usr/bin/mysqladmin ..."
-                    nginx; track_script c check_nginx.sh; monitor nginx command="/usr/bin/check_nginx.sh"
-                    nginx; track_script chk_nginx check.sh; monitor nginx command="/usr/bin/check.sh"
-                    nginx; track_script c check_service nginx; monitor nginx command="/usr/bin/check_service ..."
+                    nginx; track_script c wget -q https://127.0.0.1/health; \
+                        monitor nginx url=https://localhost/health
+                    nginx; track_script c curl http://bob:secret@localhost/secret; \
+                        monitor nginx url=http://localhost/...
+                    tomcat10; track_script c curl -f localhost:8080; \
+                        monitor tomcat10 url=http://localhost:8080/
+                    app; track_script c curl http://198.51.100.50:81/; \
+                        monitor app url=http://localhost:81/
+                    postgresql; track_script c pg_isready -q; \
+                        monitor postgresql command="/usr/bin/pg_isready -q"
+                    postgresql; track_script c nc -z localhost 5432; \
+                        monitor postgresql command="/usr/bin/nc -z localhost ..."
+                    mariadb; track_script c mysqladmin -psecret ping; \
+                        monitor mariadb command="/usr/bin/mysqladmin ..."
+                    nginx; track_script c check_nginx.sh; \
+                        monitor nginx command="/usr/bin/check_nginx.sh"
+                    nginx; track_script chk_nginx check.sh; \
+                        monitor nginx command="/usr/bin/check.sh"
+                    nginx; track_script c check_service nginx; \
+                        monitor nginx command="/usr/bin/check_service ..."
                     """)
     void checkOfAServiceInTheGroupIsReported(String service, String line, String advice) {
         assertEquals(

@@ -12,6 +12,7 @@ import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.ownership.ClusterSnapshot;
 import heartbeat4j.core.ownership.ClusterSnapshot.Claim;
 import heartbeat4j.core.ownership.ClusterSnapshot.Member;
+import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
 
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The JSON that carries the daemon's state to {@code ha plan}. */
 class PlanInputTest {
@@ -79,6 +81,27 @@ class PlanInputTest {
                                 true)),
                 true,
                 true);
+    }
+
+    @Test
+    void monitorOfAnOlderDaemonHasNoMethodAndOneWithAUrlKeepsIt() {
+        String monitor =
+                """
+                "monitors":[{"group":{"text":"web"},"resource":[],"interval":"PT5S",\
+                "timeout":"PT3S","fall":2,"rise":1,"restarts":1,"grace":"PT0S"%s}]\
+                """;
+
+        List<Monitor.Method> methods =
+                Stream.of("", ",\"method\":\"URL\"")
+                        .map(
+                                it ->
+                                        input().toJson()
+                                                .replace("\"monitors\":[]", monitor.formatted(it)))
+                        .map(it -> PlanInput.fromJson(it).orElseThrow().snapshot().policy())
+                        .map(it -> it.health().monitors().getFirst().method())
+                        .toList();
+
+        assertEquals(List.of(Monitor.Method.STATUS, Monitor.Method.URL), methods);
     }
 
     @Test

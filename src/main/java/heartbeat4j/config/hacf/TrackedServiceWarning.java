@@ -70,7 +70,8 @@ final class TrackedServiceWarning {
                         .text();
         warn(
                 line,
-                "connects to the virtual IP %s, so it tests the owner on every node and cannot cause a failover"
+                ("connects to the virtual IP %s, so it tests the owner on every node and cannot"
+                                + " cause a failover")
                         .formatted(address.get()),
                 target + command.monitorOption());
         return true;
