@@ -116,8 +116,12 @@ class HealthDirectiveParserTest {
     @Test
     void witnessNeedsNoProgramOfAMonitor() {
         String haCf =
-                "bcast eth0\nnode secondary third\nwitness primary\n"
-                        + "monitor httpd command=/opt/absent\n";
+                """
+                bcast eth0
+                node secondary third
+                witness primary
+                monitor httpd command=/opt/absent
+                """;
 
         Configuration witness =
                 assertAccepted(

@@ -86,7 +86,7 @@ final class ApplicationChecks implements AutoCloseable {
                             List.of(),
                             environment,
                             timeout,
-                            result -> masking.accept(describe(result, command)));
+                            result -> masking.accept(describe(result)));
         }
     }
 
@@ -155,17 +155,8 @@ final class ApplicationChecks implements AutoCloseable {
         return new ScriptResult(ScriptResult.NOT_EXECUTED, false, "", reason);
     }
 
-    private static ScriptResult describe(ScriptResult result, ApplicationCheck.Command command) {
-        // The runner quotes the whole command if it cannot start it.
-        ScriptResult shortened =
-                new ScriptResult(
-                        result.exitCode(),
-                        result.timedOut(),
-                        "",
-                        result.errorLine().replace(command.line(), command.program()),
-                        result.outputLine(),
-                        List.of());
-        String description = OperatorCommands.describeResult(shortened);
+    private static ScriptResult describe(ScriptResult result) {
+        String description = OperatorCommands.describeResult(result);
         return withDescription(result, description.isEmpty() ? "exit code 0" : description);
     }
 

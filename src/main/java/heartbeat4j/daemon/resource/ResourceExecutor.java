@@ -97,7 +97,7 @@ public final class ResourceExecutor implements AutoCloseable {
                         paths.state(),
                         paths.controlSocket().toAbsolutePath().resolveSibling("monitors"));
         checks.reapedOrphans().stream()
-                .map(it -> new ScriptRunner.ReapedOrphan("of a monitor", it.pid(), it.gone()))
+                .map(ScriptRunner.ReapedOrphan::withMarkedArguments)
                 .forEach(context::logOrphanedScript);
         return checks;
     }

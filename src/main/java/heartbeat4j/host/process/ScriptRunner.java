@@ -62,7 +62,7 @@ public final class ScriptRunner {
      */
     public record ReapedOrphan(String script, long pid, boolean gone) {
         /** For a command of ha.cf, whose arguments must stay out of the log. */
-        ReapedOrphan withMarkedArguments() {
+        public ReapedOrphan withMarkedArguments() {
             return new ReapedOrphan(ScriptText.markArguments(script), pid, gone);
         }
     }
