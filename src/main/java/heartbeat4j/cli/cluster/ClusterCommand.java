@@ -21,7 +21,11 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.stream.Collectors;
 
 /** The options, the confirmation and the exit codes that the cluster-wide commands share. */
 @Command(
@@ -33,6 +37,9 @@ import java.util.concurrent.Callable;
             "2:invalid arguments"
         })
 abstract class ClusterCommand implements Callable<Integer> {
+    /** See {@link CommandProgress#CommandProgress}. */
+    private static final Duration SIGNAL_WAIT_MAX = Duration.ofSeconds(1);
+
     @Spec private CommandSpec spec;
     @Mixin private SshConnector connector;
 
@@ -45,20 +52,62 @@ abstract class ClusterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        CommandProgress progress = new CommandProgress(connector, SIGNAL_WAIT_MAX);
+        // The JVM runs this hook on INT, TERM and HUP, and then exits with 128 plus the signal.
+        Thread hook = new Thread(() -> reportInterruption(progress));
+        Runtime.getRuntime().addShutdownHook(hook);
         try (Coordinator coordinator =
                 new Coordinator(
-                        connector,
+                        progress,
                         spec.commandLine().getOut(),
                         this::confirm,
                         ClusterCommand::pause)) {
             run(coordinator);
             return ExitCode.OK.number();
         } catch (NodeException e) {
-            PrintWriter err = spec.commandLine().getErr();
-            e.getMessage().lines().forEach(it -> err.println("ha: " + it));
-            err.flush();
+            printError(e.getMessage());
             return ExitCode.FAILURE.number();
+        } catch (CancellationException _) {
+            return ExitCode.FAILURE.number();
+        } finally {
+            removeUnlessRunning(hook);
         }
+    }
+
+    private static void removeUnlessRunning(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException _) {
+            // A signal has arrived, and the exit waits for the hook.
+        }
+    }
+
+    private void reportInterruption(CommandProgress progress) {
+        String report =
+                progress.interrupt(
+                        formatCommandLine(
+                                spec.root().commandLine().getParseResult().originalArgs(),
+                                System.getenv().containsKey("SUDO_USER")));
+        // The terminal has echoed ^C, or shows the question.
+        spec.commandLine().getErr().println();
+        printError(report);
+    }
+
+    /** The command as it can be typed into a shell. */
+    static String formatCommandLine(List<String> arguments, boolean underSudo) {
+        return arguments.stream()
+                .map(
+                        it ->
+                                it.matches("[\\w@%+=:,./-]+")
+                                        ? it
+                                        : "'" + it.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" ", underSudo ? "sudo ha " : "ha ", ""));
+    }
+
+    private void printError(String text) {
+        PrintWriter err = spec.commandLine().getErr();
+        text.lines().forEach(it -> err.println("ha: " + it));
+        err.flush();
     }
 
     private void confirm() {

@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -15,6 +16,12 @@ public final class Session implements AutoCloseable {
     private final String node;
     private final UnaryOperator<String> exchange;
     private final Runnable disconnect;
+    private Interceptor interceptor = (_, _, call) -> call.get();
+
+    /** Surrounds each call of a service. */
+    public interface Interceptor {
+        Object intercept(Method method, Object[] arguments, Supplier<Object> call);
+    }
 
     /**
      * Creates a session on an open connection.
@@ -36,13 +43,21 @@ public final class Session implements AutoCloseable {
         return node;
     }
 
+    public void setInterceptor(Interceptor replacement) {
+        interceptor = replacement;
+    }
+
     /** The node's service. A failed call throws a {@link NodeException} that names the node. */
     public <T> T service(Class<T> service) {
         return service.cast(
                 Proxy.newProxyInstance(
                         service.getClassLoader(),
                         new Class<?>[] {service},
-                        (_, method, arguments) -> call(service, method, arguments)));
+                        (_, method, arguments) ->
+                                interceptor.intercept(
+                                        method,
+                                        arguments,
+                                        () -> call(service, method, arguments))));
     }
 
     private Object call(Class<?> service, Method method, Object[] arguments) {
