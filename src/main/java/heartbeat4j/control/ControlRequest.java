@@ -151,6 +151,9 @@ public sealed interface ControlRequest {
         public static final String LAST_OWNER = "last-owner";
     }
 
+    /** Changes nothing; refused if the other nodes could not run the groups without this one. */
+    record RemovalCheck() implements ControlRequest {}
+
     /** The value of one ha.cf directive. */
     record Parameter(String name) implements ControlRequest {
         public Parameter {
@@ -226,6 +229,7 @@ public sealed interface ControlRequest {
                             : new Parsed.Invalid("usage: clear GROUP");
             case "restart" -> parseRestart(tokens);
             case "restart-check" -> requireNoArguments(noArguments, command, new RestartCheck());
+            case "removal-check" -> requireNoArguments(noArguments, command, new RemovalCheck());
             case "fence" -> parseFence(tokens);
             case "debug" -> parseDebug(tokens);
             case "move" -> parseMove(line);
@@ -240,7 +244,8 @@ public sealed interface ControlRequest {
                                     + visibleAsciiOnly(command)
                                     + "\"; known: status standby takeover stop restart reload fence"
                                     + " fence-confirm move clear balancer weigh parameter debug"
-                                    + " set history snapshot restart-check version ping");
+                                    + " set history snapshot restart-check removal-check"
+                                    + " version ping");
         };
     }
 
@@ -376,6 +381,7 @@ public sealed interface ControlRequest {
             case Stop _ -> "stop";
             case Restart(int seconds) -> "restart " + seconds;
             case RestartCheck _ -> "restart-check";
+            case RemovalCheck _ -> "removal-check";
             case Reload _ -> "reload";
             case AcceptMembers _ -> "accept-members";
             case ConfirmFence(String node) -> "fence-confirm " + node;
@@ -410,6 +416,7 @@ public sealed interface ControlRequest {
                     Stop _,
                     Restart _,
                     RestartCheck _,
+                    RemovalCheck _,
                     Reload _,
                     ConfirmFence _,
                     AcceptMembers _,

@@ -50,7 +50,8 @@ final class ControlDispatcher implements ControlHandler {
                     components
                             .historyService()
                             .answerQuery(query, SocketUser.isPrivileged(client)));
-        } else if (request instanceof ControlRequest.RestartCheck) {
+        } else if (request instanceof ControlRequest.RestartCheck
+                || request instanceof ControlRequest.RemovalCheck) {
             // It changes nothing, so the history does not record it.
             handle(request, reply);
         } else {
@@ -78,6 +79,8 @@ final class ControlDispatcher implements ControlHandler {
                                     });
             case ControlRequest.Restart(int seconds) -> requestRestart(seconds, reply);
             case ControlRequest.RestartCheck _ -> checkRestart(reply);
+            case ControlRequest.RemovalCheck _ ->
+                    context.eventLoop().post(engine -> reply.accept(removalCheckAnswer(engine)));
             case ControlRequest.Snapshot _ -> reply.accept(snapshots.answerRequest());
             case ControlRequest.ScriptErrors _ ->
                     reply.accept(
@@ -204,6 +207,13 @@ final class ControlDispatcher implements ControlHandler {
             return new ControlAnswer.Refused(obstacle.get());
         }
         return ControlAnswer.Ok.of(lastOwner ? ControlRequest.RestartCheck.LAST_OWNER : "ok");
+    }
+
+    private ControlAnswer removalCheckAnswer(Engine engine) {
+        return engine.restartRules()
+                .removalRefusalReason(context.now())
+                .<ControlAnswer>map(ControlAnswer.Refused::new)
+                .orElse(ControlAnswer.Ok.of("ok"));
     }
 
     private void requestStatus(Consumer<ControlAnswer> reply) {

@@ -207,6 +207,8 @@ final class InProcessCluster {
         /** Set by a test that has restored its files; cleared by a reload. */
         boolean hasOldKey;
 
+        Optional<String> removalObstacle = Optional.empty();
+
         /** Whether its firewall drops heartbeats and test packets. */
         boolean firewalled;
 
@@ -349,6 +351,11 @@ final class InProcessCluster {
                 events.add("reload " + name);
             }
             return Optional.ofNullable(refusals.poll());
+        }
+
+        @Override
+        public Optional<String> removalObstacle() {
+            return removalObstacle;
         }
 
         @Override

@@ -77,6 +77,14 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
                         + RequestFailure.of(failure).reason());
     }
 
+    @Override
+    public Optional<String> removalObstacle() {
+        return send(new ControlRequest.RemovalCheck())
+                        instanceof ControlResult.Refused(String reason)
+                ? Optional.of(reason)
+                : Optional.empty();
+    }
+
     private ControlResult send(ControlRequest request) {
         ControlResult result = ControlClient.send(paths.controlSocket(), request);
         for (int i = 1; i < ATTEMPTS_MAX && result instanceof ControlResult.Hung; i++) {
@@ -112,6 +120,8 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
         if (Files.exists(paths.pidFile())) {
             HostProgram.run(launcher(), "-k");
         }
+        // The daemon may have ended for a planned restart, whose successor is now never to start.
+        var _ = paths.controlSocket().resolveSibling("restart_state").toFile().delete();
     }
 
     private static boolean setAtBoot(InitSystem init, String action) {

@@ -12,6 +12,9 @@ public interface NodeControl {
     /** Returns why the daemon has refused, if it has. Without an answer, it is unreachable. */
     Optional<String> reload();
 
+    /** Why the other nodes could not run the groups without this one. Unknown to 4.2.0. */
+    Optional<String> removalObstacle();
+
     /** Starts heartbeat unless it runs. Returns whether it will also start at boot. */
     boolean enableAndStart();
 

@@ -140,6 +140,7 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
 
     private void remove(List<ClusterNode> nodes, Optional<ClusterNode> departing) {
         requireAllOrNoneRunning(nodes, departing.flatMap(it -> it.daemon).isPresent());
+        coordinator.refuseUnlessForced(findContactRisks(nodes, departing), force);
         ConfigSource.all(coordinator).offerTo(nodes);
         NodeNetwork network =
                 departing.map(it -> it.network).orElse(new NodeNetwork(name, List.of()));
@@ -168,6 +169,10 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
         departing.ifPresent(
                 _ -> coordinator.print(name + ": heartbeat will be stopped and disabled"));
         coordinator.confirm();
+        if (!force) {
+            // The operator may have taken minutes to answer.
+            coordinator.refuseUnlessForced(findContactRisks(nodes, departing), false);
+        }
         departing.ifPresent(this::stop);
         if (first.daemon.isPresent()) {
             coordinator.print("Waiting until no group is left on " + name);
@@ -191,6 +196,45 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
                             "heartbeat is not running; start it before you change the members");
                 }
             }
+        }
+    }
+
+    /**
+     * The departing node may be the deciding voter. Even if it is not, or is dead, the remaining
+     * nodes can agree on the new list only if they all exchange heartbeats.
+     */
+    private List<String> findContactRisks(
+            List<ClusterNode> nodes, Optional<ClusterNode> departing) {
+        Optional<String> obstacle = departing.flatMap(NodeRemoval::removalObstacle);
+        if (obstacle.isPresent()) {
+            return List.of("if %s stopped, %s".formatted(name, obstacle.get()));
+        }
+        String risk =
+                "%s receives no heartbeats from %s, so they could not run the cluster without %s;"
+                        + " repair that link first";
+        List<String> risks = new ArrayList<>();
+        for (ClusterNode node : nodes) {
+            Optional<DaemonView> view = node.control.status();
+            for (ClusterNode peer : nodes) {
+                if (!peer.equals(node)
+                        && view.filter(it -> !it.silentMillis().containsKey(peer.name))
+                                .isPresent()) {
+                    risks.add(risk.formatted(node.name, peer.name, name));
+                }
+            }
+        }
+        return risks;
+    }
+
+    private static Optional<String> removalObstacle(ClusterNode departing) {
+        try {
+            return departing.daemon.flatMap(_ -> departing.control.removalObstacle());
+        } catch (NodeException e) {
+            if (e.kind() != NodeException.Kind.REFUSED) {
+                throw e;
+            }
+            // Version 4.2.0 does not know the request.
+            return Optional.empty();
         }
     }
 

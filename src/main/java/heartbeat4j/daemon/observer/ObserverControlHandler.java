@@ -62,6 +62,7 @@ final class ObserverControlHandler implements ControlHandler {
                     ControlRequest.Weigh _,
                     ControlRequest.Restart _,
                     ControlRequest.RestartCheck _,
+                    ControlRequest.RemovalCheck _,
                     ControlRequest.Reload _,
                     ControlRequest.Parameter _,
                     ControlRequest.History _,
