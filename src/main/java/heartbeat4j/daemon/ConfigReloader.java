@@ -71,6 +71,8 @@ final class ConfigReloader {
                         .map(changed -> applyConfiguration(engine, changed))
                         .orElseGet(() -> refuse(disk.error().orElseThrow().toString()));
         components.configFileMonitor().recordReload(disk, answer);
+        // Otherwise the peers would still warn after the command has completed a change.
+        components.hostProblemRelay().relayWorstProblem(engine);
         return answer instanceof ControlAnswer.Ok ? successReply(problems) : answer;
     }
 

@@ -173,7 +173,7 @@ public final class Daemon {
             Engine engine,
             Configuration configuration)
             throws InterruptedException {
-        new HostProblemRelay(context, components).schedule();
+        components.hostProblemRelay().schedule();
         context.eventLoop()
                 .run(
                         engine,

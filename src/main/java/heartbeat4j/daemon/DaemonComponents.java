@@ -72,6 +72,7 @@ final class DaemonComponents implements LinkListener {
     private final GroupAges groupAges = new GroupAges();
     private final MetricsService metrics;
     private final DiskCheck diskCheck;
+    private final HostProblemRelay hostProblemRelay;
     private final HistoryService history;
 
     private final AtomicLong loopedBack = new AtomicLong();
@@ -125,6 +126,7 @@ final class DaemonComponents implements LinkListener {
         leases = new KernelLeases(context, vips);
         metrics = new MetricsService(context, this);
         diskCheck = new DiskCheck(context, director);
+        hostProblemRelay = new HostProblemRelay(context, this);
     }
 
     @Override
@@ -189,6 +191,10 @@ final class DaemonComponents implements LinkListener {
 
     DiskCheck configFileMonitor() {
         return diskCheck;
+    }
+
+    HostProblemRelay hostProblemRelay() {
+        return hostProblemRelay;
     }
 
     KernelLeases leases() {

@@ -26,9 +26,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Reports configuration files that cannot be loaded and a state directory that cannot be written,
- * before the next start fails because of them. It has no effect on ownership. The disk is examined
- * on a thread of its own; the findings belong to the event loop.
+ * Reports configuration files that cannot be loaded or hold an unfinished change, and a state
+ * directory that cannot be written, before the next start fails because of them. It has no effect
+ * on ownership. The disk is examined on a thread of its own; the findings belong to the event loop.
  */
 final class DiskCheck implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -45,8 +45,8 @@ final class DiskCheck implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("disk check").factory());
 
-    // Used only by that thread, once it has started.
-    private List<Map<String, Object>> validatedAttributes;
+    // Used only by that thread. The first round validates, as a key rotation may be unfinished.
+    private List<Map<String, Object>> validatedAttributes = List.of();
     private long rounds;
 
     // Written only by the event loop.
@@ -54,13 +54,14 @@ final class DiskCheck implements AutoCloseable {
     private volatile Optional<String> configurationFinding = Optional.empty();
     private volatile Optional<String> stateFinding = Optional.empty();
 
+    private volatile List<StatusDocument.Helper> unfinishedChanges = List.of();
+
     /** Why the last reload was refused although the files have no error. */
     private Optional<String> refusedChange = Optional.empty();
 
     DiskCheck(DaemonContext context, DirectorManager director) {
         this.context = context;
         this.director = director;
-        validatedAttributes = readConfigFileAttributes();
     }
 
     void start() {
@@ -137,6 +138,13 @@ final class DiskCheck implements AutoCloseable {
             context.log(Notice.Level.INFO, "The configuration on disk is usable again");
         }
         configurationFinding = found;
+        unfinishedChanges =
+                disk.usableConfiguration()
+                        .map(
+                                it ->
+                                        UnfinishedChanges.find(
+                                                context.configuration(), it, disk.authkeys()))
+                        .orElse(List.of());
     }
 
     /** Valid files are refused only for a change of the members or of a startup setting. */
@@ -178,6 +186,7 @@ final class DiskCheck implements AutoCloseable {
                                         reason,
                                         true))
                 .ifPresent(rows::add);
+        rows.addAll(unfinishedChanges);
         stateFinding
                 .map(
                         reason ->

@@ -26,10 +26,17 @@ final class HostProblemRelay {
     }
 
     void schedule() {
-        context.eventLoop().schedule(INTERVAL, this::relayWorstProblem);
+        context.eventLoop()
+                .schedule(
+                        INTERVAL,
+                        engine -> {
+                            relayWorstProblem(engine);
+                            schedule();
+                        });
     }
 
-    private void relayWorstProblem(Engine engine) {
+    /** On the loop's thread. */
+    void relayWorstProblem(Engine engine) {
         // Each node reports its pending fencing operations itself.
         List<StatusProblem> problems =
                 HostProblems.of(
@@ -53,6 +60,5 @@ final class HostProblemRelay {
             relayed = result;
             engine.onHostExamined(context.now(), result);
         }
-        schedule();
     }
 }

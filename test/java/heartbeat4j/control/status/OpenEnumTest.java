@@ -34,7 +34,7 @@ class OpenEnumTest {
         assertTexts(
                 "starting,runs,ended,given up,armed,not armed,not fed,not used,ready,"
                         + "not operational,unsafe,resetting,listening,not listening,at risk,"
-                        + "unusable,not writable",
+                        + "unusable,not writable,not loaded,unfinished",
                 HelperStatus.values());
     }
 

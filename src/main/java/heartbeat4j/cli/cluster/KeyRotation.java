@@ -3,13 +3,13 @@ package heartbeat4j.cli.cluster;
 import heartbeat4j.cli.agent.NodeFiles;
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.KeyRotationMarker;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.control.status.StatusDocument;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,9 +19,6 @@ import java.util.stream.Stream;
  * that any node can resume an interrupted rotation.
  */
 record KeyRotation(Coordinator coordinator) {
-    private static final String MARKER = "# ha key rotate is changing to key ";
-    private static final Pattern MARKED = Pattern.compile("(?m)^" + MARKER + "(\\d\\d?)$");
-
     private enum Step {
         ACCEPT("Step 1 of 3: accept the new key"),
         SIGN("Step 2 of 3: sign with the new key"),
@@ -70,7 +67,8 @@ record KeyRotation(Coordinator coordinator) {
         for (Step step : Step.values()) {
             coordinator.print(step.title);
             for (ClusterNode node : nodes) {
-                String marker = step == Step.RETIRE ? "" : MARKER + key.number() + "\n";
+                String marker =
+                        step == Step.RETIRE ? "" : KeyRotationMarker.PREFIX + key.number() + "\n";
                 node.wanted.putAll(node.present);
                 node.edit(
                         ConfigFiles.AUTHKEYS,
@@ -117,16 +115,7 @@ record KeyRotation(Coordinator coordinator) {
     }
 
     private static Optional<AuthKeys.Key> markedKey(ClusterNode node) {
-        return MARKED.matcher(node.presentText(ConfigFiles.AUTHKEYS))
-                .results()
-                .flatMap(
-                        mark ->
-                                keysOf(node).keys().stream()
-                                        .filter(
-                                                it ->
-                                                        it.number()
-                                                                == Integer.parseInt(mark.group(1))))
-                .findFirst();
+        return KeyRotationMarker.findKey(node.presentText(ConfigFiles.AUTHKEYS), keysOf(node));
     }
 
     private AuthKeys.Key newKey(List<ClusterNode> nodes) {
@@ -156,7 +145,10 @@ record KeyRotation(Coordinator coordinator) {
 
     private static String comments(String text) {
         return text.lines()
-                .filter(it -> it.strip().startsWith("#") && !it.startsWith(MARKER))
+                .filter(
+                        it ->
+                                it.strip().startsWith("#")
+                                        && !it.startsWith(KeyRotationMarker.PREFIX))
                 .map(it -> it + "\n")
                 .collect(Collectors.joining());
     }

@@ -33,7 +33,11 @@ public enum HelperStatus {
     /** The configuration on disk is invalid. */
     UNUSABLE,
     /** The state directory cannot be written. */
-    NOT_WRITABLE;
+    NOT_WRITABLE,
+    /** The member settings or keys on disk differ from the loaded ones. */
+    NOT_LOADED,
+    /** A key rotation has begun. */
+    UNFINISHED;
 
     private static final String RESETTING_PREFIX = OpenEnum.textOf(RESETTING) + " ";
 

@@ -49,6 +49,9 @@ public final class HostProblems {
                     case "respawn", "failfast" -> Code.RESPAWN_FAILED;
                     case "metrics" -> Code.METRICS_NOT_LISTENING;
                     case "configuration" -> Code.CONFIGURATION_INVALID;
+                    case "member" -> Code.MEMBERS_NOT_LOADED;
+                    case "authkeys" -> Code.KEYS_NOT_LOADED;
+                    case "key" -> Code.KEY_ROTATION_UNFINISHED;
                     case "state" -> Code.STATE_UNWRITABLE;
                     case "takeover" -> Code.TAKEOVER_AT_RISK;
                     default -> Code.FENCE_DEVICE_FAILED;

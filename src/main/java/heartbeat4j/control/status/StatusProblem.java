@@ -110,6 +110,18 @@ public record StatusProblem(Code code, Severity severity, String subject, String
                 SubjectType.NODE,
                 "the state directory of %s is full or not writable",
                 "free space in the state directory of %s, or make it writable"),
+        MEMBERS_NOT_LOADED(
+                SubjectType.NODE,
+                "%s would start with other cluster settings than it has loaded",
+                "on %s, complete the change with ha node or ha apply, or undo the edit; until"
+                        + " then, a reboot may prevent all starts"),
+        KEYS_NOT_LOADED(
+                SubjectType.NODE,
+                "%s would start with other keys than it has loaded",
+                "if ha key rotate was interrupted, run it again; otherwise run ha apply on %s, or"
+                        + " undo the edit"),
+        KEY_ROTATION_UNFINISHED(
+                SubjectType.NODE, "%s still accepts the old key", "run ha key rotate"),
         SETTINGS_IGNORED(
                 SubjectType.NODE,
                 "node %s ignores maintenance, standby and disabled groups",

@@ -64,7 +64,7 @@ public final class ConfigReader {
     }
 
     /** Reads at most one byte beyond the limit, so that an oversized file is detected. */
-    static Optional<String> readText(Path path) {
+    public static Optional<String> readText(Path path) {
         try (InputStream in = Files.newInputStream(path)) {
             return Optional.of(ConfigFiles.decode(in.readNBytes(ConfigFiles.BYTES_MAX + 1)));
         } catch (IOException _) {
