@@ -46,6 +46,7 @@ class ClusterCommandsIT {
             follow("change-the-configuration", "Apply a change");
             assertTrue(alice.holds("198.51.100.101"));
             follow("authkeys", "Rotate the key");
+            interruptKeyRotation();
             follow("add-remove-or-replace-a-node", "Add a node or a witness");
             follow("add-remove-or-replace-a-node", "Remove a node or a witness");
             assertFalse(lab.host("carol").daemonRuns());
@@ -113,6 +114,24 @@ class ClusterCommandsIT {
 
         assertEquals(script, bob.read("etc/site/on-change"));
         assertTrue(bob.log("sshd").contains("Accepted publickey for " + LabSsh.OPERATOR));
+    }
+
+    /** Like Ctrl-C, the signal goes to the process group, which includes ssh. */
+    private void interruptKeyRotation() {
+        String command = "ha key rotate --yes";
+        Shell.Output output =
+                alice.run(
+                        "sh",
+                        "-c",
+                        "env --default-signal=INT setsid -w sh -c 'echo $$; exec "
+                                + command
+                                + "' 2>&1 | { read group; while read line; do echo $line;"
+                                + " case $line in Step\\ 2*) kill -s INT -- -$group;; esac; done; }");
+
+        assertTrue(output.text().contains("alice has written authkeys"), output::text);
+        assertTrue(output.text().contains("run the command again: " + command), output::text);
+        assertTrue(bob.command("ha", "status").text().contains("run ha key rotate"));
+        assertTrue(succeed(command).contains("Resuming"));
     }
 
     /** Ends bob's session in the middle of the command, which must then succeed when repeated. */

@@ -3,6 +3,7 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.config.KeyRotationMarker;
 import heartbeat4j.control.status.StatusProblem;
 
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,28 @@ class DiskCheckIT {
             sandbox.awaitLog("The state directory is writable again");
             awaitStatus(sandbox, "configuration_invalid", false);
             assertFalse(status(sandbox).contains(StatusProblem.Code.STATE_UNWRITABLE.id()));
+            assertUnfinishedChangesAreReported(sandbox, haCf);
         }
+    }
+
+    /** Only the edits that all nodes must load together are a warning. */
+    private static void assertUnfinishedChangesAreReported(Sandbox sandbox, String haCf) {
+        String keys = sandbox.read("etc/authkeys");
+        String twoKeys = keys + "9 sha1 0123456789abcdef0123\n";
+        sandbox.write("etc/authkeys", "rw-------", twoKeys);
+        sandbox.write("etc/ha.cf", READABLE, haCf + "witness third\n");
+        awaitStatus(sandbox, "run ha node add third --witness", true);
+        awaitStatus(sandbox, "keys_not_loaded", true);
+
+        sandbox.write("etc/ha.cf", READABLE, haCf);
+        sandbox.command("ha", "reload").mustSucceed();
+        String status = status(sandbox);
+        assertFalse(status.contains("_not_loaded") || status.contains("unfinished"), status);
+
+        sandbox.write("etc/ha.cf", READABLE, haCf + "debug 1\n");
+        sandbox.write("etc/authkeys", "rw-------", KeyRotationMarker.PREFIX + "9\n" + twoKeys);
+        awaitStatus(sandbox, "key_rotation_unfinished", true);
+        assertFalse(status(sandbox).contains("_not_loaded"));
     }
 
     private static void awaitStatus(Sandbox sandbox, String text, boolean present) {

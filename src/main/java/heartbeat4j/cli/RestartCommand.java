@@ -8,6 +8,7 @@ import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.daemon.Daemon;
+import heartbeat4j.daemon.config.LoadedFiles;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -110,6 +111,7 @@ final class RestartCommand implements Callable<Integer> {
                 printError("refused: " + obstacle.get());
                 return ExitCode.FAILURE;
             }
+            warnOfEdits();
             if (SystemdUnit.isMainProcess(pid.getAsLong())) {
                 return restartUnit();
             }
@@ -120,6 +122,24 @@ final class RestartCommand implements Callable<Integer> {
         }
         Path home = Path.of(System.getProperty("heartbeat.home", "/usr"));
         return runStartCommand(List.of(home.resolve("bin/heartbeat").toString()));
+    }
+
+    /** A daemon can only start with the files on disk. */
+    private void warnOfEdits() {
+        Path directory = runtimePaths().configuration();
+        Path copies = new LoadedFiles(directory, runtimePaths().state()).directory();
+        for (String name : LoadedFiles.NAMES) {
+            try {
+                if (Files.mismatch(directory.resolve(name), copies.resolve(name)) >= 0) {
+                    printError(
+                            ("warning: the new daemon loads the edited %s on this node only; run"
+                                            + " ha apply to load it on all nodes")
+                                    .formatted(name));
+                }
+            } catch (IOException _) {
+                // A daemon of 4.2.0 or earlier has kept no copy.
+            }
+        }
     }
 
     /**

@@ -40,7 +40,8 @@ final class UnfinishedChanges {
         MemberList after = MemberList.of(stored.policy());
         List<NodeName> added = without(stored.nodes(), loaded.nodes());
         List<NodeName> removed = without(loaded.nodes(), stored.nodes());
-        String difference = "ha.cf has \"%s\", but the daemon has \"%s\"; ".formatted(after, before);
+        String difference =
+                "ha.cf has \"%s\", but the daemon has \"%s\"; ".formatted(after, before);
         if (added.size() + removed.size() > 1) {
             return Optional.of(difference + "undo that, and change one member at a time");
         }

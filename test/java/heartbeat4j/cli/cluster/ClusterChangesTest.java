@@ -200,6 +200,8 @@ class ClusterChangesTest {
     })
     void newNodeStartsFirstOnlyIfItNeedsAMajority(String quorum, String order) {
         alice.append("ha.cf", "quorum " + quorum);
+        cluster.run("alice", this::apply);
+        cluster.events.clear();
         bob.refusals.add(NodeListReload.REPEAT);
 
         cluster.run("alice", this::addCarol);

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,6 +48,7 @@ final class InProcessCluster {
 
     private static final Set<String> ADDED_AFTER_42 =
             Set.of(
+                    "removalObstacle",
                     "history",
                     "remember",
                     "lastBackup",
@@ -61,6 +63,10 @@ final class InProcessCluster {
     final List<String> events = new ArrayList<>();
 
     Runnable confirmation = () -> {};
+    UnaryOperator<Connector> decorator = UnaryOperator.identity();
+
+    /** Runs after each call that changes a node, before the caller has the reply. */
+    Runnable afterChange = () -> {};
 
     /**
      * These nodes answer {@link #callsUntilLoss} calls, and carry out the next without an answer.
@@ -104,7 +110,11 @@ final class InProcessCluster {
                     }
                 };
         try (Coordinator coordinator =
-                new Coordinator(connector, new PrintWriter(output), confirmation, () -> {})) {
+                new Coordinator(
+                        decorator.apply(connector),
+                        new PrintWriter(output),
+                        confirmation,
+                        () -> {})) {
             command.accept(coordinator);
         }
     }
@@ -139,6 +149,7 @@ final class InProcessCluster {
                     String reply = left >= 0 ? services.answer(call) : "";
                     if (changes) {
                         assertDaemonsAcceptEachOther();
+                        afterChange.run();
                     }
                     if (left <= 0) {
                         throw new NodeException(

@@ -27,6 +27,13 @@ record ClusterCreation(Coordinator coordinator, InitialFiles files, boolean forc
         List<ClusterNode> nodes = plan.nodes();
         printPlan(plan.files(), nodes);
         coordinator.confirm();
+        // A node that gets a new key begins a new cluster.
+        nodes.stream()
+                .filter(
+                        it ->
+                                it.daemon.isEmpty()
+                                        && it.changedFiles().contains(ConfigFiles.AUTHKEYS))
+                .forEach(it -> new ClusterState(it).discard(coordinator));
         Rollout rollout = new Rollout(coordinator, nodes);
         rollout.run();
         for (ClusterNode node : nodes) {

@@ -144,6 +144,10 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
                         node.name
                                 + ": haresources differs, and the reload would activate that;"
                                 + " ha apply copies it too");
+            } else if (UnrelatedEdits.hasUnloadedGroups(node)) {
+                risks.add(
+                        node.name
+                                + ": haresources has an edit that the reload would activate; run ha apply instead");
             }
         }
         // ha_propagate also serves new nodes, which get their haresources later.

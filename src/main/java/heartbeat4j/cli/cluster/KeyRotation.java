@@ -1,5 +1,6 @@
 package heartbeat4j.cli.cluster;
 
+import heartbeat4j.cli.agent.NodeFile;
 import heartbeat4j.cli.agent.NodeFiles;
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
@@ -55,6 +56,7 @@ record KeyRotation(Coordinator coordinator) {
             requireSameKeys(node, keysOf(coordinator.local()), key);
             nodes.forEach(it -> KeyFile.requireCompatible(keysOf(node), it));
         }
+        nodes.forEach(it -> requireLoadedKeys(it, begun));
         coordinator.print(
                 (begun.isPresent()
                                 ? "Resuming the change to key "
@@ -89,16 +91,53 @@ record KeyRotation(Coordinator coordinator) {
         if (!verdict.errors().isEmpty()) {
             throw node.failure(verdict.errors().getFirst());
         }
-        if (!verdict.loaded()) {
+        if (!verdict.loaded() || !directivesOf(node.present).equals(directivesOf(loadedOn(node)))) {
             throw node.failure(
-                    "ha.cf or haresources has changes that are not loaded; run ha apply there"
-                            + " first, or undo them");
+                    "ha.cf or haresources has changes that are not loaded; "
+                            + (node.runsWith(node.members())
+                                    ? "run ha apply there first"
+                                    : "complete the change with ha node first")
+                            + ", or undo them");
         }
         if (node.daemon.filter(it -> it.keys().isEmpty()).isPresent()) {
             throw node.failure(
                     "its daemon is older than 4.2.0 and does not report its keys; run ha"
                             + " restart there");
         }
+    }
+
+    /** The present files if the daemon is stopped, or too old to keep a copy. */
+    private static Map<String, NodeFile> loadedOn(ClusterNode node) {
+        return node.loaded.isEmpty() ? node.present : node.loaded;
+    }
+
+    /** ha.cf and haresources without comments and layout. */
+    private static List<List<?>> directivesOf(Map<String, NodeFile> files) {
+        return List.of(
+                HaCfText.of(files.get(ConfigFiles.HA_CF).text()).lines().stream()
+                        .map(HaCfText.Line::words)
+                        .filter(it -> !it.isEmpty())
+                        .toList(),
+                UnrelatedEdits.groupLines(files.get(ConfigFiles.HARESOURCES).text()));
+    }
+
+    /** An interrupted rotation may have added its key, selected it, or removed all others. */
+    private static void requireLoadedKeys(ClusterNode node, Optional<AuthKeys.Key> begun) {
+        AuthKeys stored = keysOf(node);
+        AuthKeys loaded =
+                KeyFile.parse(loadedOn(node).get(ConfigFiles.AUTHKEYS).text()).orElse(stored);
+        if (!stored.equals(loaded)
+                && begun.filter(it -> differInStepOnly(stored, loaded, it)).isEmpty()) {
+            throw node.failure(
+                    "authkeys has changes that are not loaded; run ha apply there first, or undo"
+                            + " them");
+        }
+    }
+
+    private static boolean differInStepOnly(AuthKeys one, AuthKeys other, AuthKeys.Key key) {
+        List<AuthKeys.Key> first = one.keys().stream().filter(it -> !it.equals(key)).toList();
+        List<AuthKeys.Key> second = other.keys().stream().filter(it -> !it.equals(key)).toList();
+        return first.isEmpty() || second.isEmpty() || first.equals(second);
     }
 
     private static void requireSameKeys(ClusterNode node, AuthKeys local, AuthKeys.Key key) {
@@ -115,7 +154,11 @@ record KeyRotation(Coordinator coordinator) {
     }
 
     private static Optional<AuthKeys.Key> markedKey(ClusterNode node) {
-        return KeyRotationMarker.findKey(node.presentText(ConfigFiles.AUTHKEYS), keysOf(node));
+        // The last step removes the marker from the file before the daemon loads it.
+        return Stream.of(node.present, loadedOn(node))
+                .map(it -> it.get(ConfigFiles.AUTHKEYS).text())
+                .flatMap(it -> KeyRotationMarker.findKey(it, keysOf(node)).stream())
+                .findFirst();
     }
 
     private AuthKeys.Key newKey(List<ClusterNode> nodes) {

@@ -116,7 +116,7 @@ final class MemberEdits {
     }
 
     /** Empty if the line concerns no other node. */
-    private static Optional<Line> withoutName(Line line, String name) {
+    static Optional<Line> withoutName(Line line, String name) {
         Predicate<String> other = it -> !it.equalsIgnoreCase(name);
         if (line.is("node", "witness")) {
             List<String> words = line.words().stream().filter(other).toList();

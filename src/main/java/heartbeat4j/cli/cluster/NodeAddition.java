@@ -8,6 +8,7 @@ import heartbeat4j.config.model.Guarantee;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -22,6 +23,13 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
         requireReady(members, newcomer, names);
         List<String> risks = new ArrayList<>();
         prepareFiles(members, newcomer, risks);
+        risks.addAll(
+                new UnrelatedEdits(
+                                coordinator,
+                                newcomer.network,
+                                members.stream().map(it -> it.network).toList())
+                        .findRisks(newcomer.daemon.isPresent() ? nodes : members));
+        Optional<ClusterState> obsolete = findObsoleteState(members, newcomer, risks);
         Rollout rollout = new Rollout(coordinator, nodes);
         new Rollout(coordinator, members).printDifferences();
         NodeFiles.Validation verdict = rollout.validate(risks);
@@ -41,6 +49,7 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
         }
         coordinator.refuseUnlessForced(risks, force);
         coordinator.confirm();
+        obsolete.ifPresent(it -> it.discard(coordinator));
         if (!running) {
             rollout.run();
             coordinator.print("The cluster is not running, so " + name + " was not started");
@@ -56,6 +65,46 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
         }
         new Convergence(coordinator, nodes).awaitAgreement();
         coordinator.print("\n" + guarantee.describe(nodes.size()));
+    }
+
+    /**
+     * The newcomer's state, if it belongs to another cluster, or to a membership that has ended. A
+     * node that is still a member keeps it: its ledger may have promises that the others rely on.
+     */
+    private Optional<ClusterState> findObsoleteState(
+            List<ClusterNode> members, ClusterNode newcomer, List<String> risks) {
+        if (newcomer.daemon.isPresent() || members.isEmpty()) {
+            return Optional.empty();
+        }
+        ClusterState state = new ClusterState(newcomer);
+        List<String> peers = state.formerPeers();
+        List<String> unknown = new ArrayList<>(peers);
+        members.forEach(it -> unknown.remove(it.name));
+        boolean hasKey = hasClusterKey(newcomer);
+        boolean foreign = unknown.equals(peers) && !(hasKey && peers.isEmpty());
+        if (!state.isEmpty() && (foreign || members.stream().allMatch(this::runsWithoutNewcomer))) {
+            coordinator.print(name + ": its state from a former cluster will be discarded");
+            return Optional.of(state);
+        }
+        if (!hasKey && !unknown.isEmpty()) {
+            risks.add(
+                    ("%s: it remembers a cluster with %s, which may prevent all starts; if that"
+                                    + " was another cluster, delete %s there")
+                            .formatted(name, String.join(", ", unknown), state.ledgerPath()));
+        }
+        return Optional.empty();
+    }
+
+    /** Whether the member has completed the change to a list without the newcomer. */
+    private boolean runsWithoutNewcomer(ClusterNode member) {
+        return member.daemon
+                .filter(it -> !it.members().contains(name) && it.differences().isEmpty())
+                .isPresent();
+    }
+
+    private boolean hasClusterKey(ClusterNode newcomer) {
+        return newcomer.presentText(ConfigFiles.AUTHKEYS)
+                .equals(coordinator.local().presentText(ConfigFiles.AUTHKEYS));
     }
 
     private boolean lacksFenceDevice(List<ClusterNode> members, Guarantee guarantee) {
@@ -106,9 +155,7 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
         if (newcomer.equals(coordinator.local())) {
             return;
         }
-        boolean hasClusterKey =
-                newcomer.presentText(ConfigFiles.AUTHKEYS)
-                        .equals(coordinator.local().presentText(ConfigFiles.AUTHKEYS));
+        boolean hasClusterKey = hasClusterKey(newcomer);
         source.offerTo(
                 newcomer,
                 HaCfText.of(hasClusterKey ? newcomer.presentText(ConfigFiles.HA_CF) : ""));

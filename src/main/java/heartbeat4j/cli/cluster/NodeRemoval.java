@@ -51,6 +51,10 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
             return;
         }
         host.present.putAll(host.files.read(ClusterNode.THREE_FILES));
+        if (!host.present.get(ConfigFiles.HA_CF).exists()) {
+            discardRemainingState(host, members);
+            return;
+        }
         if (HaCfText.of(host.presentText(ConfigFiles.HA_CF)).members().stream()
                 .noneMatch(members::contains)) {
             return;
@@ -69,6 +73,20 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
         coordinator.confirm();
         stop(host);
         retireFiles(host);
+        new ClusterState(host).discard(coordinator);
+    }
+
+    /** An interrupted removal, or one by version 4.2.0, has taken only its configuration. */
+    private void discardRemainingState(ClusterNode host, List<String> members) {
+        if (new ClusterState(host).formerPeers().stream().noneMatch(members::contains)) {
+            return;
+        }
+        coordinator.lock(host);
+        if (host.daemon.isEmpty()) {
+            coordinator.print(name + ": its state from this cluster will be discarded");
+            coordinator.confirm();
+            new ClusterState(host).discard(coordinator);
+        }
     }
 
     private static List<AuthKeys.Key> keysOf(ClusterNode node) {
@@ -162,7 +180,9 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
                 .filter(_ -> nodes.size() > 1)
                 .ifPresent(it -> coordinator.print(it.describe(nodes.size())));
         risks.forEach(it -> coordinator.print("warning: " + it));
-        coordinator.refuseUnlessForced(new ChangeReview(coordinator, nodes).run(), force);
+        List<String> refusals = new ArrayList<>(new ChangeReview(coordinator, nodes).run());
+        refusals.addAll(new UnrelatedEdits(coordinator, network, remaining).findRisks(nodes));
+        coordinator.refuseUnlessForced(refusals, force);
         departing.ifPresent(this::requireTakeoverPossible);
         boolean mayBeNeeded = departing.filter(this::canRunGroups).isPresent();
         departing.filter(_ -> mayBeNeeded).ifPresent(this::requireNoGroupDown);
@@ -185,6 +205,8 @@ record NodeRemoval(Coordinator coordinator, String name, boolean force) {
         departing.filter(it -> !it.equals(coordinator.local())).ifPresent(this::retireFiles);
         rollout.run();
         departing.filter(coordinator.local()::equals).ifPresent(this::retireFiles);
+        // Only now, because the node needs its state for as long as it may return as a member.
+        departing.ifPresent(it -> new ClusterState(it).discard(coordinator));
     }
 
     /** A change of the members needs their agreement, and no group starts until it is complete. */
