@@ -81,6 +81,21 @@ final class HostChaos {
         }
     }
 
+    boolean isHealed() {
+        return healed;
+    }
+
+    /** Shared, so that no two edits add the same resource. */
+    Haresources editor() {
+        return editor;
+    }
+
+    /** These machines lack the newest file, and get it later. */
+    void setOutdated(List<Machine> machines) {
+        outdated.clear();
+        outdated.addAll(machines);
+    }
+
     private void reloadOne() {
         reloadOne(editor::edit);
     }

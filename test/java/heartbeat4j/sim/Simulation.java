@@ -274,6 +274,10 @@ final class Simulation {
         healthChaos.begin();
         serviceChaos.begin();
         hostChaos.ifPresent(HostChaos::begin);
+        if (OfflineApplyChaos.appliesTo(seed)) {
+            new OfflineApplyChaos(world, seed, chaos, hostChaos.orElseThrow(), serviceChaos)
+                    .begin();
+        }
         if (topology.isPresent()) {
             fenceCommands.begin();
             stateDirectories.begin();

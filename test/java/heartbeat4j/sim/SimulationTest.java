@@ -46,6 +46,7 @@ class SimulationTest {
     private static final int FIXED_HEARTBEAT3_PROTOCOL = 30;
     private static final int FIXED_MANY_GROUPS = 12;
     private static final int FIXED_RELEASE_SWITCHES = 60;
+    private static final int FIXED_OFFLINE_APPLY = 40;
     private static final int FIXED_ALL_KINDS = 300;
 
     private static final int SAMPLE = 64;
@@ -111,6 +112,15 @@ class SimulationTest {
         assertEquals(
                 List.of(),
                 Campaign.failures(seeds.map(seed -> ClusterSetup.MANY_GROUPS_FROM + seed)));
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+    void fixedSeedsWithChangesWhileANodeIsOffPass() {
+        long first = Topology.SEEDS_FROM + OfflineApplyChaos.SEEDS_FROM;
+
+        assertEquals(
+                List.of(), Campaign.failures(LongStream.range(first, first + FIXED_OFFLINE_APPLY)));
     }
 
     /** Negative seeds have ping nodes. */
