@@ -226,7 +226,13 @@ public final class Preemption {
         return electorate.policy().failback() != Failback.OFF;
     }
 
+    /**
+     * A node that has missed a change would restart a running group as its old file describes it.
+     */
     private Optional<String> failbackDeferralReason(Moment now, NodeName to) {
+        if (electorate.wouldRestartUnderOtherHaresources(to, claim)) {
+            return Optional.of("%s has a different haresources".formatted(to));
+        }
         return context.failbackSchedule().deferralReason(now, to, targetHealthySince);
     }
 

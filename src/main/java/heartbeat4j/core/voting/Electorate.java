@@ -115,6 +115,16 @@ public final class Electorate {
         return local.sameHaresources();
     }
 
+    /** Whether the node has another haresources, and would start what runs here now. */
+    public boolean wouldRestartUnderOtherHaresources(NodeName node, ClaimState claim) {
+        PeerOwnershipState target = peer(node);
+        return consistency.hasDifferentHaresources(target.peer())
+                && !claim.activeResources().isEmpty()
+                && consistency
+                        .resourcesAlsoActiveOn(target.peer(), claim.activeResources())
+                        .isEmpty();
+    }
+
     public boolean isWillingToOwnGroups() {
         return local.willing();
     }
