@@ -66,6 +66,7 @@ class ClusterCommandsIT {
                     () ->
                             Stream.of(alice, bob)
                                     .allMatch(it -> it.statusOf(lab.host("carol")).equals("dead")));
+            applyAndUndoWithoutCarol();
             succeed(remove);
 
             client.awaitAnswerFrom("alice");
@@ -132,6 +133,21 @@ class ClusterCommandsIT {
         assertTrue(output.text().contains("run the command again: " + command), output::text);
         assertTrue(bob.command("ha", "status").text().contains("run ha key rotate"));
         assertTrue(succeed(command).contains("Resuming"));
+    }
+
+    private void applyAndUndoWithoutCarol() {
+        String before = bob.read("ha.d/haresources");
+        String added = "198.51.100.102";
+        succeed("echo 'bob " + added + "/24/eth0' >>/etc/ha.d/haresources");
+
+        String output = succeed("ha apply --yes --skip-offline");
+
+        assertTrue(output.strip().endsWith("when it is back, run ha apply on alice"), output);
+        assertTrue(bob.holds(added));
+        succeed("ha apply --yes --skip-offline --undo");
+        assertEquals(before, alice.read("ha.d/haresources"));
+        assertEquals(before, bob.read("ha.d/haresources"));
+        lab.await("bob has released the address", () -> !bob.holds(added));
     }
 
     /** Ends bob's session in the middle of the command, which must then succeed when repeated. */

@@ -60,6 +60,7 @@ class ApplyTest {
         assertRefused("nothing was changed; add --skip-offline", alice);
         apply(alice, Mode.SKIP_OFFLINE);
         assertTrue(output().endsWith("when it is back, run ha apply on alice\n"), this::output);
+        assertTrue(output().contains("alice: haresources changes\n  + " + LINE), this::output);
         assertEquals(wanted, alice.loaded);
         bob.boot();
         apply(cluster.host(repairOn));

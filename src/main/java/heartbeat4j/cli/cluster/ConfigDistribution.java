@@ -112,6 +112,7 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
 
     private void review(
             Rollout rollout, List<ClusterNode> nodes, OfflineMembers offline, List<String> risks) {
+        offline.printEditOfOnlyNode();
         rollout.printDifferences();
         if (nodes.stream().allMatch(it -> it.changedFiles().isEmpty())) {
             coordinator.print("No file needs to be copied");

@@ -107,15 +107,14 @@ record OfflineMembers(
         if (isEmpty()) {
             return;
         }
-        List<String> report = new ArrayList<>();
-        failures.values().forEach(it -> report.add(it.getMessage()));
         List<String> objections =
                 failures.keySet().stream().flatMap(this::objectionsToSkipping).toList();
         if (skipOffline && objections.isEmpty()) {
-            report.forEach(coordinator::print);
             coordinator.print("Skipping the offline " + names());
             return;
         }
+        List<String> report = new ArrayList<>();
+        failures.values().forEach(it -> report.add(it.getMessage()));
         report.addAll(objections);
         report.add(
                 objections.isEmpty()
@@ -207,6 +206,31 @@ record OfflineMembers(
                             SharedSettings.LINKS.consequence));
         }
         return objections;
+    }
+
+    /** The differences of the peers usually show the edit, but all peers may be offline. */
+    void printEditOfOnlyNode() {
+        ClusterNode node = nodes.getFirst();
+        if (isEmpty() || nodes.size() > 1 || !coordinator.holdsEdit(node)) {
+            return;
+        }
+        new ChangeRecorder(coordinator, nodes)
+                .filesBefore(node)
+                .forEach(
+                        (name, before) -> {
+                            NodeFile after = node.wanted.getOrDefault(name, before);
+                            if (!after.text().equals(before.text())) {
+                                coordinator.print(
+                                        node.name
+                                                + ": "
+                                                + FileDiff.describe(
+                                                        name,
+                                                        before.owner().isEmpty()
+                                                                ? after.withText(before.text())
+                                                                : before,
+                                                        after));
+                            }
+                        });
     }
 
     /** A minority cannot tell dead members from a majority that runs behind a broken link. */

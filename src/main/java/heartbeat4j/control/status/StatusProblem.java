@@ -129,8 +129,8 @@ public record StatusProblem(Code code, Severity severity, String subject, String
         MEMBERS_DIFFER(
                 SubjectType.NODE,
                 "no group starts, because %s has other cluster settings",
-                "run ha apply on this node, which updates the outdated one; if an ha node command"
-                        + " was interrupted, repeat that instead"),
+                "on this node (unless a member change was interrupted: repeat that),"
+                        + " run ha apply"),
         REMOVED_NODE_ALIVE(
                 SubjectType.NODE,
                 "no group starts, because the removed node %s is alive",
@@ -238,8 +238,7 @@ public record StatusProblem(Code code, Severity severity, String subject, String
         CONFIGURATION_DIFFERS(
                 SubjectType.NODE,
                 "the configuration of %s differs",
-                "run ha apply on this node, which updates the outdated one; to keep an edit that"
-                        + " was never applied, run it on the node with that edit"),
+                "on this node (or on %s, to keep a manual edit there), run ha apply"),
         RELOAD_INCOMPLETE(
                 SubjectType.NODE,
                 "the resources on %s do not match its haresources",
