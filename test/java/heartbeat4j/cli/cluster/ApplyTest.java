@@ -97,6 +97,7 @@ class ApplyTest {
         bob.disableAndStop();
         bob.refusesLogin = true;
         assertRefused("bob may be running", alice, Mode.SKIP_OFFLINE);
+        apply(alice, Mode.SKIP_OFFLINE, Mode.FORCE);
         bob.powerOff();
         alice.disableAndStop();
         assertRefused("no daemon runs", alice, Mode.SKIP_OFFLINE);
@@ -167,6 +168,8 @@ class ApplyTest {
 
         assertRefused("which alice has missed", alice);
         assertRefused("which bob has missed", bob);
+        assertRefused("which alice has missed", alice, Mode.UNDO);
+        assertKeyRotationRefused();
         apply(alice, Mode.FORCE);
 
         assertLoaded(alice.onDisk(), alice, bob);
@@ -174,11 +177,35 @@ class ApplyTest {
     }
 
     @Test
-    void restoredFilesDoNotReplaceThoseOfTheLastChange() {
+    void keyRotationDoesNotHideThatANodeIsOutdated() {
+        changeWithoutBob();
+
+        assertKeyRotationRefused();
+        apply(bob);
+        cluster.run("bob", it -> new KeyRotation(it).run());
+
+        assertTrue(alice.loaded.get("haresources").contains(LINE));
+    }
+
+    private void assertKeyRotationRefused() {
+        NodeException refusal =
+                assertThrows(
+                        NodeException.class,
+                        () -> cluster.run("bob", it -> new KeyRotation(it).run()));
+        assertTrue(refusal.getMessage().contains("it has missed"), refusal::getMessage);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void restoredFilesDoNotReplaceNewerOnes(int laterChanges) {
         createPair(true);
         Map<String, String> old = bob.onDisk();
         alice.append("haresources", LINE);
         apply(alice);
+        for (int i = 1; i <= laterChanges; i++) {
+            alice.append("ha.cf", "# change " + i);
+            apply(alice);
+        }
         restore(bob, old);
 
         assertRefused("as after a restore; to update it, run ha apply on alice", bob);

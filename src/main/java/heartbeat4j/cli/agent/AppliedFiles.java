@@ -8,9 +8,13 @@ import java.util.Map;
  *
  * @param files this node's files after the change
  * @param previous this node's files before the change; empty if they are unknown
+ * @param replaced checksums of this node's three files before this and earlier changes
  */
 public record AppliedFiles(
-        Change change, Map<String, NodeFile> files, Map<String, NodeFile> previous) {
+        Change change,
+        Map<String, NodeFile> files,
+        Map<String, NodeFile> previous,
+        List<Integer> replaced) {
     /**
      * The part that is the same on all nodes. Changes are ordered by their identifiers, because the
      * clocks of the nodes may differ.

@@ -271,7 +271,8 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
         }
         Map<String, NodeFile> files = read(namedFiles());
         files.putAll(record.get().files());
-        applied.write(new AppliedFiles(record.get().change(), files, record.get().previous()));
+        AppliedFiles given = record.get();
+        applied.write(new AppliedFiles(given.change(), files, given.previous(), given.replaced()));
     }
 
     @Override

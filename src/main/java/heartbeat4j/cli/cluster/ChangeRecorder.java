@@ -60,7 +60,28 @@ final class ChangeRecorder {
                                         new AppliedFiles(
                                                 change,
                                                 filesAfter(it),
-                                                undo ? Map.of() : filesBefore(it))));
+                                                undo ? Map.of() : filesBefore(it),
+                                                replacedChecksums(it))));
+    }
+
+    private List<Integer> replacedChecksums(ClusterNode node) {
+        return Stream.concat(
+                        Stream.concat(
+                                        Stream.of(filesBefore(node)),
+                                        node.applied.map(AppliedFiles::files).stream())
+                                .map(ChangeRecorder::checksum),
+                        node.applied.stream().flatMap(it -> it.replaced().stream()))
+                .distinct()
+                .limit(EARLIER_MAX)
+                .toList();
+    }
+
+    /** Covers the texts of the three files. A collision only makes a command ask for --force. */
+    static int checksum(Map<String, NodeFile> files) {
+        return ClusterNode.THREE_FILES.stream()
+                .map(it -> files.getOrDefault(it, NodeFile.MISSING).text())
+                .toList()
+                .hashCode();
     }
 
     /** Whether the node gets files that this change does not explain. */

@@ -123,6 +123,15 @@ final class ClusterNode {
                 .isPresent();
     }
 
+    /** Whether each of the two nodes has a change that the other one has missed. */
+    boolean wasChangedSeparatelyFrom(ClusterNode other) {
+        return applied.isPresent()
+                && other.applied.isPresent()
+                && !lastChange().equals(other.lastChange())
+                && !hasMissedChangeOf(other)
+                && !other.hasMissedChangeOf(this);
+    }
+
     /** Whether its three files are known to be unchanged since its daemon has started. */
     boolean hasStartedWithItsFiles() {
         return !reloaded && hasTextsOf(loaded);

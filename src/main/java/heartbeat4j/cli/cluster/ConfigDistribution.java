@@ -44,7 +44,7 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
             // A name that was just added to ha.cf is no member that could be skipped.
             repair.requireNoChange();
         }
-        offline.requireSkippable(has(Mode.SKIP_OFFLINE));
+        offline.requireSkippable(has(Mode.SKIP_OFFLINE), has(Mode.FORCE));
         List<String> risks = offerFiles(source, nodes, newest);
         offline.requireHarmlessChange();
         repair.requireNoChange();
@@ -97,7 +97,9 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
         if (has(Mode.UNDO)) {
             PreviousFiles previous = new PreviousFiles(coordinator, nodes, source);
             previous.offer();
-            return new ArrayList<>(previous.findRisks());
+            List<String> risks = new ArrayList<>(previous.findRisks());
+            risks.addAll(NewestFiles.findLostChanges(source, nodes));
+            return risks;
         }
         List<String> names =
                 has(Mode.PROPAGATE)

@@ -51,6 +51,9 @@ record KeyRotation(Coordinator coordinator) {
         nodes.forEach(KeyRotation::requireLoadedFiles);
         Optional<AuthKeys.Key> begun =
                 nodes.stream().flatMap(it -> markedKey(it).stream()).findFirst();
+        if (begun.isEmpty()) {
+            requireNoOutdatedNode(nodes);
+        }
         AuthKeys.Key key = begun.orElseGet(() -> newKey(nodes));
         for (ClusterNode node : nodes) {
             requireSameKeys(node, keysOf(coordinator.local()), key);
@@ -83,6 +86,19 @@ record KeyRotation(Coordinator coordinator) {
             confirmLoaded(nodes);
         }
         coordinator.print("All nodes use key " + key.number());
+    }
+
+    /** All nodes would record the rotation, and old files would then pass for current ones. */
+    private static void requireNoOutdatedNode(List<ClusterNode> nodes) {
+        for (ClusterNode node : nodes) {
+            for (ClusterNode other : nodes) {
+                if (node.hasMissedChangeOf(other) || node.wasChangedSeparatelyFrom(other)) {
+                    throw node.failure(
+                            "it has missed %s; run ha apply on %s first"
+                                    .formatted(other.lastChange().orElseThrow(), other.name));
+                }
+            }
+        }
     }
 
     /** A reload reads all three files, so it would also activate an unfinished edit. */

@@ -114,15 +114,20 @@ record NewestFiles(Coordinator coordinator, ReachedMembers reached) {
     /** The cases in which only the operator can tell which files are right. */
     static List<String> findRisks(ClusterNode source, List<ClusterNode> nodes) {
         Optional<ClusterNode> peer = nodes.stream().filter(it -> !it.equals(source)).findFirst();
-        if (peer.isPresent() && hasStartedWithPreviousFiles(source)) {
+        if (peer.isPresent() && hasStartedWithReplacedFiles(source)) {
             return List.of(
-                    ("%s: it has started with the files from before %s, as after a restore; to"
+                    ("%s: it has started with files from before %s, as after a restore; to"
                                     + " update it, run ha apply on %s")
                             .formatted(
                                     source.name,
                                     source.lastChange().orElseThrow(),
                                     peer.get().name));
         }
+        return findLostChanges(source, nodes);
+    }
+
+    /** The changes that the source has missed, and that the wanted files would discard. */
+    static List<String> findLostChanges(ClusterNode source, List<ClusterNode> nodes) {
         return nodes.stream()
                 .filter(it -> it.lastChange().isPresent() && source.lastChange().isPresent())
                 .filter(it -> !it.lastChange().equals(source.lastChange()))
@@ -139,13 +144,11 @@ record NewestFiles(Coordinator coordinator, ReachedMembers reached) {
                 .toList();
     }
 
-    private static boolean hasStartedWithPreviousFiles(ClusterNode node) {
+    private static boolean hasStartedWithReplacedFiles(ClusterNode node) {
         return node.hasStartedWithItsFiles()
                 && node.applied
-                        .filter(
-                                it ->
-                                        node.hasTextsOf(it.previous())
-                                                && !node.hasTextsOf(it.files()))
+                        .filter(it -> !node.hasTextsOf(it.files()))
+                        .filter(it -> it.replaced().contains(ChangeRecorder.checksum(node.loaded)))
                         .isPresent();
     }
 

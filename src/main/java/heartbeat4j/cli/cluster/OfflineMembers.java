@@ -103,12 +103,12 @@ record OfflineMembers(
     }
 
     /** Refuses unless the operator has asked to skip these members, and they are off. */
-    void requireSkippable(boolean skipOffline) {
+    void requireSkippable(boolean skipOffline, boolean force) {
         if (isEmpty()) {
             return;
         }
         List<String> objections =
-                failures.keySet().stream().flatMap(this::objectionsToSkipping).toList();
+                failures.keySet().stream().flatMap(it -> objectionsToSkipping(it, force)).toList();
         if (skipOffline && objections.isEmpty()) {
             coordinator.print("Skipping the offline " + names());
             return;
@@ -124,7 +124,7 @@ record OfflineMembers(
         throw new NodeException(String.join("\n", report));
     }
 
-    private Stream<String> objectionsToSkipping(String name) {
+    private Stream<String> objectionsToSkipping(String name, boolean force) {
         if (nodes.stream()
                 .flatMap(it -> it.daemon.stream())
                 .anyMatch(it -> it.silentMillis().containsKey(name))) {
@@ -133,8 +133,14 @@ record OfflineMembers(
                             + " still sends heartbeats; repair the login, or if the node has just"
                             + " failed, wait until ha status shows it as dead");
         }
-        if (new DeathCheck(coordinator, nodes, name).findDoubt(failures.get(name)).isPresent()) {
-            return Stream.of(name + " may be running; repair the login, or power the host off");
+        if (!force
+                && new DeathCheck(coordinator, nodes, name)
+                        .findDoubt(failures.get(name))
+                        .isPresent()) {
+            return Stream.of(
+                    name
+                            + " may be running; repair the login, or power the host off;"
+                            + " --force treats it as off");
         }
         if (nodes.stream().allMatch(it -> it.daemon.isEmpty())) {
             return Stream.of(
