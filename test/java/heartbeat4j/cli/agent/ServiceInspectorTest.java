@@ -32,7 +32,7 @@ class ServiceInspectorTest {
         HostInspection.Service service = inspect(resource);
 
         assertTrue(service.running());
-        HostProgram.run("sh", "-ec", service.remedy().replace("run there: ", ""));
+        HostProgram.run("sh", "-ec", service.remedy().replaceFirst(".*run there: ", ""));
         assertEquals(
                 new HostInspection.Service(true, false, false, "", Optional.empty()),
                 inspect(resource));

@@ -69,11 +69,16 @@ record ServiceInspector(RuntimePaths paths, HostFacts host, Systemctl systemctl)
         Optional<String> disable =
                 bootWarning.flatMap(_ -> disableInitScript(resource, path, unit));
         disable.ifPresent(commands::addFirst);
+        List<String> explanations = new ArrayList<>();
+        bootWarning.filter(_ -> disable.isEmpty()).ifPresent(explanations::add);
+        if (scriptRuns) {
+            explanations.add("its status action must exit with 3 once it is stopped");
+        }
         return new HostInspection.Service(
                 !script.isEmpty() || new SystemdUnits(host).unitOf(resource).isPresent(),
                 scriptRuns || !active.isEmpty(),
                 !enabled.isEmpty() || bootWarning.isPresent(),
-                formatRemedy(bootWarning.filter(_ -> disable.isEmpty()), commands),
+                formatRemedy(explanations, commands),
                 unmonitorableReason(hasStatus, unit));
     }
 
@@ -163,12 +168,12 @@ record ServiceInspector(RuntimePaths paths, HostFacts host, Systemctl systemctl)
                                         : "update-rc.d " + name + " disable");
     }
 
-    private static String formatRemedy(Optional<String> explanation, List<String> commands) {
+    private static String formatRemedy(List<String> explanations, List<String> commands) {
         Optional<String> run =
                 commands.isEmpty()
                         ? Optional.empty()
                         : Optional.of("run there: " + String.join(" && ", commands));
-        return Stream.concat(explanation.stream(), run.stream()).collect(Collectors.joining("; "));
+        return Stream.concat(explanations.stream(), run.stream()).collect(Collectors.joining("; "));
     }
 
     private static Optional<String> unmonitorableReason(boolean hasStatus, Optional<Unit> unit) {
