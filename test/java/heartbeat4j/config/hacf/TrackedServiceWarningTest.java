@@ -61,7 +61,7 @@ class TrackedServiceWarningTest {
                     nginx; track_script c wget -q https://127.0.0.1/health; \
                         monitor nginx url=https://localhost/health
                     nginx; track_script c curl http://bob:secret@localhost/secret; \
-                        monitor nginx url=http://localhost/...
+                        monitor nginx url=http://localhost/<path>
                     tomcat10; track_script c curl -f localhost:8080; \
                         monitor tomcat10 url=http://localhost:8080/
                     app; track_script c curl http://198.51.100.50:81/; \

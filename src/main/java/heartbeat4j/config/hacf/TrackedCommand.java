@@ -203,6 +203,6 @@ final class TrackedCommand {
         return Optional.ofNullable(endpoint.group("scheme")).orElse("http://")
                 + "localhost"
                 + Optional.ofNullable(endpoint.group("port")).map(it -> ":" + it).orElse("")
-                + (PUBLIC_PATH.matcher(path).matches() ? path : "/...");
+                + (PUBLIC_PATH.matcher(path).matches() ? path : "/<path>");
     }
 }

@@ -21,12 +21,15 @@ import org.apache.hc.core5.http.protocol.HttpCoreContext;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -127,14 +130,30 @@ final class HttpProbe {
             throw new IOException("no valid host name in the URL or redirect");
         }
         boolean tls = uri.getScheme().equals("https");
+        ProbeSockets factory = tls ? sockets.withTls(httpCheck.trust()) : sockets;
+        if (usesProxy(uri)) {
+            return factory.open(httpCheck.server());
+        }
         int defaultPort = tls ? 443 : 80;
-        Endpoint endpoint =
-                usesProxy(uri)
-                        ? httpCheck.server()
-                        : new Endpoint(
-                                InetAddress.getByName(uri.getHost()),
-                                uri.getPort() < 0 ? defaultPort : uri.getPort());
-        return (tls ? sockets.withTls(httpCheck.trust()) : sockets).open(endpoint);
+        int port = uri.getPort() < 0 ? defaultPort : uri.getPort();
+        return connectToAny(factory, List.of(InetAddress.getAllByName(uri.getHost())), port);
+    }
+
+    /** A service may listen on only one address of a name, such as ::1 of localhost. */
+    static Socket connectToAny(ProbeSockets factory, List<InetAddress> addresses, int port)
+            throws IOException {
+        try {
+            return factory.open(new Endpoint(addresses.getFirst(), port));
+        } catch (ConnectException refusal) {
+            for (InetAddress address : addresses.subList(1, addresses.size())) {
+                try {
+                    return factory.open(new Endpoint(address, port));
+                } catch (SocketException e) {
+                    refusal.addSuppressed(e);
+                }
+            }
+            throw refusal;
+        }
     }
 
     private ClassicHttpResponse sendRequest(Socket socket, URI uri)
