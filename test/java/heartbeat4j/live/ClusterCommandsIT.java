@@ -127,7 +127,8 @@ class ClusterCommandsIT {
                         "env --default-signal=INT setsid -w sh -c 'echo $$; exec "
                                 + command
                                 + "' 2>&1 | { read group; while read line; do echo $line;"
-                                + " case $line in Step\\ 2*) kill -s INT -- -$group;; esac; done; }");
+                                + " case $line in Step\\ 2*) kill -s INT -- -$group;;"
+                                + " esac; done; }");
 
         assertTrue(output.text().contains("alice has written authkeys"), output::text);
         assertTrue(output.text().contains("run the command again: " + command), output::text);

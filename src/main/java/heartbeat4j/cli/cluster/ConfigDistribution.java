@@ -150,7 +150,8 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
             } else if (UnrelatedEdits.hasUnloadedGroups(node)) {
                 risks.add(
                         node.name
-                                + ": haresources has an edit that the reload would activate; run ha apply instead");
+                                + ": haresources has an edit that the reload would activate;"
+                                + " run ha apply instead");
             }
         }
         // ha_propagate also serves new nodes, which get their haresources later.
