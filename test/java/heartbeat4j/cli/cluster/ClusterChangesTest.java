@@ -188,7 +188,9 @@ class ClusterChangesTest {
         assertRefused("storage needs fencing", it -> new ClusterCreation(it, files, false).run());
         cluster.run("alice", write);
 
-        assertTrue(Files.readString(root.resolve("out/ha.cf")).contains("deadtime 30\n"));
+        String haCf = Files.readString(root.resolve("out/ha.cf"));
+        assertTrue(haCf.contains("deadtime 30\n"), haCf);
+        assertTrue(haCf.contains("monitor drbddisk timeout=40s\n"), haCf);
         assertFalse(carol.file("ha.cf").exists());
         assertRefused("authkeys would be replaced", write);
     }

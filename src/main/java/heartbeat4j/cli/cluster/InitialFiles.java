@@ -125,10 +125,12 @@ record InitialFiles(
     private String haCf(NodeNetwork node, List<NodeNetwork> all) {
         boolean ipv6 = serviceAddress(all.getFirst()).isIpv6();
         String link = (ipv6 ? "ucast6 " : "ucast ") + heartbeatAddress(node, ipv6).device() + " ";
+        // A status call waits while the disk stalls, which DRBD does until it gives up on its peer.
+        String options = hasStorage() ? " timeout=40s" : "";
         String monitors =
                 services().stream()
                         .filter(it -> whyUnmonitored(it).isEmpty())
-                        .map(it -> "monitor " + monitorName(it) + "\n")
+                        .map(it -> "monitor " + monitorName(it) + options + "\n")
                         .collect(Collectors.joining());
         return HA_CF.formatted(
                 "node "
