@@ -27,6 +27,9 @@ import java.util.stream.IntStream;
  * be slow, fail, hang or lie. Resources survive a daemon crash, but not a power cut.
  */
 final class SimulatedScripts {
+    /** A resource with such a name is a systemd unit. */
+    private static final String UNIT_SUFFIX = ".service";
+
     /** A failure or hang that is injected into the next calls of a script. */
     record InjectedFailure(int times, boolean hangs) {}
 
@@ -484,7 +487,8 @@ final class SimulatedScripts {
         }
         boolean stopped = text.equals("stopped");
         int code = job.verb() == Verb.STATUS ? (stopped ? 3 : 0) : fails ? 1 : 0;
-        boolean activeUnit = text.equals("running") && job.resource().script().endsWith(".service");
+        boolean activeUnit =
+                text.equals("running") && job.resource().script().endsWith(UNIT_SUFFIX);
         return new ScriptResult(
                 late && !injectedFailure ? AddressMachine.TOO_LATE : code,
                 killed,

@@ -60,7 +60,8 @@ class ServiceInspectorTest {
 
         assertTrue(service.running() && service.startsAtBoot());
         assertEquals(
-                "run there: systemctl disable --now lab-app.socket && systemctl stop lab-db.service",
+                "run there: systemctl disable --now lab-app.socket"
+                        + " && systemctl stop lab-db.service",
                 service.remedy());
     }
 

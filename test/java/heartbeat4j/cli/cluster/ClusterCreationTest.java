@@ -98,7 +98,8 @@ class ClusterCreationTest {
 
         assertRefused(
                 init(false, "web", "ngnix"),
-                "alice: web is running and starts at boot, but only the cluster may start it; run there: halt-web\n",
+                "alice: web is running and starts at boot, but only the cluster may start it;"
+                        + " run there: halt-web\n",
                 "bob: web starts at boot",
                 "02:00:00:00:00:09",
                 "bob: its unit is masked",

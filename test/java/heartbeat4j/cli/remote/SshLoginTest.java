@@ -52,7 +52,8 @@ class SshLoginTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "255|Connection refused|cannot log in: Connection refused; check that \"ssh admin@bob\"",
+                "255|Connection refused|cannot log in: Connection refused;"
+                        + " check that \"ssh admin@bob\"",
                 "255|Host key verification failed.|verify its host key",
                 "255|Permission denied|without sudo",
                 "2|Unmatched argument|older than 4.2.0",

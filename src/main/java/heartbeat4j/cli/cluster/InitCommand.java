@@ -43,7 +43,8 @@ public final class InitCommand extends ClusterCommand {
             paramLabel = "RESOURCE",
             description =
                     "A resource to start after the address, as in haresources; may be repeated."
-                            + " A service is monitored, and must be stopped and disabled on all nodes.")
+                            + " A service is monitored, and must be stopped and"
+                            + " disabled on all nodes.")
     private List<String> resources = new ArrayList<>();
 
     @Option(

@@ -114,7 +114,8 @@ final class StartCheck {
         if (!service.installed()) {
             missing.add(
                     subject
-                            + " is missing; correct the name, or install, stop and disable it there");
+                            + " is missing; correct the name, or install, stop and"
+                            + " disable it there");
         } else if (service.running() && !mayOwn) {
             errors.add(
                     subject
@@ -176,7 +177,8 @@ final class StartCheck {
                         isFirst
                                 ? "a virtual IP must be unused, so choose another --vip"
                                 : ("choose another --vip, or remove it from the host's network"
-                                                + " settings and run there: ip address del %s/%d dev %s")
+                                                + " settings and run there:"
+                                                + " ip address del %s/%d dev %s")
                                         .formatted(
                                                 address.ip(), address.prefix(), address.device()));
     }

@@ -22,7 +22,8 @@ record FailedLogin(String node, int exitCode, List<String> lines) {
         if (exitCode == USAGE_ERROR) {
             return new NodeException(
                     node
-                            + ": its heartbeat4j is older than 4.2.0; update it, or work there by hand");
+                            + ": its heartbeat4j is older than 4.2.0;"
+                            + " update it, or work there by hand");
         }
         String remedy;
         if (mentions("sudo: .*must have a tty")) {
@@ -35,7 +36,8 @@ record FailedLogin(String node, int exitCode, List<String> lines) {
                     "allow this user to run \"ha serve\" with sudo and NOPASSWD, or log in as root";
         } else if (exitCode == NOT_FOUND) {
             remedy =
-                    "the node needs heartbeat4j 4.2.0 or later, and sudo for a login other than root";
+                    "the node needs heartbeat4j 4.2.0 or later, and sudo"
+                            + " for a login other than root";
         } else {
             remedy =
                     "the login ended with exit code "
