@@ -273,10 +273,13 @@ public final class Fences {
     /**
      * Whether this node must fence the peer itself instead of trusting a report, because no
      * majority is required and this generation has never received the peer. Otherwise two nodes
-     * that have restarted during a partition could each trust a report that the other is off.
+     * that have restarted during a partition could each trust a report that the other is off. A
+     * witness neither fences nor starts anything, so it accepts the report and votes.
      */
     private boolean mustFenceLocally(PeerOwnershipState member) {
-        return electorate.reliesOnFencing() && !member.peer().hasBeenSeen();
+        return electorate.reliesOnFencing()
+                && !member.peer().hasBeenSeen()
+                && !policy.quorum().witnesses().contains(policy.self());
     }
 
     private Optional<NodeName> thisNode() {
