@@ -115,6 +115,7 @@ final class ClusterNode {
 
     boolean hasMissedChangeOf(ClusterNode other) {
         return other.lastChange()
+                .filter(it -> !(it.node().equals(name) && other.hasYetToLoadLastChange()))
                 .filter(
                         change ->
                                 lastChange()
@@ -130,6 +131,13 @@ final class ClusterNode {
                 && !lastChange().equals(other.lastChange())
                 && !hasMissedChangeOf(other)
                 && !other.hasMissedChangeOf(this);
+    }
+
+    /** Such a change may have been rolled back everywhere else, after this node was lost. */
+    private boolean hasYetToLoadLastChange() {
+        return !loaded.isEmpty()
+                && !hasTextsOf(loaded)
+                && hasTextsOf(applied.orElseThrow().files());
     }
 
     /** Whether its three files are known to be unchanged since its daemon has started. */

@@ -55,10 +55,7 @@ final class ConfigSource {
     void offerTo(List<ClusterNode> members) {
         offerToPeers(members);
         for (ClusterNode peer : members) {
-            // A peer that was lost during a rollback keeps the record of the source's own attempt.
-            boolean ownAttempt =
-                    peer.lastChange().filter(it -> it.node().equals(source.name)).isPresent();
-            if (source.hasMissedChangeOf(peer) && !ownAttempt && !peer.changedFiles().isEmpty()) {
+            if (source.hasMissedChangeOf(peer) && !peer.changedFiles().isEmpty()) {
                 throw new NodeException(
                         NewestFiles.describeOutdated(source, peer)
                                 + "\nnothing was changed; run the command on "
