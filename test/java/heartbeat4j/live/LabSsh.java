@@ -52,13 +52,14 @@ final class LabSsh {
     /** Sets up and starts the servers. Their logins find the commands of this build. */
     static void install(Lab lab) throws IOException {
         // The checkout may be private, so the operator reaches it only through sudo.
-        for (LabHost host : lab.hosts()) {
-            host.write(
-                    "etc/ssh/lab/ha",
-                    "rwxr-xr-x",
-                    "#!/bin/sh\nexec '%s' \"$@\"\n".formatted(host.program().command("ha")));
-        }
+        lab.hosts().forEach(host -> setCommand(host, host.program().command("ha")));
         installForPackage(lab);
+    }
+
+    /** Chooses the program that a login to this host finds as {@code ha}. */
+    static void setCommand(LabHost host, String program) {
+        host.write(
+                "etc/ssh/lab/ha", "rwxr-xr-x", "#!/bin/sh\nexec '%s' \"$@\"\n".formatted(program));
     }
 
     /** As {@link #install}, for hosts that get their commands from the Debian package. */

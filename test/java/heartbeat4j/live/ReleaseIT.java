@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -279,6 +280,40 @@ class ReleaseIT {
                     () -> run(host, "ha", "status").exit() == 0);
         }
         cluster.awaitRecords(1);
+    }
+
+    @Test
+    void commandsReachANodeOfTheOtherVersionAndAChangeOfTheReleaseIsUndone() throws IOException {
+        LabSsh.need();
+        Path old = Release.FOURTH.home();
+        try (Cluster cluster = startRelease(old)) {
+            LabHost upgraded = cluster.primary;
+            LabHost released = cluster.secondary;
+            LabSsh.install(cluster.lab);
+            LabSsh.setCommand(released, old + "/bin/ha");
+            switchVersion(upgraded, CURRENT_BUILD);
+            cluster.awaitRscStatus("local", "local");
+
+            applyLine(upgraded, "script_timeout 10m");
+            command(upgraded, "ha", "key", "rotate", "--yes");
+            assertEquals(upgraded.read("ha.d/authkeys"), released.read("ha.d/authkeys"));
+            String before = released.read("ha.d/ha.cf");
+            assertTrue(before.contains("script_timeout 10m"), before);
+            applyLine(released, "debug 1");
+            assertTrue(upgraded.read("ha.d/ha.cf").contains("debug 1"));
+
+            switchVersion(released, CURRENT_BUILD);
+            LabSsh.setCommand(released, CURRENT_BUILD + "/bin/ha");
+            cluster.awaitRscStatus("local", "local");
+            command(released, "ha", "apply", "--undo", "--yes");
+
+            cluster.lab.hosts().forEach(host -> assertEquals(before, host.read("ha.d/ha.cf")));
+        }
+    }
+
+    private void applyLine(LabHost host, String directive) {
+        host.write("ha.d/ha.cf", "rw-r--r--", host.read("ha.d/ha.cf") + directive + "\n");
+        command(host, "ha", "apply", "--yes");
     }
 
     @Test
