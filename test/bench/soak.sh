@@ -117,9 +117,9 @@ complaints() {
     local host log
     for host in primary secondary; do
         log=$(pair dir "$host")/log/ha-log
-        # Where the limit for locked memory is low, as in containers, Heartbeat 3 says so.
+        # Heartbeat 3 complains of a low limit for locked memory or core files, as in containers.
         grep -hE 'ERROR|CRIT|: is dead|queue is filling|attempted replay' "$log" |
-            grep -v 'Cannot lock ourselves into memory'
+            grep -vE 'Cannot lock ourselves into memory|Unable to enable core dumps'
     done
 }
 

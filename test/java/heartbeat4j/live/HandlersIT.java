@@ -28,6 +28,8 @@ class HandlersIT {
                     "HA_NOARCHBIN",
                     // The signature within, which our node does not hand to scripts.
                     "HA_auth",
+                    // Heartbeat 3 omits it where it cannot enable core dumps, as under sudo.
+                    "HA_coredumps",
                     // What Heartbeat was given by whoever started it.
                     "HA_REBOOT",
                     "HEARTBEAT_LAZY_JIT",
@@ -71,6 +73,9 @@ class HandlersIT {
             for (Run run : runs) {
                 assertEquals(List.of("custom"), run.arguments());
                 assertEquals(host.name(), run.get("HA_CURHOST"));
+                if (host.program() == Program.JAVA) {
+                    assertEquals("true", run.get("HA_coredumps"));
+                }
                 assertTrue(run.get("HA_seq").matches("[0-9a-f]+"), run::toString);
                 assertEquals(
                         run.get("HA_src").equals("primary") ? "bar baz" : "2", run.get("HA_foo"));
