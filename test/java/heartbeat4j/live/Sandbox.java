@@ -129,6 +129,7 @@ final class Sandbox implements AutoCloseable {
                         "run/checks",
                         "run/fence",
                         "run/fence-agent",
+                        "run/monitors",
                         "run/notify",
                         "run/respawn",
                         "run/scripts",

@@ -92,7 +92,6 @@ public final class Daemon {
         process.replaceJournal(LogSetup.openConfiguredJournal(options, configuration));
         logStart(files);
         createDirectories();
-        new LoadedFiles(options.paths().configuration(), options.paths().state()).saveAtStart();
         NodeUuid uuid = loadUuid(configuration);
         DaemonContext context = new DaemonContext(options, configuration, process.journal());
         context.prioritizeCurrentThread();
@@ -113,6 +112,8 @@ public final class Daemon {
         components.metrics().start();
         process.closeOnExit(components.configFileMonitor());
         components.configFileMonitor().start();
+        // Only now, so that a refused start leaves no copy.
+        new LoadedFiles(options.paths().configuration(), options.paths().state()).saveAtStart();
         // All slow steps come before the engine first reads the clock.
         enableRealtime(context);
         components.auxiliaryServices().watchdog().open();
