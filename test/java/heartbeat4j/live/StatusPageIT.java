@@ -64,7 +64,11 @@ class StatusPageIT {
             cluster.startAndAwaitGroups();
             browser.open(URL);
             await(lab, browser, "OK 2 of 2 nodes", Cluster.FLOATING + " running primary");
-            await(lab, browser, "linux-ha as seen by secondary", "Database, Svc, director");
+            await(
+                    lab,
+                    browser,
+                    "linux-ha as seen by secondary",
+                    "Database (monitor: none), Svc (monitor: none), director");
             assertEquals("true", browser.evaluate("window.notReloaded = true"));
 
             cluster.primary.powerCut();
