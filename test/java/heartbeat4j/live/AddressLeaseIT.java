@@ -39,7 +39,7 @@ class AddressLeaseIT {
 
     @BeforeAll
     static void makeHosts() {
-        lab = Lab.up(Pair.underTest(), 1, "alice", "bob");
+        lab = Lab.up(Pair.underTest(), 1, "alice", "bob", "carol");
         alice = lab.host("alice");
         network = new LabNetwork(alice);
         for (LabHost host : lab.hosts()) {
@@ -235,13 +235,15 @@ class AddressLeaseIT {
         assertEquals(MADE, network.delete(own));
     }
 
+    /** A dump of IPv6 routes can miss one while they change, so this has a host of its own. */
     @Test
     void routesSayWhereAnAddressBelongs() {
         OptionalInt unspecified = OptionalInt.empty();
-        int eth0 = network.eth0().index();
+        LabNetwork carol = new LabNetwork(lab.host("carol"));
+        int eth0 = carol.eth0().index();
 
         var asked = Stream.of("198.51.100.99", "192.0.2.1", "2001:db8::99").map(Ip::of).toList();
-        var routes = network.withNetlink(n -> LabNetwork.requireSuccess(n.listRoutesTo(asked)));
+        var routes = carol.withNetlink(n -> LabNetwork.requireSuccess(n.listRoutesTo(asked)));
 
         assertEquals(
                 new InterfaceSelector.Found(eth0, 24),
