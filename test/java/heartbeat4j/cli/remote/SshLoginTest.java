@@ -83,14 +83,14 @@ class SshLoginTest {
     void changedHostKeyIsOneLineWithItsRemedy() {
         String script =
                 """
-                printf '%s\\r\\n' @@@@ 'Offending ED25519 key in /root/.ssh/known_hosts:3' \\
+                printf '%s\\r\\n' @@@@ 'Offending ED25519 key in /etc/ssh/ssh_known_hosts:3' \\
                     'Host key for bob has changed and you have requested strict checking.' >&2
                 exit 255
                 """;
 
         String message = fail(script).getMessage();
 
-        assertTrue(message.endsWith("ssh-keygen -f /root/.ssh/known_hosts -R 'bob'"), message);
+        assertTrue(message.endsWith("ssh-keygen -f /etc/ssh/ssh_known_hosts -R 'bob'"), message);
         assertEquals(1, message.lines().count());
     }
 
