@@ -60,7 +60,7 @@ record ServiceInspector(RuntimePaths paths, HostFacts host, Systemctl systemctl)
                         && reportsRunning(resource, script);
         List<String> commands = systemctlCommands(enabled, active);
         if (scriptRuns) {
-            commands.add(shellWords(script) + " stop");
+            commands.add(ShellWords.join(script) + " stop");
         }
         Optional<String> bootWarning =
                 enabled.isEmpty() && (path.isPresent() || unit.isPresent())
@@ -147,11 +147,11 @@ record ServiceInspector(RuntimePaths paths, HostFacts host, Systemctl systemctl)
     private static List<String> systemctlCommands(List<String> enabled, List<String> active) {
         List<String> commands = new ArrayList<>();
         if (!enabled.isEmpty()) {
-            commands.add("systemctl disable --now " + shellWords(enabled));
+            commands.add("systemctl disable --now " + ShellWords.join(enabled));
         }
         List<String> remaining = active.stream().filter(it -> !enabled.contains(it)).toList();
         if (!remaining.isEmpty()) {
-            commands.add("systemctl stop " + shellWords(remaining));
+            commands.add("systemctl stop " + ShellWords.join(remaining));
         }
         return commands;
     }
@@ -159,7 +159,7 @@ record ServiceInspector(RuntimePaths paths, HostFacts host, Systemctl systemctl)
     /** Empty if a unit starts the service at boot, rather than a runlevel link. */
     private static Optional<String> disableInitScript(
             Resource resource, Optional<String> path, Optional<Unit> unit) {
-        String name = shellWords(List.of(resource.script()));
+        String name = ShellWords.join(List.of(resource.script()));
         return path.filter(_ -> unit.map(Unit::isGenerated).orElse(true))
                 .map(
                         _ ->
@@ -180,15 +180,5 @@ record ServiceInspector(RuntimePaths paths, HostFacts host, Systemctl systemctl)
         return hasStatus
                 ? unit.filter(Unit::runsOnce).map(_ -> "its unit runs once and is never active")
                 : Optional.of("its script has no status action");
-    }
-
-    private static String shellWords(List<String> words) {
-        return words.stream()
-                .map(
-                        it ->
-                                it.matches("[\\w@%+=:,./-]+")
-                                        ? it
-                                        : "'" + it.replace("'", "'\\''") + "'")
-                .collect(Collectors.joining(" "));
     }
 }

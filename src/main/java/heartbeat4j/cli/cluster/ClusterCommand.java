@@ -2,6 +2,7 @@ package heartbeat4j.cli.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartbeat4j.cli.agent.ShellWords;
 import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.cli.remote.SshConnector;
@@ -25,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
-import java.util.stream.Collectors;
 
 /** The options, the confirmation and the exit codes that the cluster-wide commands share. */
 @Command(
@@ -95,13 +95,7 @@ abstract class ClusterCommand implements Callable<Integer> {
 
     /** The command as it can be typed into a shell. */
     static String formatCommandLine(List<String> arguments, boolean underSudo) {
-        return arguments.stream()
-                .map(
-                        it ->
-                                it.matches("[\\w@%+=:,./-]+")
-                                        ? it
-                                        : "'" + it.replace("'", "'\\''") + "'")
-                .collect(Collectors.joining(" ", underSudo ? "sudo ha " : "ha ", ""));
+        return (underSudo ? "sudo ha " : "ha ") + ShellWords.join(arguments);
     }
 
     private void printError(String text) {
