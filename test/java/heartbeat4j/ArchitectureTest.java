@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 class ArchitectureTest {
     /**
      * Each package, followed by the project's packages that it may use; {@code x.*} is x with its
-     * sub-packages. Only packages of earlier rows count, so dependencies cannot form a cycle.
+     * sub-packages. Only packages of earlier rows count, so dependencies cannot form a cycle. Every
+     * row after {@code threads} may use that package.
      */
     private static final String PACKAGES =
             """
@@ -48,6 +49,7 @@ class ArchitectureTest {
             core.assessment     core.*
             core.node           core.*
             core.plan           core.*
+            threads
             auth
             wire                core.*
             link

@@ -25,7 +25,8 @@ final class LayerTable {
     /** The packages that one of {@link #packages} may use, including itself. */
     List<String> allowedFor(String qualifiedName) {
         String name = qualifiedName.substring(ROOT.length());
-        List<String> patterns = packageRows.get(name);
+        List<String> patterns = new ArrayList<>(packageRows.get(name));
+        patterns.add("threads");
         List<String> allowed = new ArrayList<>(List.of(qualifiedName));
         packageRows.keySet().stream()
                 .takeWhile(earlier -> !earlier.equals(name))

@@ -17,6 +17,7 @@ import heartbeat4j.log.JournalProvider;
 import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonOptions;
 import heartbeat4j.runtime.SystemdNotifier;
+import heartbeat4j.threads.Threads;
 
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -53,6 +54,7 @@ public final class DaemonProcess {
             System.err.println("heartbeat: " + unsupported.get());
             return Daemon.EXIT_CONFIGURATION;
         }
+        Threads.startTimer();
         DaemonProcess process = new DaemonProcess(options);
         // Log any other thread that dies.
         Thread.setDefaultUncaughtExceptionHandler(
