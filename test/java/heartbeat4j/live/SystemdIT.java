@@ -18,7 +18,7 @@ class SystemdIT {
     private static final String UNIT_DIRECTORY = "/etc/systemd/system/";
     private static final String UNIT = "heartbeat.service";
 
-    /** More than the unit's StartLimitBurst. */
+    /** More than systemd's default StartLimitBurst. */
     private static final int STARTS = 6;
 
     /** So that only systemd reacts to a failed daemon, and not the peer. */
@@ -134,7 +134,7 @@ class SystemdIT {
     }
 
     @Test
-    void aFailedDaemonIsRestartedUntilTheStartLimit() {
+    void systemdNeverGivesUpOnANodeThatHoldsGroups() {
         try (Cluster cluster = Cluster.withSystemd("off", LONG_TIMES)) {
             install(cluster.primary, "WatchdogSec=5");
             install(cluster.secondary);
@@ -142,7 +142,7 @@ class SystemdIT {
             cluster.awaitRscStatus("local", "local");
 
             aHungDaemonIsReplacedAndNothingMoves(cluster);
-            repeatedCrashesReachTheStartLimitAndAManualStartWorks(cluster.lab, cluster.primary);
+            failedStartsAreRepeatedUntilOneSucceeds(cluster);
         }
     }
 
@@ -162,35 +162,34 @@ class SystemdIT {
         }
     }
 
-    private static void repeatedCrashesReachTheStartLimitAndAManualStartWorks(
-            Lab lab, LabHost host) {
-        lab.await(
-                "systemd gives up",
-                () -> {
-                    kill(host, property(host, "MainPID"));
-                    return property(host, "ActiveState").equals("failed");
-                });
-        int restarts = Integer.parseInt(property(host, "NRestarts"));
-        assertTrue(1 < restarts && restarts <= STARTS, restarts + " restarts");
+    private static void failedStartsAreRepeatedUntilOneSucceeds(Cluster cluster) {
+        LabHost host = cluster.primary;
+        String good = host.read("ha.d/ha.cf");
+        host.write("ha.d/ha.cf", "rw-r--r--", good + "rubbish\n");
+        // The launcher's shell exits with 2 if it cannot create a process.
+        install(host, "RestartSec=100ms", "ExecStart=", "ExecStart=/bin/sh -c 'exit 2'");
+        host.run("kill", "-9", property(host, "MainPID")).mustSucceed();
+        cluster.lab.await(
+                "systemd has repeated the start",
+                () -> Integer.parseInt(property(host, "NRestarts")) > STARTS);
 
-        host.run("systemctl", "reset-failed", UNIT).mustSucceed();
-        systemctl(host, "start").mustSucceed();
-    }
+        install(host, "RestartSec=100ms");
+        cluster.lab.await(
+                "a daemon has rejected the file",
+                () -> host.log("console").contains("systemd repeats the start"));
+        host.write("ha.d/ha.cf", "rw-r--r--", good);
 
-    private static void kill(LabHost host, String pid) {
-        // MainPID is 0 while no daemon runs, which kill(1) takes for its own process group.
-        if (!pid.equals("0")) {
-            host.run("kill", "-9", pid);
-        }
+        cluster.lab.await("a daemon runs", () -> property(host, "SubState").equals("running"));
+        cluster.awaitRscStatus("local", "local");
+        assertEquals(0, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
     }
 
     @Test
     void operatorErrorsAndAManualStopAreReportedAndCauseNoRestart() {
         try (Cluster cluster = Cluster.withSystemd("off", "initdead 6")) {
             LabHost host = cluster.primary;
-            // Only here: a later daemon-reload could reset the unit's start counter.
             install(host, "WatchdogSec=2");
-            aConfigurationErrorNeverReachesTheStartLimit(host);
+            aConfigurationErrorWithoutGroupsIsFinal(host);
             aDaemonOutsideTheUnitIsReported(host);
 
             systemctl(host, "start").mustSucceed();
@@ -199,13 +198,12 @@ class SystemdIT {
         }
     }
 
-    private static void aConfigurationErrorNeverReachesTheStartLimit(LabHost host) {
+    private static void aConfigurationErrorWithoutGroupsIsFinal(LabHost host) {
         String good = host.read("ha.d/ha.cf");
         host.write("ha.d/ha.cf", "rw-r--r--", good + "rubbish\n");
-        for (int i = 0; i < STARTS; i++) {
-            assertEquals(1, systemctl(host, "start").exit());
-            assertEquals("exit-code", property(host, "Result"));
-        }
+        assertEquals(1, systemctl(host, "start").exit());
+        assertEquals("failed", property(host, "ActiveState"));
+        assertEquals("6", property(host, "ExecMainStatus"));
         assertTrue(property(host, "StatusText").startsWith("Configuration error"));
         host.write("ha.d/ha.cf", "rw-r--r--", good);
     }

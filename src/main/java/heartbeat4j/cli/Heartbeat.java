@@ -12,6 +12,7 @@ import heartbeat4j.control.Version;
 import heartbeat4j.daemon.Daemon;
 import heartbeat4j.daemon.config.HostName;
 import heartbeat4j.daemon.observer.ObserverDaemon;
+import heartbeat4j.daemon.resource.GroupMarkerFiles;
 import heartbeat4j.runtime.DaemonOptions;
 
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /**
  * {@code heartbeat}: starts, stops, reloads and queries the daemon, with Heartbeat's options,
@@ -30,16 +30,6 @@ import java.util.stream.Stream;
  */
 final class Heartbeat {
     static final String OPTIONS = "dDkMrRsvWlVfC:";
-
-    /** The exit codes after which systemd does not restart the daemon. */
-    private static final List<Integer> NO_RESTART_CODES =
-            Stream.of(
-                            ExitCode.USAGE,
-                            ExitCode.NOT_PERMITTED,
-                            ExitCode.NOT_CONFIGURED,
-                            ExitCode.ELSEWHERE)
-                    .map(ExitCode::number)
-                    .toList();
 
     private final RuntimePaths paths;
     private final DaemonStarter starter;
@@ -252,9 +242,21 @@ final class Heartbeat {
                                 !options.has('M'),
                                 !options.has('l'),
                                 paths));
-        if (SystemdUnit.hasStartedThisProcess() && NO_RESTART_CODES.contains(code)) {
-            // Only an operator retries after these codes; the start limit must not block that.
-            SystemdUnit.resetStartLimit();
+        return SystemdUnit.hasStartedThisProcess() ? exitCodeForSystemd(code) : code;
+    }
+
+    /**
+     * systemd does not restart the daemon after a configuration error. But the error may be
+     * temporary, and only a daemon can stop the groups that an earlier one has left running.
+     */
+    private int exitCodeForSystemd(int code) {
+        boolean preventsRestart =
+                code == Daemon.EXIT_CONFIGURATION || code == Daemon.EXIT_NOT_PERMITTED;
+        if (preventsRestart && !new GroupMarkerFiles(paths.groupMarkers()).isKnownToBeEmpty()) {
+            log.error(
+                    "groups of the previous daemon may still be running; systemd repeats the start"
+                            + " until the configuration is corrected");
+            return Daemon.EXIT_FAILED;
         }
         return code;
     }

@@ -51,11 +51,6 @@ final class SystemdUnit {
         return !System.getenv().getOrDefault("NOTIFY_SOCKET", "").isEmpty();
     }
 
-    /** Resets the unit's start rate limit. */
-    static void resetStartLimit() {
-        runSystemctl("reset-failed", NAME);
-    }
-
     /** Returns the output of systemctl; empty if it fails or times out. */
     private static Optional<String> runSystemctl(String... arguments) {
         ProcessBuilder builder = new ProcessBuilder("systemctl");

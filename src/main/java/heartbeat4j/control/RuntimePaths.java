@@ -31,6 +31,11 @@ public record RuntimePaths(
                 state.resolve("fifo"));
     }
 
+    /** The directory that records which groups this host may be running. */
+    public Path groupMarkers() {
+        return controlSocket.toAbsolutePath().resolveSibling("groups");
+    }
+
     /** The observer's control socket, separate so that it can run alongside a daemon. */
     public Path observerSocket() {
         return controlSocket.resolveSibling("observe");

@@ -100,7 +100,7 @@ final class DaemonComponents implements LinkListener {
                         runner,
                         HOOK_TIMEOUT,
                         this::logHookFailure);
-        markers = new GroupMarkerFiles(runDirectory.resolve("groups"));
+        markers = new GroupMarkerFiles(context.options().paths().groupMarkers());
         generations =
                 new GenerationFile(context.options().paths().state().resolve("hb_generation"));
         services =

@@ -61,6 +61,15 @@ public final class GroupMarkerFiles {
         }
     }
 
+    /** False also if the directory cannot be read, as in a shortage of file descriptors. */
+    public boolean isKnownToBeEmpty() {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.findAny().isEmpty();
+        } catch (IOException _) {
+            return Files.notExists(directory);
+        }
+    }
+
     /** Records that these resources of the group may be running; returns the error, if any. */
     public Optional<String> write(Group group) {
         try {
