@@ -57,7 +57,7 @@ class ArchitectureTest {
             engine              core.* auth wire log
             host                core.*
             host.state          core.* host
-            host.process        core.* host
+            host.process        core.* host log
             host.netlink        core.* host
             host.packet         core.* host host.netlink
             host.address        core.* host host.netlink host.packet
@@ -135,7 +135,7 @@ class ArchitectureTest {
                         javax.security.auth.x500 org.bouncycastle \
                         org.apache.commons.net org.apache.hc.core5 org.xbill.DNS redis.clients.jedis
             engine      java.net
-            fencing     java.io java.nio org.apache.commons.exec
+            fencing     java.io java.nio
             health      java.io java.nio
             history     java.io java.nio
             host        java.io java.net java.nio org.apache.commons.exec

@@ -280,7 +280,7 @@ final class Scenario {
             case "plug" -> world().pings().plug(machine(words[1]), NodeName.of(words[2]));
             case "lose" -> lose(words[1], Integer.parseInt(words[2]));
             case "replay" -> world().network().replayAll(machine(words[1]).index());
-            case "fail", "hang" -> breakScript(words);
+            case "fail", "hang", "refuse" -> breakScript(words);
             // fence fail|hang TIMES
             case "fence" -> breakFenceDevice(words);
             // reset NODE on MACHINE: an operator on MACHINE fences NODE
@@ -364,7 +364,9 @@ final class Scenario {
                         words[1],
                         Verb.valueOf(words[4].toUpperCase(Locale.ROOT)),
                         new SimulatedScripts.InjectedFailure(
-                                Integer.parseInt(words[5]), words[0].equals("hang")));
+                                Integer.parseInt(words[5]),
+                                !words[0].equals("fail"),
+                                words[0].equals("refuse")));
     }
 
     private void breakFenceDevice(String... words) {

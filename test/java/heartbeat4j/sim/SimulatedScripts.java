@@ -31,7 +31,11 @@ final class SimulatedScripts {
     private static final String UNIT_SUFFIX = ".service";
 
     /** A failure or hang that is injected into the next calls of a script. */
-    record InjectedFailure(int times, boolean hangs) {}
+    record InjectedFailure(int times, boolean hangs, boolean notRun) {
+        InjectedFailure(int times, boolean hangs) {
+            this(times, hangs, false);
+        }
+    }
 
     /** How a service fails its application check while its status reports it running. */
     enum Sickness {
@@ -148,7 +152,7 @@ final class SimulatedScripts {
         if (now == null || now.times() == 0) {
             return Optional.empty();
         }
-        injectedFailures.put(key, new InjectedFailure(now.times() - 1, now.hangs()));
+        injectedFailures.put(key, new InjectedFailure(now.times() - 1, now.hangs(), now.notRun()));
         return Optional.of(now);
     }
 
@@ -322,7 +326,7 @@ final class SimulatedScripts {
                 () -> {
                     if (aborts.remove(job.job(), abort)) {
                         onScriptEnded(job.group(), slot);
-                        whenDone.accept(
+                        ScriptResult result =
                                 application
                                         ? endApplicationCheck(slot, killed)
                                         : end(
@@ -330,7 +334,11 @@ final class SimulatedScripts {
                                                 slot,
                                                 killed,
                                                 injectedFailure.isPresent(),
-                                                leased));
+                                                leased);
+                        whenDone.accept(
+                                injectedFailure.filter(InjectedFailure::notRun).isPresent()
+                                        ? ScriptResult.notRun("cannot create a thread")
+                                        : result);
                     }
                 });
     }

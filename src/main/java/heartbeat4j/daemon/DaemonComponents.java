@@ -4,6 +4,7 @@ import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.control.Version;
 import heartbeat4j.control.status.GroupAges;
+import heartbeat4j.control.status.HelperStatus;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
@@ -19,6 +20,7 @@ import heartbeat4j.engine.DropReason;
 import heartbeat4j.engine.Engine;
 import heartbeat4j.engine.SignedMessageCodec;
 import heartbeat4j.health.HealthManager;
+import heartbeat4j.host.process.DelayedScripts;
 import heartbeat4j.host.process.HookRunner;
 import heartbeat4j.host.process.ScriptRunner;
 import heartbeat4j.host.state.GenerationFile;
@@ -135,7 +137,10 @@ final class DaemonComponents implements LinkListener {
     }
 
     private void logHookFailure(HookRunner.Report report) {
-        if (!report.result().succeeded()) {
+        if (report.result().wasNotRun()) {
+            String reason = report.result().errorLine();
+            context.log(Notice.Level.WARN, report.script() + " was not run: " + reason);
+        } else if (!report.result().succeeded()) {
             String outcome =
                     report.result().timedOut()
                             ? "timed out and was killed"
@@ -380,6 +385,12 @@ final class DaemonComponents implements LinkListener {
                 new ArrayList<>(services.statusRows(pendingFences, engine));
         helpers.addAll(metrics.statusRow().stream().toList());
         helpers.addAll(diskCheck.statusRows());
+        DelayedScripts.describe()
+                .map(
+                        it ->
+                                new StatusDocument.Helper(
+                                        "script runner", HelperStatus.RETRYING, it, true))
+                .ifPresent(helpers::add);
         return helpers;
     }
 

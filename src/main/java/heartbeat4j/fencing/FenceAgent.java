@@ -28,8 +28,13 @@ import java.util.function.Function;
 final class FenceAgent {
     private static final Path SHELL = Path.of("/bin/sh");
 
-    /** The file is removed first, so it does not outlive a daemon that is killed. */
-    private static final String WITH_INPUT = "exec <\"$1\" 2>&1 && rm -f \"$1\" && exec \"$0\"";
+    /**
+     * The file is removed first, so it does not outlive a daemon that is killed. It is therefore
+     * missing when the runner repeats an agent that could not create a process.
+     */
+    private static final String WITH_INPUT =
+            "[ -e \"$1\" ] || { echo 'the agent could not create a process'; exit 1; }; "
+                    + "exec <\"$1\" 2>&1 && rm -f \"$1\" && exec \"$0\"";
 
     /**
      * The request is also on standard input, so that an agent that ignores arguments does not run
@@ -155,7 +160,7 @@ final class FenceAgent {
                     metadataParser.apply(file).ifPresent(it -> metadata.put(agent, it));
                     FenceRunner.deleteQuietly(file);
                     Duration left = request.limit().minusNanos(System.nanoTime() - startNanos);
-                    if (!left.isPositive()) {
+                    if (!left.isPositive() && !result.wasNotRun()) {
                         onFailure.accept(
                                 new FenceResult(
                                         Verdict.BAD, agent + " timed out on the action metadata"));

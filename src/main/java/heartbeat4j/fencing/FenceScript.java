@@ -92,6 +92,9 @@ public final class FenceScript {
         if (result.succeeded()) {
             return new FenceResult(Verdict.OK, "");
         }
+        if (result.wasNotRun()) {
+            return new FenceResult(Verdict.BAD, script + " was not run: " + result.errorLine());
+        }
         String exitDescription =
                 result.timedOut()
                         ? script + " timed out and was killed"

@@ -1,6 +1,7 @@
 package heartbeat4j.health;
 
 import heartbeat4j.core.CheckName;
+import heartbeat4j.host.Descriptors;
 
 import java.time.Duration;
 import java.util.List;
@@ -75,7 +76,13 @@ final class HealthCheckLoop {
     /** An unexpected exception fails this run without ending the loop. */
     private HealthProbe.Result runProbe() throws InterruptedException {
         try {
-            return probe.run();
+            HealthProbe.Result result = probe.run();
+            // Without a free descriptor, the daemon sees no file and no process.
+            while (!result.healthy() && !Descriptors.areAvailable()) {
+                Thread.sleep(interval);
+                result = probe.run();
+            }
+            return result;
         } catch (RuntimeException e) {
             return new HealthProbe.Result(false, "cannot run the health check: " + e);
         }

@@ -5,17 +5,26 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.util.stream.Collectors.joining;
+
 import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.host.ByteText;
+import heartbeat4j.threads.ThreadShortage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -27,6 +36,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 @Tag("slow")
 public class ScriptRunnerTest {
@@ -155,14 +165,93 @@ public class ScriptRunnerTest {
     }
 
     @Test
-    void unwritableOutputDirectoryFailsTheRun() throws Exception {
+    void statusWithoutOutputFilesIsNotRunAndUnknown() throws Exception {
         Path file = Files.createFile(directory.resolve("file"));
         runner = new ScriptRunner(directory, file.resolve("output"));
 
-        ScriptResult result = run("exit 0");
+        start(script("exit 3"), List.of("status"), Map.of(), GRACE);
 
-        assertEquals(ScriptResult.NOT_EXECUTED, result.exitCode());
+        ScriptResult result = next();
+        assertTrue(result.wasNotRun());
         assertTrue(result.errorLine().contains("cannot write"), result.errorLine());
+        assertEquals(ResourceStatus.UNKNOWN, ResourceStatus.of(Resource.parse("db"), result));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"job 424242", "script 424242"})
+    void stopRunsWhenAShortageOfThreadsEnds(String thread) throws Exception {
+        Path script = script("echo stopped");
+        try (ThreadShortage shortage = ThreadShortage.of(thread)) {
+            runner.run(new JobId(424242), script, List.of("stop"), Map.of(), LONG, results::add);
+            shortage.awaitRefusal();
+            await(() -> DelayedScripts.describe().isPresent());
+            assertEquals(List.of(), List.copyOf(results));
+        }
+
+        assertEquals("stopped\n", next().output());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "$0: 3: Cannot fork",
+                "$0: line 3: fork: Resource temporarily unavailable",
+                "ls: error while loading shared libraries: libc.so.6: cannot open: Error 24"
+            })
+    void scriptWhoseShellCouldNotForkIsRepeatedWhateverItsExitCode(String line) throws Exception {
+        String body = "[ -e tried ] && exec echo second; touch tried; echo \"%s\" >&2; exit 0";
+
+        assertEquals("second\n", run(body.formatted(line)).output());
+    }
+
+    @Test
+    void forkFailureOfTheServiceIsAResult() throws Exception {
+        ScriptResult result = run("echo 'May 1 10:00:00 host db[7]: db: 3: Cannot fork'; exit 3");
+
+        assertEquals(3, result.exitCode());
+    }
+
+    @Test
+    void shellThatEndsBeforeItsSetupHasNotRunTheScript() throws Exception {
+        Process shell = ProcessLauncher.startShell(directory);
+
+        String code = "exec >/nowhere/x; " + ProcessLauncher.SETUP_DONE + "exit 2";
+        ProcessLauncher.execute(shell, code, List.of(), Map.of());
+
+        shell.waitFor();
+        assertTrue(ProcessLauncher.setupFailure(shell).orElseThrow().contains("/nowhere/x"));
+    }
+
+    @Test
+    void nameArgumentsAndEnvironmentArriveByteForByte() throws Exception {
+        String bytes =
+                IntStream.range(1, 256)
+                        .mapToObj(Character::toString)
+                        .collect(joining("", " ", " "));
+        Path script = directory.resolve(ByteText.toPath("b\u00fcro-b\u00c3\u00bcro"));
+        Files.move(script("printf '%s|' \"${0##*/}\" \"$1\" \"$HA_X\" >got"), script);
+
+        start(script, List.of(bytes, "start"), Map.of("HA_X", bytes), LONG);
+
+        assertTrue(next().succeeded());
+        assertEquals(
+                "b\u00fcro-b\u00c3\u00bcro|" + bytes + "|" + bytes + "|",
+                Files.readString(directory.resolve("got"), StandardCharsets.ISO_8859_1));
+    }
+
+    @Test
+    void stalledDebugLogDelaysNoResult() throws Exception {
+        // Opening a FIFO blocks until it has a reader.
+        Path log = directory.resolve("ha-debug");
+        assertTrue(run("mkfifo ha-debug").succeeded());
+
+        start(script("echo x"), List.of("stop"), Map.of("HA_DEBUGLOG", log.toString()), LONG);
+
+        try {
+            assertTrue(next().succeeded());
+        } finally {
+            assertEquals("x\n", Files.readString(log));
+        }
     }
 
     @Test
@@ -291,7 +380,7 @@ public class ScriptRunnerTest {
         start(script, List.of("status"), environment, LONG);
         next();
 
-        assertEquals("before\nout start\nerr start\nerr status\n", Files.readString(log));
+        awaitContent("before\nout start\nerr start\nerr status\n", log);
     }
 
     @Test
@@ -418,11 +507,16 @@ public class ScriptRunnerTest {
         assertEquals(List.of(held), kept);
         assertFalse(Files.exists(done.file()));
         assertEquals(0, Files.size(held.file()));
-        assertEquals("last words\nnews\n", Files.readString(log));
+        awaitContent("last words\nnews\n", log);
         service.getOutputStream().close();
         assertEquals(0, service.waitFor());
         assertEquals(List.of(), new OutputFileCleaner(swept).sweep(kept));
-        assertEquals("last words\nnews\nmore\n", Files.readString(log));
+        awaitContent("last words\nnews\nmore\n", log);
+    }
+
+    private static void awaitContent(String expected, Path file) throws Exception {
+        await(() -> file.toFile().length() >= expected.length());
+        assertEquals(expected, Files.readString(file));
     }
 
     private ScriptResult run(String body) throws Exception {

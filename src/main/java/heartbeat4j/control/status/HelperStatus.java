@@ -28,6 +28,8 @@ public enum HelperStatus {
     LISTENING,
     NOT_LISTENING,
 
+    /** The host has refused to run a script. */
+    RETRYING,
     /** A takeover by this node may fail. */
     AT_RISK,
     /** The configuration on disk is invalid. */

@@ -53,6 +53,7 @@ public final class HostProblems {
                     case "authkeys" -> Code.KEYS_NOT_LOADED;
                     case "key" -> Code.KEY_ROTATION_UNFINISHED;
                     case "state" -> Code.STATE_UNWRITABLE;
+                    case "script" -> Code.SCRIPTS_NOT_RUN;
                     case "takeover" -> Code.TAKEOVER_AT_RISK;
                     default -> Code.FENCE_DEVICE_FAILED;
                 };

@@ -110,6 +110,10 @@ public record StatusProblem(Code code, Severity severity, String subject, String
                 SubjectType.NODE,
                 "the state directory of %s is full or not writable",
                 "free space in the state directory of %s, or make it writable"),
+        SCRIPTS_NOT_RUN(
+                SubjectType.NODE,
+                "%s cannot run scripts",
+                "on %s, free processes, file descriptors, memory or space in /run"),
         MEMBERS_NOT_LOADED(
                 SubjectType.NODE,
                 "%s would start with other cluster settings than it has loaded",

@@ -12,6 +12,7 @@ import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.Status;
 
 import java.time.Duration;
@@ -261,6 +262,9 @@ final class MonitoredService {
     }
 
     private String describeResult(ScriptResult result) {
+        if (result.wasNotRun()) {
+            return result.describeForLog(Verb.STATUS);
+        }
         if (result.timedOut()) {
             return "its status call timed out after " + Formats.seconds(monitor.timeout());
         }

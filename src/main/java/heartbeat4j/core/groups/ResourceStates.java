@@ -76,8 +76,10 @@ final class ResourceStates {
     }
 
     private void recordStop(Resource resource, ScriptResult result) {
-        if (result.succeeded()
-                || new State.SetupError(result.exitCode()).equals(states.get(resource))) {
+        boolean rejectedLikeStart =
+                result.isSetupError()
+                        && new State.SetupError(result.exitCode()).equals(states.get(resource));
+        if (result.succeeded() || rejectedLikeStart) {
             markStopped(resource);
         } else {
             states.replace(resource, new State.PossiblyActive());

@@ -32,7 +32,7 @@ public enum ResourceStatus {
         String lastLine = result.output().strip().lines().reduce("", (_, last) -> last);
         if (result.timedOut()) {
             // A hung status usually means a hung service, unless the script says otherwise.
-            return lastLine.equals("unknown") ? UNKNOWN : FAILED;
+            return result.wasNotRun() || lastLine.equals("unknown") ? UNKNOWN : FAILED;
         }
         if (result.succeeded()) {
             return lastLine.equals("unknown")
@@ -68,7 +68,7 @@ public enum ResourceStatus {
         boolean notRun =
                 result.exitCode() == ScriptResult.NOT_EXECUTED
                         || result.exitCode() == ScriptResult.NOT_FOUND;
-        return notRun && !result.timedOut() ? UNKNOWN : FAILED;
+        return result.wasNotRun() || (notRun && !result.timedOut()) ? UNKNOWN : FAILED;
     }
 
     /** As shown to operators. */

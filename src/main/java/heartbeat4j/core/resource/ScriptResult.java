@@ -11,7 +11,7 @@ import java.util.List;
  * How a script run ended. In its two single lines, the runner {@linkplain ScriptText marks} the
  * text that the script has printed.
  *
- * @param exitCode 0 to 255; meaningless when it timed out
+ * @param exitCode 0 to 255; when it timed out, only {@link #wasNotRun} uses it
  * @param timedOut it was killed, with its process group, at its time limit
  * @param output the last part of its standard output, for status; bounded by the runner
  * @param errorLine the last line of its standard error or why it could not be run; may be empty
@@ -41,6 +41,18 @@ public record ScriptResult(
         this(exitCode, timedOut, output, errorLine, ScriptText.lastLine(output), List.of());
     }
 
+    /**
+     * The host has refused the script a thread, process or file until the retries ended. Like any
+     * timeout, this proves nothing: a start may have taken effect, and a stop may not have.
+     */
+    public static ScriptResult notRun(String reason) {
+        return new ScriptResult(NOT_EXECUTED, true, "", reason);
+    }
+
+    public boolean wasNotRun() {
+        return timedOut && exitCode == NOT_EXECUTED;
+    }
+
     public boolean succeeded() {
         return !timedOut && exitCode == 0;
     }
@@ -62,15 +74,16 @@ public record ScriptResult(
 
     /** A clause such as "the start of db failed with exit code 1 (disk full)". */
     public String describeFailure(Verb verb, Resource resource) {
-        String outcome = timedOut ? "timed out" : "failed with exit code " + exitCode;
+        String timeout = wasNotRun() ? "was not run" : "timed out";
+        String outcome = timedOut ? timeout : "failed with exit code " + exitCode;
         String clause = "the %s of %s %s".formatted(verb.word(), resource, outcome);
         return errorLine.isEmpty() ? clause : clause + " (" + errorLine + ")";
     }
 
     /** Describes the failure in the wording of Heartbeat's log. */
     public String describeForLog(Verb verb) {
-        String outcome =
-                timedOut ? verb.word() + " timed out and was killed" : "Return code " + exitCode;
+        String timeout = wasNotRun() ? " was not run" : " timed out and was killed";
+        String outcome = timedOut ? verb.word() + timeout : "Return code " + exitCode;
         return errorLine.isEmpty() ? outcome : outcome + " (" + errorLine + ")";
     }
 }

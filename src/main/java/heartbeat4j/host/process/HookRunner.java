@@ -2,6 +2,8 @@ package heartbeat4j.host.process;
 
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.host.ByteText;
+import heartbeat4j.threads.Threads;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +90,7 @@ public final class HookRunner {
         this.timeout = timeout;
         this.reports = reports;
         this.queue = new ArrayBlockingQueue<>(waitingMax);
-        Thread.ofPlatform().daemon().name("rc.d").start(this::runQueuedHooks);
+        Threads.start("rc.d", Threads.restarting(this::runQueuedHooks));
     }
 
     /** Queues a run of {@code rc.d/type}, with the type in lower case, if that script exists. */
@@ -98,7 +100,7 @@ public final class HookRunner {
         if (name.isEmpty() || name.startsWith(".") || name.contains("/") || name.contains("\0")) {
             return new Answer.NoHandler();
         }
-        Path script = directory.resolve(name);
+        Path script = directory.resolve(ByteText.toPath(name));
         if (!Files.exists(script)) {
             return new Answer.NoHandler();
         }

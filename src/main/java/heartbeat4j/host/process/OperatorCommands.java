@@ -49,13 +49,27 @@ public final class OperatorCommands implements AutoCloseable {
 
     /**
      * Runs a command until it exits or is killed at its timeout. Interrupting the waiting thread
-     * also kills it.
+     * also kills it. While the host cannot run it, it is retried without limit, so a shortage is
+     * never taken for its result.
      *
      * @param extraArguments additional arguments, passed unchanged
      * @param environment the complete environment; output is also appended to its HA_DEBUGLOG
      * @throws InterruptedException also if this runner is closed
      */
     public ScriptResult run(
+            Command command,
+            List<String> extraArguments,
+            Map<String, String> environment,
+            Duration timeout)
+            throws InterruptedException {
+        ScriptResult result;
+        do {
+            result = runOnce(command, extraArguments, environment, timeout);
+        } while (result.wasNotRun());
+        return result;
+    }
+
+    private ScriptResult runOnce(
             Command command,
             List<String> extraArguments,
             Map<String, String> environment,

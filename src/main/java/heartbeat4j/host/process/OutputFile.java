@@ -10,12 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Captures one output stream of a script in a file. A pipe would not work, because a service
@@ -44,6 +42,10 @@ final class OutputFile {
 
     private final Path file;
     private final Optional<Path> debugLog;
+
+    /** Open during the run, so that a shortage of descriptors cannot hide the script's output. */
+    private Optional<FileChannel> openChannel = Optional.empty();
+
     private long copied;
     private long bytesWritten;
     private byte[] head = new byte[0];
@@ -61,41 +63,66 @@ final class OutputFile {
     void create() throws IOException {
         Files.deleteIfExists(file);
         Files.createFile(file);
+        openChannel = Optional.of(open());
+    }
+
+    private FileChannel open() throws IOException {
+        return FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    }
+
+    /** Ends the run; the file stays. */
+    void close() {
+        try {
+            if (openChannel.isPresent()) {
+                openChannel.get().close();
+            }
+        } catch (IOException _) {
+            // Nothing was written through this channel.
+        }
+        openChannel = Optional.empty();
     }
 
     /** Copies the output written since the last call, and keeps the file small. */
     void copyNewOutput() {
-        try (FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-
-            // Copy only the newest FILE_BYTES_MAX: a script may write faster than this copies.
-            long skipped = Math.max(0, channel.size() - FILE_BYTES_MAX - copied);
-            copied += skipped;
-            bytesWritten += skipped;
-            // Avoid the allocation: hundreds of scripts are polled, and most have no new output.
-            int bufferBytes = (int) Math.min(COPY_BYTES, channel.size() - copied);
-            if (bufferBytes <= 0) {
+        try {
+            if (openChannel.isPresent()) {
+                copyNewOutput(openChannel.get());
                 return;
             }
-            ByteBuffer buffer = ByteBuffer.allocate(bufferBytes);
-            for (long taken = 0; taken < FILE_BYTES_MAX; ) {
-                int count = channel.read(buffer.clear(), copied);
-                if (count <= 0) {
-                    break;
-                }
-                recordOutput(Arrays.copyOf(buffer.array(), count));
-                copied += count;
-                taken += count;
-            }
-            captureHeadIfNeeded(channel);
-            // Output written since the read is lost; this affects only megabytes of output.
-            if (channel.size() >= FILE_BYTES_MAX) {
-                channel.truncate(0);
-                copied = 0;
+            try (FileChannel channel = open()) {
+                copyNewOutput(channel);
             }
         } catch (IOException e) {
             // The output is only informative; the exit code is still reported.
             tail = ("(output lost: " + e + ")").getBytes(StandardCharsets.UTF_8);
+        }
+    }
+
+    private void copyNewOutput(FileChannel channel) throws IOException {
+        // Copy only the newest FILE_BYTES_MAX: a script may write faster than this copies.
+        long skipped = Math.max(0, channel.size() - FILE_BYTES_MAX - copied);
+        copied += skipped;
+        bytesWritten += skipped;
+        // Avoid the allocation: hundreds of scripts are polled, and most have no new output.
+        int bufferBytes = (int) Math.min(COPY_BYTES, channel.size() - copied);
+        if (bufferBytes <= 0) {
+            return;
+        }
+        ByteBuffer buffer = ByteBuffer.allocate(bufferBytes);
+        for (long taken = 0; taken < FILE_BYTES_MAX; ) {
+            int count = channel.read(buffer.clear(), copied);
+            if (count <= 0) {
+                break;
+            }
+            recordOutput(Arrays.copyOf(buffer.array(), count));
+            copied += count;
+            taken += count;
+        }
+        captureHeadIfNeeded(channel);
+        // Output written since the read is lost; this affects only megabytes of output.
+        if (channel.size() >= FILE_BYTES_MAX) {
+            channel.truncate(0);
+            copied = 0;
         }
     }
 
@@ -108,27 +135,10 @@ final class OutputFile {
 
     private void recordOutput(byte[] newBytes) {
         bytesWritten += newBytes.length;
-        debugLog.ifPresent(log -> appendToDebugLog(log, newBytes));
+        debugLog.ifPresent(log -> DebugLogWriter.append(log, decodePlainText(newBytes)));
         byte[] both = Arrays.copyOf(tail, tail.length + newBytes.length);
         System.arraycopy(newBytes, 0, both, tail.length, newBytes.length);
         tail = Arrays.copyOfRange(both, Math.max(0, both.length - TAIL_BYTES_MAX), both.length);
-    }
-
-    private static void appendToDebugLog(Path log, byte[] newBytes) {
-        try (FileChannel channel =
-                FileChannel.open(
-                        log,
-                        Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-r-----")))) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(decodePlainText(newBytes));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-        } catch (IOException e) {
-            // A full disk or a wrong path in ha.cf must not prevent a failover.
-            return;
-        }
     }
 
     String tail() {

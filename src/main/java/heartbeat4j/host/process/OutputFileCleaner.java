@@ -1,7 +1,10 @@
 package heartbeat4j.host.process;
 
+import heartbeat4j.threads.Threads;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,10 +41,10 @@ final class OutputFileCleaner {
 
     void add(OutputFile file) {
         if (!newFiles.offer(file)) {
-            file.delete();
+            Threads.tryStart("script output", () -> truncateOrDelete(file, false));
         }
         if (!started.getAndSet(true)) {
-            Thread.ofPlatform().daemon().name("script output").start(this::sweepPeriodically);
+            Threads.start("script output", this::sweepPeriodically);
         }
     }
 
@@ -75,7 +78,13 @@ final class OutputFileCleaner {
 
     /** Cleans up once; returns the files that are still open. */
     List<OutputFile> sweep(List<OutputFile> files) {
-        Set<Path> open = findFilesStillOpen();
+        Set<Path> open;
+        try {
+            open = findFilesStillOpen();
+        } catch (IOException | DirectoryIteratorException _) {
+            // The daemon has no free descriptor; the next sweep cleans up.
+            return files;
+        }
         List<OutputFile> kept = new ArrayList<>();
         for (OutputFile output : files) {
             if (truncateOrDelete(output, open.contains(output.file()))) {
@@ -100,15 +109,13 @@ final class OutputFileCleaner {
         }
     }
 
-    private Set<Path> findFilesStillOpen() {
+    private Set<Path> findFilesStillOpen() throws IOException {
         Set<Path> open = new HashSet<>();
         try (DirectoryStream<Path> processes =
                 Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path process : processes) {
                 addFilesOpenedBy(process, directory, open);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException("/proc is not mounted", e);
         }
         return open;
     }
@@ -121,7 +128,7 @@ final class OutputFileCleaner {
                     open.add(target);
                 }
             }
-        } catch (IOException | java.nio.file.DirectoryIteratorException e) {
+        } catch (IOException | DirectoryIteratorException e) {
             // The process exited during the scan and holds no files.
             return;
         }

@@ -1,5 +1,6 @@
 package heartbeat4j.host.process;
 
+import heartbeat4j.host.Descriptors;
 import heartbeat4j.host.Libc;
 
 import java.io.IOException;
@@ -70,13 +71,21 @@ final class ProcessGroup {
                 RunRecord.ProcessStat.of(ProcessHandle.current().pid())
                         .map(RunRecord.ProcessStat::group)
                         .orElse(leader);
-        return ProcessHandle.of(leader).stream()
-                .flatMap(ProcessHandle::descendants)
+        return descendantsOf(leader).stream()
                 .flatMap(child -> RunRecord.ProcessStat.of(child.pid()).stream())
                 .map(RunRecord.ProcessStat::group)
                 .filter(group -> group != leader && group != ownGroup)
                 .distinct()
                 .toList();
+    }
+
+    private static List<ProcessHandle> descendantsOf(long leader) {
+        try {
+            return ProcessHandle.of(leader).stream().flatMap(ProcessHandle::descendants).toList();
+        } catch (RuntimeException _) {
+            // The JDK throws this if it cannot open /proc. The leader's group must still be killed.
+            return List.of();
+        }
     }
 
     /** Sends SIGKILL and waits; returns the groups that survive. */
@@ -131,9 +140,10 @@ final class ProcessGroup {
         }
     }
 
+    /** Without a free descriptor, any process may be a member. */
     private static boolean isLiveMember(Path process, long group) {
         return RunRecord.ProcessStat.of(Long.parseLong(process.getFileName().toString()))
-                .filter(stat -> !stat.dead() && stat.group() == group)
-                .isPresent();
+                .map(stat -> !stat.dead() && stat.group() == group)
+                .orElseGet(() -> !Descriptors.areAvailable());
     }
 }

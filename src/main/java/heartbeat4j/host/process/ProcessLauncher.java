@@ -1,10 +1,15 @@
 package heartbeat4j.host.process;
 
-import org.apache.commons.exec.CommandLine;
-import org.apache.commons.exec.DefaultExecutor;
-import org.apache.commons.exec.ExecuteStreamHandler;
-import org.apache.commons.exec.ProcessDestroyer;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import heartbeat4j.host.ByteText;
+import heartbeat4j.host.HelperProcess;
+
+import org.apache.commons.exec.CommandLine;
+import org.apache.commons.exec.launcher.CommandLauncher;
+import org.apache.commons.exec.launcher.CommandLauncherFactory;
+
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,99 +17,88 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 
 /**
- * Launches a program that redirects its own streams, and exposes its process as soon as it starts.
+ * Launches a script through a shell that leads a new session and reads its commands from standard
+ * input. Thus nothing runs before the daemon can supervise it, and no locale converts the arguments
+ * or the environment.
  */
-public final class ProcessLauncher {
+final class ProcessLauncher {
+    /** Shell code that ends the setup, after its last fork; see {@link #setupFailure}. */
+    static final String SETUP_DONE = "echo >&3; exec 3>&-; ";
+
     /** Drops the daemon's protection from the OOM killer, which a service would inherit. */
     private static final String RESET_OOM_SCORE =
             "{ echo "
                     + Integer.getInteger("heartbeat.child.oom", 0)
                     + " >/proc/self/oom_score_adj; } 2>/dev/null; ";
 
+    private static final String SETSID =
+            Files.isExecutable(Path.of("/usr/bin/setsid")) ? "/usr/bin/setsid" : "/bin/setsid";
+
+    private static final CommandLauncher LAUNCHER = CommandLauncherFactory.createVMLauncher();
+
     private ProcessLauncher() {}
 
     /**
-     * Runs a shell command as the leader of a new session and waits for it to exit.
+     * Starts a shell that waits for {@link #execute}.
      *
-     * @param arguments {@code $1} and so on
      * @param workingDirectory replaced by "/" if it does not exist, like Heartbeat's cores/root on
      *     a new host
-     * @return as {@link #run}
      */
-    static int runShell(
-            Path setsid,
-            String line,
-            List<String> arguments,
-            Path workingDirectory,
-            Map<String, String> environment,
-            CompletableFuture<Process> process)
-            throws IOException {
-        CommandLine command = new CommandLine(setsid.toString());
-        command.addArguments(new String[] {"/bin/sh", "-c", RESET_OOM_SCORE + line, "sh"}, false);
-        command.addArguments(arguments.toArray(String[]::new), false);
-        boolean directoryExists = Files.isDirectory(workingDirectory);
-        return run(
-                command, directoryExists ? workingDirectory : Path.of("/"), environment, process);
+    static Process startShell(Path workingDirectory) throws IOException {
+        File directory = workingDirectory.toFile();
+        return HelperProcess.start(
+                () ->
+                        LAUNCHER.exec(
+                                new CommandLine(SETSID).addArgument("sh"),
+                                Map.of(),
+                                directory.isDirectory() ? directory : new File("/")));
     }
 
     /**
-     * Blocks until the program exits, and returns its exit code, or 128 plus the number of the
-     * signal that killed it.
+     * Has the shell run this code, which must contain {@link #SETUP_DONE}.
+     *
+     * @param arguments {@code $1} and so on
      */
-    public static int run(
-            CommandLine command,
-            Path workingDirectory,
-            Map<String, String> environment,
-            CompletableFuture<Process> process)
-            throws IOException {
-        DefaultExecutor executor =
-                DefaultExecutor.builder()
-                        .setWorkingDirectory(workingDirectory)
-                        .setExecuteStreamHandler(new NoStreams())
-                        .get();
-        // Every exit code is a result here, not an exception.
-        executor.setExitValues(null);
-        executor.setProcessDestroyer(new ProcessPublisher(process));
-        return executor.execute(command, environment) & 0xff;
+    static void execute(
+            Process shell, String code, List<String> arguments, Map<String, String> environment) {
+        List<String> variables =
+                environment.entrySet().stream()
+                        .map(it -> it.getKey() + "=" + it.getValue())
+                        .toList();
+        // In braces, so that the shell runs nothing unless it has received everything.
+        String commands =
+                "{ "
+                        + RESET_OOM_SCORE
+                        + (variables.isEmpty() ? ":" : "export " + ByteText.toShellWords(variables))
+                        + "; set -- "
+                        + ByteText.toShellWords(arguments)
+                        + "; umask 022; exec 3>&1; "
+                        + code
+                        + "; }\n";
+        try (OutputStream input = shell.getOutputStream()) {
+            input.write(commands.getBytes(ISO_8859_1));
+        } catch (IOException _) {
+            // The shell has exited, which setupFailure explains.
+        }
     }
 
-    /** The program redirects its streams to files, so the JVM's pipes are unused. */
-    private static final class NoStreams implements ExecuteStreamHandler {
-        @Override
-        public void setProcessErrorStream(InputStream stream) {}
-
-        @Override
-        public void setProcessInputStream(OutputStream stream) {}
-
-        @Override
-        public void setProcessOutputStream(InputStream stream) {}
-
-        @Override
-        public void start() {}
-
-        @Override
-        public void stop() {}
-    }
-
-    /** Publishes the process as soon as it exists. */
-    private record ProcessPublisher(CompletableFuture<Process> process)
-            implements ProcessDestroyer {
-        @Override
-        public boolean add(Process started) {
-            return process.complete(started);
-        }
-
-        @Override
-        public boolean remove(Process ended) {
-            return true;
-        }
-
-        @Override
-        public int size() {
-            return 1;
+    /** Why a shell that has exited did not reach {@link #SETUP_DONE}; empty if it did. */
+    static Optional<String> setupFailure(Process shell) {
+        try (InputStream output = shell.getInputStream();
+                InputStream errors = shell.getErrorStream()) {
+            if (output.available() > 0) {
+                return Optional.empty();
+            }
+            String text = new String(errors.readNBytes(errors.available()), ISO_8859_1);
+            return Optional.of(
+                    text.lines()
+                            .findFirst()
+                            .orElse("its shell exited with code " + shell.exitValue()));
+        } catch (IOException e) {
+            return Optional.of("its shell did not respond: " + e.getMessage());
         }
     }
 }

@@ -1,20 +1,17 @@
 package heartbeat4j.host.process;
 
 import heartbeat4j.core.Notice;
+import heartbeat4j.host.ByteText;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 
@@ -27,13 +24,16 @@ import java.util.regex.Pattern;
  *    |                                           --too fast--> given up
  *    +--end()--------> TERM, grace, KILL         --failfast--> the host reboots
  * </pre>
+ *
+ * <p>A start that the host refuses is retried, and does not count as an exit.
  */
 final class RespawnedProgram {
     private static final Duration START_MAX = Duration.ofSeconds(5);
+    private static final Duration STOP_POLL_INTERVAL = Duration.ofMillis(200);
 
     // $1 is the record, $2 the user, $3 the command, $4 the daemon's runtime directory.
     private static final String PROLOGUE =
-            "umask 022; r=$1 u=$2 c=$3 d=$4; set -- \"$c\"; "
+            "r=$1 u=$2 c=$3 d=$4; set -- \"$c\"; "
                     + RunRecord.SHELL
                     + "exec </dev/null >/dev/null 2>&1; set --; ";
 
@@ -44,26 +44,15 @@ final class RespawnedProgram {
     private static final String DOPD_PROLOGUE =
             "export HA_RUN_DIR=\"$d\"; mkdir -m 750 \"$d/dopd\"; chown -h \"$u:\" \"$d/dopd\"; ";
 
-    private sealed interface SupervisorEvent {
-        record Exited(int code) implements SupervisorEvent {}
-
-        record NotStarted(String reason) implements SupervisorEvent {}
-
-        record StopRequested() implements SupervisorEvent {}
-    }
-
     private final RespawnedPrograms.Line line;
     private final RespawnedPrograms.Context context;
     private final Path record;
     private final Map<String, String> environment;
     private final RespawnRule rule;
-    private final AtomicBoolean stopRequested = new AtomicBoolean();
-    // Holds all possible events: one exit and one stop request.
-    private final BlockingQueue<SupervisorEvent> events = new ArrayBlockingQueue<>(2);
+    private final CountDownLatch stopRequest = new CountDownLatch(1);
     private final CountDownLatch finished = new CountDownLatch(1);
     private final AtomicReference<RespawnedPrograms.State> state =
             new AtomicReference<>(new RespawnedPrograms.State.Waiting(""));
-    private CompletableFuture<Process> process = new CompletableFuture<>();
     private long startedAt;
     private int restarts;
 
@@ -95,10 +84,7 @@ final class RespawnedProgram {
     /** Returns when the program is running or has failed to start. */
     void start() throws InterruptedException {
         CountDownLatch firstAttempt = new CountDownLatch(1);
-        Thread.ofPlatform()
-                .daemon()
-                .name("respawn " + line.markedCommand())
-                .start(() -> supervise(firstAttempt));
+        Threads.start("respawn " + line.markedCommand(), () -> supervise(firstAttempt));
         boolean unused = firstAttempt.await(START_MAX.toSeconds(), TimeUnit.SECONDS);
     }
 
@@ -106,9 +92,8 @@ final class RespawnedProgram {
         try {
             boolean restart = true;
             while (restart) {
-                launch();
+                restart = runOnce(firstAttempt);
                 firstAttempt.countDown();
-                restart = handleEvent(events.take());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -119,50 +104,60 @@ final class RespawnedProgram {
         }
     }
 
-    private void launch() throws InterruptedException {
-        CompletableFuture<Process> started = new CompletableFuture<>();
-        process = started;
-        startedAt = System.nanoTime();
-        Thread.ofPlatform().daemon().start(() -> runUntilExit(started));
-        try {
-            long pid = started.get(START_MAX.toSeconds(), TimeUnit.SECONDS).pid();
-            state.set(new RespawnedPrograms.State.Running(pid, restarts));
-            context.log(
-                    Notice.Level.INFO,
-                    "Starting \"%s\" as user %s (pid %d)"
-                            .formatted(line.markedCommand(), line.user(), pid));
-        } catch (ExecutionException | TimeoutException e) {
-            state.set(new RespawnedPrograms.State.Waiting("it failed to start"));
-        }
-    }
-
-    private void runUntilExit(CompletableFuture<Process> started) {
-        String prologue = DOPD.matcher(line.command()).find() ? PROLOGUE + DOPD_PROLOGUE : PROLOGUE;
-        String runDirectory = record.getParent().getParent().toString();
-        try {
-            int code =
-                    ProcessLauncher.runShell(
-                            context.setsid(),
-                            prologue + UserCommand.shellCode(line.user()),
-                            List.of(record.toString(), line.user(), line.command(), runDirectory),
-                            context.workingDirectory(),
-                            environment,
-                            started);
-            events.add(new SupervisorEvent.Exited(code));
-        } catch (IOException e) {
-            started.completeExceptionally(e);
-            events.add(new SupervisorEvent.NotStarted(e.getMessage()));
-        }
-    }
-
     /** Returns true when the program is to be started again now. */
-    private boolean handleEvent(SupervisorEvent event) throws InterruptedException {
-        return switch (event) {
-            case SupervisorEvent.StopRequested _ -> terminateProcessGroup();
-            case SupervisorEvent.Exited(int code) -> onExit(code, describeExit(code));
-            case SupervisorEvent.NotStarted(String reason) ->
-                    onExit(1, "could not be started: " + reason);
-        };
+    private boolean runOnce(CountDownLatch firstAttempt) throws InterruptedException {
+        Process process;
+        try {
+            process = launch();
+        } catch (IOException e) {
+            return onNotRun(e.getMessage());
+        }
+        firstAttempt.countDown();
+        while (!process.waitFor(STOP_POLL_INTERVAL)) {
+            if (isStopRequested()) {
+                return terminateProcessGroup(process);
+            }
+        }
+        Optional<String> failure = ProcessLauncher.setupFailure(process);
+        return failure.isPresent()
+                ? onNotRun(failure.get())
+                : onExit(process.exitValue(), describeExit(process.exitValue()));
+    }
+
+    private Process launch() throws IOException {
+        String prologue = DOPD.matcher(line.command()).find() ? PROLOGUE + DOPD_PROLOGUE : PROLOGUE;
+        String runDirectory = ByteText.of(record.getParent().getParent());
+        Process shell = ProcessLauncher.startShell(context.workingDirectory());
+        ProcessLauncher.execute(
+                shell,
+                prologue + UserCommand.shellCode(line.user()),
+                List.of(ByteText.of(record), line.user(), line.command(), runDirectory),
+                environment);
+        startedAt = System.nanoTime();
+        state.set(new RespawnedPrograms.State.Running(shell.pid(), restarts));
+        context.log(
+                Notice.Level.INFO,
+                "Starting \"%s\" as user %s (pid %d)"
+                        .formatted(line.markedCommand(), line.user(), shell.pid()));
+        return shell;
+    }
+
+    private boolean onNotRun(String reason) throws InterruptedException {
+        if (context.isShuttingDown()) {
+            return markFinished("it could not be started");
+        }
+        var waiting = new RespawnedPrograms.State.Waiting("it was not run: " + reason);
+        if (!state.getAndSet(waiting).equals(waiting)) {
+            context.log(
+                    Notice.Level.WARN,
+                    "Program \"%s\" was not run (%s); retrying"
+                            .formatted(line.markedCommand(), reason));
+        }
+        return pauseUnlessStopped(ScriptRunner.RETRY_INTERVAL);
+    }
+
+    private boolean isStopRequested() {
+        return stopRequest.getCount() == 0;
     }
 
     private static String describeExit(int code) {
@@ -173,7 +168,7 @@ final class RespawnedProgram {
         String description =
                 "Program \"%s\" (%s) %s"
                         .formatted(line.markedCommand(), line.user(), exitDescription);
-        if (stopRequested.get() || context.isShuttingDown()) {
+        if (isStopRequested() || context.isShuttingDown()) {
             context.log(Notice.Level.INFO, description);
             return markFinished("it " + exitDescription + " while being stopped");
         }
@@ -221,32 +216,28 @@ final class RespawnedProgram {
             return true;
         }
         state.set(new RespawnedPrograms.State.Waiting(reason));
-        SupervisorEvent event = events.poll(pause.toNanos(), TimeUnit.NANOSECONDS);
-        return event == null || markFinished("heartbeat stopped it");
+        return pauseUnlessStopped(pause);
     }
 
-    private boolean terminateProcessGroup() throws InterruptedException {
+    private boolean pauseUnlessStopped(Duration pause) throws InterruptedException {
+        return !stopRequest.await(pause.toNanos(), TimeUnit.NANOSECONDS)
+                || markFinished("heartbeat stopped it");
+    }
+
+    private boolean terminateProcessGroup(Process leader) throws InterruptedException {
         context.log(Notice.Level.INFO, "killing %s process group".formatted(line.markedCommand()));
-        try {
-            Process leader = process.get(START_MAX.toSeconds(), TimeUnit.SECONDS);
-            if (!ProcessGroup.terminate(leader, context.stopGrace())) {
-                context.log(
-                        Notice.Level.ERROR,
-                        "\"%s\" (pid %d) survived SIGKILL (check ps for state D, I/O wait)"
-                                .formatted(line.markedCommand(), leader.pid()));
-            }
-        } catch (ExecutionException | TimeoutException e) {
-            // It never ran.
-            return markFinished("it could not be started");
+        if (!ProcessGroup.terminate(leader, context.stopGrace())) {
+            context.log(
+                    Notice.Level.ERROR,
+                    "\"%s\" (pid %d) survived SIGKILL (check ps for state D, I/O wait)"
+                            .formatted(line.markedCommand(), leader.pid()));
         }
         return markFinished("heartbeat stopped it");
     }
 
     /** Stops the program if it is running, and waits until it has exited. */
     void stopAndAwaitExit() throws InterruptedException {
-        if (isSupervised() && stopRequested.compareAndSet(false, true)) {
-            events.add(new SupervisorEvent.StopRequested());
-        }
+        stopRequest.countDown();
         finished.await();
     }
 }

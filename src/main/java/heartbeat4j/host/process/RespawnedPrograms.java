@@ -2,6 +2,7 @@ package heartbeat4j.host.process;
 
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.ScriptText;
+import heartbeat4j.threads.Threads;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -30,9 +30,7 @@ public final class RespawnedPrograms implements AutoCloseable {
     private final Path directory;
     private final Context context;
     // A single thread preserves the order; its tasks are few and bounded by the lines of ha.cf.
-    private final ExecutorService executor =
-            Executors.newSingleThreadExecutor(
-                    Thread.ofPlatform().daemon().name("respawn").factory());
+    private final ExecutorService executor = Threads.serial("respawn");
     private final ConcurrentLinkedQueue<RespawnedProgram> programs = new ConcurrentLinkedQueue<>();
     private final List<ScriptRunner.ReapedOrphan> reapedOrphans;
     private long lastRecord;
@@ -68,7 +66,6 @@ public final class RespawnedPrograms implements AutoCloseable {
 
     /** The context that all programs share. */
     record Context(
-            Path setsid,
             Path workingDirectory,
             Duration stopGrace,
             AtomicBoolean stopping,
@@ -109,14 +106,7 @@ public final class RespawnedPrograms implements AutoCloseable {
             BiConsumer<Notice.Level, String> log,
             Consumer<String> rebooter) {
         this.directory = ScriptRunner.createAndResolveDirectory(directory.toAbsolutePath());
-        this.context =
-                new Context(
-                        ScriptRunner.setsidPath(),
-                        workingDirectory,
-                        stopGrace,
-                        new AtomicBoolean(),
-                        log,
-                        rebooter);
+        this.context = new Context(workingDirectory, stopGrace, new AtomicBoolean(), log, rebooter);
         this.reapedOrphans =
                 OrphanScriptReaper.reap(
                                 this.directory, ScriptRunner.KILL_GRACE, new UnkillableCommands())

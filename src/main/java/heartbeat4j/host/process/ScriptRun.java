@@ -1,247 +1,253 @@
 package heartbeat4j.host.process;
 
 import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
+import heartbeat4j.host.ByteText;
 import heartbeat4j.host.DurableFile;
+import heartbeat4j.host.HelperProcess;
 import heartbeat4j.host.Libc;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /**
- * One script run, from its start to its result. The script leads its own session, so that it and
- * its children can be signalled as one group.
+ * One attempt to run a script, from its start to its result. The script leads its own session, so
+ * that it and its children can be signalled as one group.
  *
  * <pre>
- *   waiting --turn--> running --exit--------------------------> result
- *      |                 |                                        ^
- *      |                 +--limit or kill--> TERM --grace--> KILL-+
- *      +--kill----------------------------------------------------+
+ *   launching --shell exists--> running --exit--------------------------> result
+ *      |                           |                                        ^
+ *      |                           +--limit or kill--> TERM --grace--> KILL-+
+ *      +--the host refuses or hangs--> not run
  * </pre>
  */
 final class ScriptRun {
-    /** A process that takes longer to create is treated as never started. */
-    private static final Duration START_MAX = Duration.ofSeconds(5);
+    /** If its files and its shell take longer to create, the script is not run. */
+    private static final Duration LAUNCH_MAX = Duration.ofSeconds(5);
 
     /** Between TERM and KILL of an aborted call; short, because a peer is about to take over. */
     private static final Duration ABORT_GRACE = Duration.ofMillis(200);
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-    private static final int KILLED_EXIT_CODE = 128 + Libc.SIGKILL;
+    private static final Duration KILL_POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration OUTPUT_POLL_INTERVAL = Duration.ofMillis(250);
+    static final int KILLED_EXIT_CODE = 128 + Libc.SIGKILL;
 
-    // $1 is the record, $2 and $3 are the output files, the rest is the command. The redirections
-    // are part of the exec, so that the shell's own error ("not found") is captured too.
+    // $1 is the record, $2 and $3 are the output files, the rest is the command.
     private static final String PROLOGUE =
-            "umask 022; r=$1 o=$2 e=$3; shift 3; "
-                    + RunRecord.SHELL
-                    + "exec \"$@\" </dev/null >>\"$o\" 2>>\"$e\"";
-
-    // The same for a command that is preceded by its user.
-    private static final String PROLOGUE_OF_USER =
-            "umask 022; r=$1 o=$2 e=$3; shift 3; "
-                    + RunRecord.SHELL
-                    + "exec </dev/null >>\"$o\" 2>>\"$e\"; u=$1 c=$2; shift 2; ";
+            "r=$1 o=$2 e=$3; shift 3; " + RunRecord.SHELL + "exec </dev/null >>\"$o\" 2>>\"$e\"; ";
 
     // The user must own the files, because a script may reopen its output (>/dev/stderr).
-    private static final String HAND_OVER_OUTPUT = "chown \"$u\" \"$o\" \"$e\" || exit 1; ";
+    private static final String HAND_OVER_OUTPUT =
+            "chown \"$u\" \"$o\" \"$e\" || { " + ProcessLauncher.SETUP_DONE + "exit 1; }; ";
 
-    private sealed interface ScriptRunEvent {
-        record Exited(int code) implements ScriptRunEvent {}
-
-        record NotStarted(String reason) implements ScriptRunEvent {}
-
-        record KillRequested() implements ScriptRunEvent {}
-    }
+    private static final String PROGRAM_PREFIX = "(?m)^(/[^:\\n]*|[^\\s:]+): ((line )?\\d+: )?";
 
     /**
-     * A script or command to run.
-     *
-     * @param environment evaluated when the job starts
-     * @param user the user for a command line, which may contain arguments; empty for a script that
-     *     runs as the daemon's user
+     * What dash, bash, timeout(1) and the dynamic linker print when the host refuses them a process
+     * or a file. The exit code does not show it: dash exits with 2, which means "stopped" in LSB,
+     * and if only a subshell has failed, the script continues and may exit with 0.
      */
-    record Job(
-            JobId id,
-            Optional<String> user,
-            String command,
-            List<String> arguments,
-            Supplier<Map<String, String>> environment,
-            Duration timeout) {
-        /** The command for messages, which withhold its arguments from users other than root. */
-        String markedCommand() {
-            return user.isPresent() ? ScriptText.markArguments(command) : command;
-        }
-    }
+    private static final Pattern SHORTAGE_MESSAGE =
+            Pattern.compile(
+                    PROGRAM_PREFIX
+                            + "(Cannot fork|Pipe call failed|(fork|fork system call failed"
+                            + "|pipe error|cannot make \\w+ for \\w+ substitution"
+                            + "|error while loading shared libraries: .*)"
+                            + ": (Resource temporarily unavailable|Cannot allocate memory"
+                            + "|Too many open files.*|Error 2[34]))$");
 
-    /** The settings that all runs of a runner share. */
+    /** The shell bash repeats a refused fork for 15 s, which may exceed the timeout. */
+    private static final Pattern RETRY_MESSAGE =
+            Pattern.compile(PROGRAM_PREFIX + "fork: retry: .*");
+
+    /**
+     * The settings that all runs of a runner share.
+     *
+     * @param launches bounds the threads that hang in the creation of a process or file
+     */
     record Settings(
-            Path setsid,
             Path workingDirectory,
             Duration killGrace,
-            UnkillableCommands unkillable) {}
+            UnkillableCommands unkillable,
+            OutputFileCleaner cleaner,
+            Semaphore launches) {}
 
-    private final Job job;
+    private final ScriptJob job;
     private final Settings settings;
     private final Path record;
     private final OutputFile output;
     private final OutputFile errors;
-    private final CompletableFuture<Process> process = new CompletableFuture<>();
-    private final AtomicBoolean killRequested = new AtomicBoolean();
-    private final AtomicBoolean aborted = new AtomicBoolean();
-    // Holds all possible events: one exit and one kill request.
-    private final BlockingQueue<ScriptRunEvent> events = new ArrayBlockingQueue<>(2);
 
-    ScriptRun(Job job, Settings settings, Path record, OutputFile output, OutputFile errors) {
+    ScriptRun(ScriptJob job, Settings settings, Path directory, String name) {
         this.job = job;
         this.settings = settings;
-        this.record = record;
-        this.output = output;
-        this.errors = errors;
+        this.record = directory.resolve(name + RunRecord.SUFFIX);
+        Optional<Path> log = job.debugLog();
+        // The output of status is a result, and is not logged.
+        this.output =
+                new OutputFile(
+                        directory.resolve(name + ".out"),
+                        log.filter(_ -> !job.hasVerb(Verb.STATUS)));
+        this.errors = new OutputFile(directory.resolve(name + ".err"), log);
     }
 
-    void requestKill() {
-        if (killRequested.compareAndSet(false, true)) {
-            events.add(new ScriptRunEvent.KillRequested());
-        }
-    }
-
-    void requestAbort() {
-        aborted.set(true);
-        requestKill();
-    }
-
-    /** Lets a queued run be cancelled before it starts. */
-    boolean isKillRequested() {
-        return killRequested.get();
-    }
-
-    boolean isStopAction() {
-        return hasVerb(Verb.STOP);
-    }
-
-    /** Identifies the command or, for a resource script, the resource regardless of the action. */
-    private String commandWithoutVerb() {
-        List<String> arguments = job.arguments();
-        return job.user().isPresent() || arguments.isEmpty()
-                ? job.command()
-                : RunRecord.withoutVerb(job.command() + " " + String.join(" ", arguments));
-    }
-
-    private boolean hasVerb(Verb verb) {
-        return !job.arguments().isEmpty()
-                && job.arguments().getLast().equals(verb.word())
-                && job.user().isEmpty();
-    }
-
-    static ScriptResult notStartedResult(String reason) {
+    static ScriptResult refusedResult(String reason) {
         return new ScriptResult(ScriptResult.NOT_EXECUTED, false, "", reason);
     }
 
     /**
-     * Blocks until the run has finished.
+     * Blocks until the run has finished. This thread writes no file, so a stalled disk delays
+     * neither the result nor the timeout.
      *
      * @param stillRunning called periodically while the script is still running
      */
     ScriptResult runToCompletion(Runnable stillRunning) throws InterruptedException {
-        Optional<String> refusal = settings.unkillable().runRefusalReason(commandWithoutVerb());
+        Optional<String> refusal = settings.unkillable().runRefusalReason(job.withoutVerb());
         if (refusal.isPresent()) {
-            return notStartedResult(refusal.get());
+            return refusedResult(refusal.get());
+        }
+        Process shell;
+        try {
+            shell = awaitShell();
+        } catch (IOException e) {
+            return ScriptResult.notRun(e.getMessage());
         }
         try {
+            ProcessLauncher.execute(shell, shellCode(), shellArguments(), job.environment().get());
+            return awaitResult(shell, stillRunning);
+        } finally {
+            releaseOutputFiles();
+        }
+    }
+
+    /** May block on a stalled disk, so it is called after the result has been delivered. */
+    void deleteRecord() {
+        RunRecord.delete(record);
+    }
+
+    private Process awaitShell() throws IOException, InterruptedException {
+        if (!settings.launches().tryAcquire()) {
+            throw new IOException("the creation of earlier scripts hangs");
+        }
+        CompletableFuture<Process> shell = new CompletableFuture<>();
+        if (Threads.tryStart("script " + job.id().number(), () -> launch(shell)).isEmpty()) {
+            settings.launches().release();
+            throw new IOException(ScriptRunner.NO_THREAD);
+        }
+        try {
+            return shell.orTimeout(LAUNCH_MAX.toNanos(), TimeUnit.NANOSECONDS).get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException cause
+                    ? cause
+                    : new IOException("the creation of its process or its output files hangs", e);
+        }
+    }
+
+    private void launch(CompletableFuture<Process> result) {
+        try {
+            createOutputFiles();
+            Process shell = ProcessLauncher.startShell(settings.workingDirectory());
+            if (!result.complete(shell)) {
+                HelperProcess.kill(shell);
+                releaseOutputFiles();
+            }
+        } catch (IOException e) {
+            releaseOutputFiles();
+            result.completeExceptionally(e);
+        } finally {
+            settings.launches().release();
+        }
+    }
+
+    private void createOutputFiles() throws IOException {
+        try {
+            ScriptRunner.createDirectory(record.getParent());
             output.create();
             errors.create();
         } catch (IOException e) {
-            return notStartedResult(
-                    "not run, cannot capture its output: "
-                            + DurableFile.describeFailure(output.file(), e));
-        }
-        Thread.ofPlatform()
-                .daemon()
-                .name("script " + job.id().number())
-                .start(this::launchAndReportExit);
-        try {
-            return awaitResult(stillRunning);
-        } finally {
-            RunRecord.delete(record);
+            throw new IOException(DurableFile.describeFailure(record.getParent(), e), e);
         }
     }
 
-    private void launchAndReportExit() {
-        try {
-            int code =
-                    ProcessLauncher.runShell(
-                            settings.setsid(),
-                            job.user().map(ScriptRun::shellPrologueForUser).orElse(PROLOGUE),
-                            shellArguments(),
-                            settings.workingDirectory(),
-                            job.environment().get(),
-                            process);
-            events.add(new ScriptRunEvent.Exited(code));
-        } catch (IOException e) {
-            events.add(
-                    new ScriptRunEvent.NotStarted(
-                            "cannot run " + job.markedCommand() + ": " + e.getMessage()));
+    private void releaseOutputFiles() {
+        for (OutputFile file : List.of(output, errors)) {
+            file.close();
+            settings.cleaner().add(file);
         }
     }
 
-    private static String shellPrologueForUser(String user) {
-        return PROLOGUE_OF_USER
+    private String shellCode() {
+        if (job.user().isEmpty()) {
+            return PROLOGUE + ProcessLauncher.SETUP_DONE + "exec \"$@\"";
+        }
+        String user = job.user().get();
+        return PROLOGUE
+                + "u=$1 c=$2; shift 2; "
                 + (UserCommand.isDaemonUser(user) ? "" : HAND_OVER_OUTPUT)
                 + UserCommand.shellCode(user);
     }
 
     private List<String> shellArguments() {
         List<String> arguments = new ArrayList<>();
-        arguments.add(record.toString());
-        arguments.add(output.file().toString());
-        arguments.add(errors.file().toString());
+        arguments.add(ByteText.of(record));
+        arguments.add(ByteText.of(output.file()));
+        arguments.add(ByteText.of(errors.file()));
         job.user().ifPresent(arguments::add);
         arguments.add(job.command());
         arguments.addAll(job.arguments());
         return arguments;
     }
 
-    private ScriptResult awaitResult(Runnable stillRunning) throws InterruptedException {
+    private ScriptResult awaitResult(Process shell, Runnable stillRunning)
+            throws InterruptedException {
         long start = System.nanoTime();
-        while (true) {
-            long left = job.timeout().toNanos() - (System.nanoTime() - start);
-            ScriptRunEvent event =
-                    left <= 0
-                            ? events.poll()
-                            : events.poll(
-                                    Math.min(left, POLL_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
-            output.copyNewOutput();
-            errors.copyNewOutput();
-            if (event == null && left > 0) {
-                stillRunning.run();
-                continue;
+        long polledAt = start;
+        while (!shell.waitFor(KILL_POLL_INTERVAL)) {
+            long now = System.nanoTime();
+            if (job.isKillRequested()) {
+                return killAndBuildResult(shell, false, "killed on request");
             }
-            return switch (event) {
-                case null ->
-                        killAndBuildResult(
-                                true,
-                                "killed: timed out after " + formatSecondsOrMillis(job.timeout()));
-                case ScriptRunEvent.KillRequested _ ->
-                        killAndBuildResult(false, "killed on request");
-                case ScriptRunEvent.Exited exited -> exitResult(exited.code());
-                case ScriptRunEvent.NotStarted notStarted -> notStartedResult(notStarted.reason());
-            };
+            if (now - start >= job.timeout().toNanos()) {
+                String reason = "killed: timed out after " + formatSecondsOrMillis(job.timeout());
+                ScriptResult result = killAndBuildResult(shell, true, reason);
+                return findMessage(RETRY_MESSAGE).map(ScriptResult::notRun).orElse(result);
+            }
+            if (now - polledAt >= OUTPUT_POLL_INTERVAL.toNanos()) {
+                polledAt = now;
+                copyNewOutput();
+                stillRunning.run();
+            }
         }
+        copyNewOutput();
+        return findMessage(SHORTAGE_MESSAGE)
+                .or(() -> ProcessLauncher.setupFailure(shell))
+                .map(ScriptResult::notRun)
+                .orElseGet(() -> exitResult(shell.exitValue() & 0xff));
+    }
+
+    private void copyNewOutput() {
+        output.copyNewOutput();
+        errors.copyNewOutput();
+    }
+
+    private Optional<String> findMessage(Pattern pattern) {
+        return pattern.matcher(errors.tail() + "\n" + output.tail())
+                .results()
+                .map(MatchResult::group)
+                .map(line -> ScriptText.mark(ScriptText.stripTerminalControls(line)))
+                .findFirst();
     }
 
     private static String formatSecondsOrMillis(Duration duration) {
@@ -267,14 +273,13 @@ final class ScriptRun {
     /** Many init scripts print errors to standard output; for status, that is the result. */
     private List<String> errorOutput() {
         List<String> lines = errors.excerpt();
-        return lines.isEmpty() && !hasVerb(Verb.STATUS) ? output.excerpt() : lines;
+        return lines.isEmpty() && !job.hasVerb(Verb.STATUS) ? output.excerpt() : lines;
     }
 
-    private ScriptResult killAndBuildResult(boolean timedOut, String reason)
+    private ScriptResult killAndBuildResult(Process shell, boolean timedOut, String reason)
             throws InterruptedException {
-        boolean dead = killProcessGroup();
-        output.copyNewOutput();
-        errors.copyNewOutput();
+        boolean dead = killProcessGroup(shell);
+        copyNewOutput();
         String last = errors.lastLine();
         String errorLine =
                 reason
@@ -289,27 +294,15 @@ final class ScriptRun {
                 timedOut ? errorOutput() : List.of());
     }
 
-    private boolean killProcessGroup() throws InterruptedException {
-        Optional<Process> leader = awaitGroupLeader();
-        if (leader.isEmpty()) {
-            return true;
-        }
-        Duration grace = aborted.get() ? ABORT_GRACE : settings.killGrace();
-        if (job.user().isEmpty() && !hasVerb(Verb.START)) {
-            return ProcessGroup.terminate(leader.get(), grace);
+    private boolean killProcessGroup(Process leader) throws InterruptedException {
+        Duration grace = job.isAborted() ? ABORT_GRACE : settings.killGrace();
+        if (job.user().isEmpty() && !job.hasVerb(Verb.START)) {
+            return ProcessGroup.terminate(leader, grace);
         }
         // A start that survives KILL, such as a mount in disk wait, may still take effect. Until
         // it is gone, no stop or status may report the resource as stopped.
-        List<Long> survivors = ProcessGroup.terminateWithDescendants(leader.get(), grace);
-        settings.unkillable().recordSurvivors(commandWithoutVerb(), survivors);
+        List<Long> survivors = ProcessGroup.terminateWithDescendants(leader, grace);
+        settings.unkillable().recordSurvivors(job.withoutVerb(), survivors);
         return survivors.isEmpty();
-    }
-
-    private Optional<Process> awaitGroupLeader() throws InterruptedException {
-        try {
-            return Optional.of(process.get(START_MAX.toNanos(), TimeUnit.NANOSECONDS));
-        } catch (ExecutionException | TimeoutException e) {
-            return Optional.empty();
-        }
     }
 }

@@ -2,12 +2,14 @@ package heartbeat4j.host.process;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
-import heartbeat4j.host.DurableFile;
+import heartbeat4j.host.ByteText;
 import heartbeat4j.host.Libc;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,14 +19,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Runs scripts in parallel, each on its own thread, with a timeout and captured output. On timeout
- * or on request, the script's whole process group is killed.
+ * or on request, the script's whole process group is killed. A script for which the host has no
+ * thread, process or file is retried, and is finally {@linkplain ScriptResult#notRun not run}.
  */
 public final class ScriptRunner {
     /** The maximum of concurrent scripts; further ones wait, and their timeout starts later. */
@@ -35,8 +40,23 @@ public final class ScriptRunner {
 
     static final Duration KILL_GRACE = Duration.ofSeconds(2);
 
-    private static final List<Path> SETSID =
-            List.of(Path.of("/usr/bin/setsid"), Path.of("/bin/setsid"));
+    /**
+     * How long a start or stop that cannot run is retried. Other scripts are retried for their
+     * timeout if that is shorter, because their callers repeat them.
+     */
+    static final Duration RETRY_MAX = Duration.ofSeconds(60);
+
+    static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+
+    static final String NO_THREAD = "cannot create a thread";
+
+    /** Not a setup error, because an earlier attempt may have run in part. */
+    private static final ScriptResult KILLED_BEFORE_START =
+            new ScriptResult(
+                    ScriptRun.KILLED_EXIT_CODE,
+                    false,
+                    "",
+                    "killed on request before it was started");
 
     private final Path outputDirectory;
     // Makes file names unique: run numbers restart with each daemon, while services started by a
@@ -49,10 +69,9 @@ public final class ScriptRunner {
     /** Stops never queue behind starts, because another node may be waiting for them. */
     private final ScriptThrottle stopThrottle;
 
-    private final OutputFileCleaner cleaner;
     private final List<ReapedOrphan> reapedOrphans;
     private final AtomicLong runsStarted = new AtomicLong();
-    private final ConcurrentHashMap<JobId, ScriptRun> runs = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<JobId, ScriptJob> jobs = new ConcurrentHashMap<>();
 
     /**
      * A script that a killed daemon left running.
@@ -87,19 +106,17 @@ public final class ScriptRunner {
         this.outputDirectory = createAndResolveDirectory(outputDirectory.toAbsolutePath());
         this.settings =
                 new ScriptRun.Settings(
-                        setsidPath(), workingDirectory, killGrace, new UnkillableCommands());
+                        workingDirectory,
+                        killGrace,
+                        new UnkillableCommands(),
+                        new OutputFileCleaner(this.outputDirectory),
+                        new Semaphore(2 * runsMax));
         this.jobsMax = jobsMax;
         this.throttle = new ScriptThrottle(runsMax);
         this.stopThrottle = new ScriptThrottle(runsMax);
         this.reapedOrphans =
                 OrphanScriptReaper.reap(this.outputDirectory, killGrace, settings.unkillable());
-        this.cleaner = new OutputFileCleaner(this.outputDirectory);
-        cleaner.adoptExistingFiles();
-    }
-
-    /** Returns the path of setsid(1), which runs a program in a new session. */
-    static Path setsidPath() {
-        return SETSID.stream().filter(Files::isExecutable).findFirst().orElse(SETSID.get(0));
+        settings.cleaner().adoptExistingFiles();
     }
 
     /**
@@ -107,9 +124,9 @@ public final class ScriptRunner {
      *
      * @param arguments ends with the action; the output of "status" is a result and is not logged
      * @param environment the complete environment; output is also appended to its HA_DEBUGLOG.
-     *     Evaluated here, and again on another thread when the script starts
+     *     Evaluated on another thread when the script starts
      * @param timeout the timeout, counted from the script's start
-     * @param whenDone called exactly once, on the job's thread
+     * @param whenDone called exactly once, on another thread; it must not block
      */
     public void run(
             JobId id,
@@ -118,17 +135,9 @@ public final class ScriptRunner {
             Supplier<Map<String, String>> environment,
             Duration timeout,
             Consumer<ScriptResult> whenDone) {
-        boolean outputIsResult =
-                !arguments.isEmpty() && arguments.getLast().equals(Verb.STATUS.word());
-        startJobThread(
-                new ScriptRun.Job(
-                        id,
-                        Optional.empty(),
-                        script.toString(),
-                        List.copyOf(arguments),
-                        environment,
-                        timeout),
-                outputIsResult,
+        String command = ByteText.of(script);
+        submit(
+                new ScriptJob(id, Optional.empty(), command, arguments, environment, timeout),
                 whenDone);
     }
 
@@ -161,84 +170,87 @@ public final class ScriptRunner {
             Duration timeout,
             Consumer<ScriptResult> whenDone) {
         Map<String, String> fixed = Map.copyOf(environment);
-        startJobThread(
-                new ScriptRun.Job(
-                        id,
-                        Optional.of(user),
-                        command,
-                        List.copyOf(extraArguments),
-                        () -> fixed,
-                        timeout),
-                false,
+        submit(
+                new ScriptJob(id, Optional.of(user), command, extraArguments, () -> fixed, timeout),
                 whenDone);
     }
 
-    /**
-     * Runs the job on its own thread.
-     *
-     * @param outputIsResult whether standard output is a result, which is not logged
-     */
-    private void startJobThread(
-            ScriptRun.Job job, boolean outputIsResult, Consumer<ScriptResult> whenDone) {
-        check(job.timeout().isPositive(), "script time limit %s", job.timeout());
+    private void submit(ScriptJob job, Consumer<ScriptResult> whenDone) {
         JobId id = job.id();
-        Optional<Path> log =
-                Optional.ofNullable(job.environment().get().get("HA_DEBUGLOG"))
-                        .filter(name -> !name.isEmpty())
-                        .map(Path::of);
-        // Not the job ID: the cleanup of a job's first run must not delete a rerun's files.
-        String name = filePrefix + "." + runsStarted.incrementAndGet();
-        OutputFile output =
-                new OutputFile(
-                        outputDirectory.resolve(name + ".out"),
-                        outputIsResult ? Optional.empty() : log);
-        OutputFile errors = new OutputFile(outputDirectory.resolve(name + ".err"), log);
-        ScriptRun run =
-                new ScriptRun(
-                        job,
-                        settings,
-                        outputDirectory.resolve(name + RunRecord.SUFFIX),
-                        output,
-                        errors);
-        check(runs.putIfAbsent(id, run) == null, "job %d is already running", id.number());
-        Thread.ofPlatform()
-                .daemon()
-                .name("job " + id.number())
-                .start(
-                        () ->
-                                completeJob(
-                                        id,
-                                        runThrottled(run, job.markedCommand(), output, errors),
-                                        whenDone));
+        check(job.timeout().isPositive(), "script time limit %s", job.timeout());
+        check(jobs.putIfAbsent(id, job) == null, "job %d is already running", id.number());
+        startAttempt(new Attempt(job, OptionalLong.empty(), whenDone));
     }
 
-    private ScriptResult runThrottled(
-            ScriptRun run, String script, OutputFile output, OutputFile errors) {
-        if (runs.size() > jobsMax && !run.isStopAction()) {
-            return ScriptRun.notStartedResult(
+    /**
+     * The next attempt to run a job.
+     *
+     * @param firstRefusalNanos when the host first refused the job
+     */
+    private record Attempt(
+            ScriptJob job, OptionalLong firstRefusalNanos, Consumer<ScriptResult> whenDone) {}
+
+    private void startAttempt(Attempt attempt) {
+        String name = "job " + attempt.job().id().number();
+        if (Threads.tryStart(name, () -> runAttempt(attempt)).isEmpty()) {
+            // Not on this thread, which may be the event loop and must not receive a result.
+            Threads.runAfter(
+                    Duration.ZERO, () -> retryOrComplete(attempt, ScriptResult.notRun(NO_THREAD)));
+        }
+    }
+
+    private void runAttempt(Attempt attempt) {
+        // Not the job ID: the cleanup of a job's first run must not delete a rerun's files.
+        String name = filePrefix + "." + runsStarted.incrementAndGet();
+        ScriptRun run = new ScriptRun(attempt.job(), settings, outputDirectory, name);
+        retryOrComplete(attempt, runThrottled(attempt.job(), run));
+        run.deleteRecord();
+    }
+
+    private ScriptResult runThrottled(ScriptJob job, ScriptRun run) {
+        boolean stop = job.hasVerb(Verb.STOP);
+        if (jobs.size() > jobsMax && !stop) {
+            return ScriptRun.refusedResult(
                     "not run: " + jobsMax + " scripts are already running or queued");
         }
         try {
             Optional<ScriptThrottle.Permit> permit =
-                    (run.isStopAction() ? stopThrottle : throttle)
-                            .acquirePermit(run::isKillRequested);
+                    (stop ? stopThrottle : throttle).acquirePermit(job::isKillRequested);
             if (permit.isEmpty()) {
-                return ScriptRun.notStartedResult("killed on request before it was started");
+                return KILLED_BEFORE_START;
             }
             try (ScriptThrottle.Permit running = permit.get()) {
-                createDirectory(outputDirectory);
-                return run.runToCompletion(running::endStartPhase);
-            } finally {
-                cleaner.add(output);
-                cleaner.add(errors);
+                return job.isKillRequested()
+                        ? KILLED_BEFORE_START
+                        : run.runToCompletion(
+                                () -> {
+                                    running.endStartPhase();
+                                    DelayedScripts.remove(job);
+                                });
             }
-        } catch (IOException e) {
-            return ScriptRun.notStartedResult(
-                    script + " not run: " + DurableFile.describeFailure(outputDirectory, e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return ScriptRun.notStartedResult("interrupted");
+            return ScriptRun.refusedResult("interrupted");
         }
+    }
+
+    private void retryOrComplete(Attempt attempt, ScriptResult result) {
+        ScriptJob job = attempt.job();
+        long since = attempt.firstRefusalNanos().orElseGet(System::nanoTime);
+        Duration limit =
+                job.hasVerb(Verb.START) || job.hasVerb(Verb.STOP)
+                        ? RETRY_MAX
+                        : Durations.shorter(job.timeout(), RETRY_MAX);
+        boolean cancelled = result.wasNotRun() && job.isKillRequested();
+        if (result.wasNotRun() && !cancelled && System.nanoTime() - since < limit.toNanos()) {
+            DelayedScripts.add(job, result.errorLine(), limit);
+            Attempt next = new Attempt(job, OptionalLong.of(since), attempt.whenDone());
+            Threads.runAfter(RETRY_INTERVAL, () -> startAttempt(next));
+            return;
+        }
+        DelayedScripts.remove(job);
+        jobs.remove(job.id());
+        attempt.whenDone().accept(cancelled ? KILLED_BEFORE_START : result);
     }
 
     // Returns the real path, by which /proc names open files (/var/run is a link). If the directory
@@ -253,37 +265,26 @@ public final class ScriptRunner {
     }
 
     // Also called for each run, because cleanup jobs or operators may remove the directory.
-    private static void createDirectory(Path directory) throws IOException {
+    static void createDirectory(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         }
     }
 
-    private void completeJob(JobId id, ScriptResult result, Consumer<ScriptResult> whenDone) {
-        runs.remove(id);
-        whenDone.accept(result);
-    }
-
     /** Kills the job's process group, if it still runs; its result is delivered as usual. */
     public void kill(JobId id) {
-        ScriptRun run = runs.get(id);
-        if (run != null) {
-            run.requestKill();
-        }
+        Optional.ofNullable(jobs.get(id)).ifPresent(ScriptJob::requestKill);
     }
 
     /** As {@link #kill}, with a short grace period and including all descendants. */
     public void abort(JobId id) {
-        ScriptRun run = runs.get(id);
-        if (run != null) {
-            run.requestAbort();
-        }
+        Optional.ofNullable(jobs.get(id)).ifPresent(ScriptJob::requestAbort);
     }
 
     /** Kills every job; the results are delivered as usual. */
     public void killAll() {
-        runs.values().forEach(ScriptRun::requestKill);
+        jobs.values().forEach(ScriptJob::requestKill);
     }
 
     /** Returns the scripts that a previous daemon left running. */
@@ -293,6 +294,6 @@ public final class ScriptRunner {
 
     /** Returns the number of running and queued jobs. */
     public int jobCount() {
-        return runs.size();
+        return jobs.size();
     }
 }

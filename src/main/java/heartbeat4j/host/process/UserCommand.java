@@ -12,9 +12,11 @@ final class UserCommand {
      */
     static String shellCode(String user) {
         return isDaemonUser(user)
-                ? COMMAND + "exec \"$@\""
+                ? COMMAND + ProcessLauncher.SETUP_DONE + "exec \"$@\""
                 : COMMAND
-                        + "g=$(id -g \"$u\") || exit 1; "
+                        + "g=$(id -g \"$u\"); "
+                        + ProcessLauncher.SETUP_DONE
+                        + "[ -n \"$g\" ] || exit 1; "
                         + "exec setpriv --reuid=\"$u\" --regid=\"$g\" --init-groups -- \"$@\"";
     }
 
