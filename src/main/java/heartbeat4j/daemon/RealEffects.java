@@ -42,6 +42,7 @@ import heartbeat4j.host.state.TakeoverWaitFile;
 import heartbeat4j.link.SerialQueue;
 import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
 import heartbeat4j.wire.Field;
 
 import java.nio.file.Path;
@@ -54,7 +55,6 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -90,9 +90,7 @@ final class RealEffects implements Effects {
         this.context = context;
         this.components = components;
         Path state = context.options().paths().state();
-        Executor writer =
-                Executors.newSingleThreadExecutor(
-                        Thread.ofPlatform().name("state-files").daemon().factory());
+        Executor writer = Threads.serial("state-files").prestarted();
         Consumer<String> errors = reason -> context.log(Notice.Level.ERROR, reason);
         this.peerGenerations = new PeerGenerationsFile(state, writer, errors);
         this.adminState = new AdminStateFile(state, writer, errors);
@@ -284,7 +282,10 @@ final class RealEffects implements Effects {
         components.leases().onHeartbeatSent(context.now(), lease);
         components.vipManager().onHeartbeatSent();
         components.auxiliaryServices().watchdog().feed();
-        members.retryFailedWrite(context.now());
+        Moment now = context.now();
+        members.retryFailedWrite(now);
+        adminState.retryFailedWrite(now);
+        peerGenerations.retryFailedWrite(now);
     }
 
     @Override

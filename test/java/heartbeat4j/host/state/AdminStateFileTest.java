@@ -3,6 +3,7 @@ package heartbeat4j.host.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.Moment;
 import heartbeat4j.core.SettingHistory;
 import heartbeat4j.core.step.AdminState;
 
@@ -98,5 +99,18 @@ class AdminStateFileTest {
         assertEquals(
                 List.of(file + ":2: damaged line ignored; check the settings in ha status"),
                 errors);
+    }
+
+    @Test
+    void failedWriteIsRepeated() throws IOException {
+        Path state = Files.createFile(directory.resolve("state"));
+        AdminStateFile file = new AdminStateFile(state, Runnable::run, errors::add);
+        file.storeAsync(STATE, 1000);
+        Files.delete(state);
+        Files.createDirectory(state);
+
+        file.retryFailedWrite(new Moment(0));
+
+        assertEquals(STATE, new AdminStateFile(state, Runnable::run, errors::add).stateAt(1000));
     }
 }

@@ -1,6 +1,7 @@
 package heartbeat4j.host.state;
 
 import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.Moment;
 import heartbeat4j.core.SettingHistory;
 import heartbeat4j.core.step.AdminState;
 
@@ -36,7 +37,7 @@ public final class AdminStateFile {
 
     private final LineFile file;
     private final LineFile details;
-    private final Executor writer;
+    private final StateWriter writer;
     private volatile Saved saved;
 
     /**
@@ -47,7 +48,7 @@ public final class AdminStateFile {
     public AdminStateFile(Path stateDirectory, Executor writer, Consumer<String> errors) {
         this.file = new LineFile(stateDirectory.resolve("admin_state"), errors);
         this.details = new LineFile(stateDirectory.resolve("admin_details"), errors);
-        this.writer = writer;
+        this.writer = new StateWriter(writer, this::write, file::reportFailedWrite);
         List<String> basic = file.read("check ha status");
         List<String> detailed = details.read("check ha status");
         this.saved = parse(withoutDetailLines(detailed).equals(basic) ? detailed : basic);
@@ -110,10 +111,15 @@ public final class AdminStateFile {
 
     public void storeAsync(AdminState state, long unixSeconds) {
         saved = new Saved(state, unixSeconds);
-        writer.execute(this::write);
+        writer.writeAsync();
     }
 
-    private synchronized void write() {
+    /** Repeats a failed write now and then. */
+    public void retryFailedWrite(Moment now) {
+        writer.retryIfFailed(now);
+    }
+
+    private void write() throws IOException {
         Saved last = saved;
         StringBuilder text = new StringBuilder("saved " + last.at() + "\n");
         last.state().unprobed().forEach(id -> text.append("unprobed ").append(id).append('\n'));
@@ -129,11 +135,7 @@ public final class AdminStateFile {
         }
         String basic =
                 String.join("\n", withoutDetailLines(text.toString().lines().toList())) + "\n";
-        try {
-            details.replace(text.toString());
-            file.replace(basic);
-        } catch (IOException e) {
-            file.reportFailedWrite(e);
-        }
+        details.replace(text.toString());
+        file.replace(basic);
     }
 }

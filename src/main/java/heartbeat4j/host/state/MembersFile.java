@@ -11,7 +11,6 @@ import heartbeat4j.core.step.MemberState.PeerRecord;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,17 +34,11 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class MembersFile {
-    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
     private static final String REMEDY = "check that all nodes have the same ha.cf";
 
     private final LineFile file;
-    private final Executor writer;
+    private final StateWriter writer;
     private volatile MemberState state;
-
-    /** Set by a write that fails, and cleared by one that succeeds. */
-    private volatile boolean writeFailed;
-
-    private Moment retryAt = Moment.LONG_AGO;
 
     /**
      * Reads the file. Damaged lines are reported and skipped.
@@ -54,7 +47,7 @@ public final class MembersFile {
      */
     public MembersFile(Path stateDirectory, Executor writer, Consumer<String> errors) {
         this.file = new LineFile(stateDirectory.resolve("members"), errors);
-        this.writer = writer;
+        this.writer = new StateWriter(writer, this::write, file::reportFailedWrite);
         this.state = parse(file.read(REMEDY));
     }
 
@@ -113,24 +106,21 @@ public final class MembersFile {
     /** Writes in the background, so that a slow disk delays no heartbeat. */
     public void storeAsync(MemberState changed) {
         state = changed;
-        writer.execute(this::write);
+        writer.writeAsync();
     }
 
     /** The state is on the disk when this returns, unless an error was reported. */
     public void store(MemberState changed) {
         state = changed;
-        write();
+        writer.writeNow();
     }
 
-    /** Repeats a failed write now and then, so that the next daemon does not read stale records. */
+    /** Repeats a failed write now and then. */
     public void retryFailedWrite(Moment now) {
-        if (writeFailed && now.hasReached(retryAt)) {
-            retryAt = now.plus(RETRY_INTERVAL);
-            writer.execute(this::write);
-        }
+        writer.retryIfFailed(now);
     }
 
-    private synchronized void write() {
+    private void write() throws IOException {
         MemberState last = state;
         StringBuilder text = new StringBuilder();
         last.lists().forEach(list -> text.append("list " + list.encode() + "\n"));
@@ -146,14 +136,6 @@ public final class MembersFile {
                                                         peer.generation(),
                                                         peer.guarded() ? "1" : "0")));
         last.omittingPeers().forEach(node -> text.append("omitted_by " + node + "\n"));
-        try {
-            file.replace(text.toString());
-            writeFailed = false;
-        } catch (IOException e) {
-            if (!writeFailed) {
-                file.reportFailedWrite(e);
-            }
-            writeFailed = true;
-        }
+        file.replace(text.toString());
     }
 }

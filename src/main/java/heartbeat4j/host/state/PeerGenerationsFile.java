@@ -1,6 +1,7 @@
 package heartbeat4j.host.state;
 
 import heartbeat4j.core.Generation;
+import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.host.DurableFile;
 
@@ -16,8 +17,7 @@ import java.util.function.Consumer;
 /** Keeps the newest known generation of each peer across reboots: a line "NODE NUMBER" for each. */
 public final class PeerGenerationsFile {
     private final Path file;
-    private final Executor writer;
-    private final Consumer<String> errors;
+    private final StateWriter writer;
     private volatile SortedMap<NodeName, Generation> generations;
 
     /**
@@ -27,8 +27,11 @@ public final class PeerGenerationsFile {
      */
     public PeerGenerationsFile(Path stateDirectory, Executor writer, Consumer<String> errors) {
         this.file = stateDirectory.resolve("peer_generations");
-        this.writer = writer;
-        this.errors = errors;
+        this.writer =
+                new StateWriter(
+                        writer,
+                        this::write,
+                        e -> errors.accept(DurableFile.describeFailure(file, e)));
         this.generations = read(file);
     }
 
@@ -56,16 +59,17 @@ public final class PeerGenerationsFile {
 
     public void storeAsync(SortedMap<NodeName, Generation> changed) {
         generations = new TreeMap<>(changed);
-        writer.execute(this::write);
+        writer.writeAsync();
     }
 
-    private synchronized void write() {
+    /** Repeats a failed write now and then. */
+    public void retryFailedWrite(Moment now) {
+        writer.retryIfFailed(now);
+    }
+
+    private void write() throws IOException {
         StringBuilder text = new StringBuilder();
         generations.forEach((node, generation) -> text.append(node + " " + generation + "\n"));
-        try {
-            DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            errors.accept(DurableFile.describeFailure(file, e));
-        }
+        DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
     }
 }
