@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.threads.ThreadShortage;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -487,5 +489,16 @@ class ControlServerTest {
 
         assertFalse(Files.exists(socket()));
         assertEquals("k|done||", receiveAll(client));
+    }
+
+    @Test
+    void clientWithoutAThreadIsDisconnectedAndTheNextIsServed() throws IOException {
+        start(limits(1, GENEROUS, GENEROUS), EVERYBODY);
+
+        try (ThreadShortage _ = ThreadShortage.of("control client")) {
+            assertEquals("", receiveAll(connect()));
+        }
+
+        assertEquals("ok", firstLine("ping"));
     }
 }

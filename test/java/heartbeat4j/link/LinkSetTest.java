@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.LinkDevices;
+import heartbeat4j.threads.ThreadShortage;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -366,6 +367,57 @@ class LinkSetTest {
         try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
             assertFalse(links.send(new byte[Datagram.BYTES_MAX + 1]));
             assertFalse(links.send(new byte[0]));
+        }
+    }
+
+    @Test
+    void openLinkWorksWhileTheHostIsShortOfDescriptors() throws Exception {
+        AtomicBoolean exhausted = new AtomicBoolean();
+        Devices devices =
+                new UnboundDevices() {
+                    @Override
+                    public Optional<Device> findByName(String name) throws IOException {
+                        if (exhausted.get()) {
+                            throw new IOException("Too many open files");
+                        }
+                        return super.findByName(name);
+                    }
+                };
+        try (LinkSet links = links(devices, new Medium.Ucast("lo", PEER, freePort()))) {
+            links.start();
+            assertEquals("opened ucast lo " + PEER, await(recorder.states));
+            exhausted.set(true);
+            links.onNetworkChanged();
+            assertEquals("failed ucast lo " + PEER + " OTHER", await(recorder.states));
+
+            links.send(new byte[] {1});
+
+            assertArrayEquals(new byte[] {1}, await(recorder.packets).bytes());
+        }
+    }
+
+    @Test
+    void linkIsReopenedWhileTheHostIsShortOfThreads() throws Exception {
+        AtomicBoolean present = new AtomicBoolean();
+        Devices devices =
+                new UnboundDevices() {
+                    @Override
+                    public Optional<Device> findByName(String name) throws IOException {
+                        return present.get() ? super.findByName(name) : Optional.empty();
+                    }
+                };
+        try (LinkSet links = links(devices, new Medium.Ucast("lo", PEER, freePort()))) {
+            links.start();
+            assertEquals("failed ucast lo " + PEER + " NO_INTERFACE", await(recorder.states));
+            try (ThreadShortage _ = ThreadShortage.of("")) {
+                present.set(true);
+                links.onNetworkChanged();
+                assertEquals("opened ucast lo " + PEER, await(recorder.states));
+
+                links.send(new byte[] {1});
+
+                assertArrayEquals(new byte[] {1}, await(recorder.packets).bytes());
+            }
         }
     }
 }

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.live.Await;
+import heartbeat4j.threads.ThreadShortage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -205,5 +206,16 @@ class HttpListenerTest {
         listener = open(port);
 
         assertStatus(200, "GET / HTTP/1.1");
+    }
+
+    @Test
+    void connectionsWithoutAThreadAreClosedAndFreeTheirSlots() throws IOException {
+        try (ThreadShortage _ = ThreadShortage.of("http")) {
+            for (int i = 0; i <= HttpListener.CONNECTIONS_MAX; i++) {
+                assertEquals("", readResponse(send("")));
+            }
+        }
+
+        assertStatus(200, "GET / HTTP/1.0");
     }
 }

@@ -109,6 +109,41 @@ class ThreadsTest {
         thread.join();
     }
 
+    @Test
+    void parallelTasksRunOnTheCallingThreadDuringAShortage() {
+        try (ThreadShortage _ = ThreadShortage.of("")) {
+            Threads.runAll("sample", 2, List.of(() -> events.add("a"), () -> events.add("b")));
+
+            assertEquals(List.of("a", "b"), List.copyOf(events));
+            assertFalse(Threads.areAvailable(1));
+        }
+        assertTrue(Threads.areAvailable(3));
+    }
+
+    @Test
+    void joinWaitsForAPostponedThread() throws Exception {
+        Thread postponed;
+        try (ThreadShortage _ = ThreadShortage.of("sample")) {
+            postponed = Threads.start("sample", () -> {});
+            assertFalse(Threads.hasEnded(postponed));
+        }
+
+        assertTrue(Threads.join(postponed, Duration.ofSeconds(30)));
+    }
+
+    @Test
+    void anotherThreadCanRunTheTasksOfAStalledPool() {
+        try (ThreadShortage _ = ThreadShortage.of("sample");
+                WorkerPool pool = Threads.serial("sample")) {
+            pool.execute(() -> events.add("task"));
+            assertTrue(pool.isStalled());
+
+            pool.runQueuedTasks();
+
+            assertEquals(List.of("task"), List.copyOf(events));
+        }
+    }
+
     private static void fail() {
         throw new IllegalStateException("failed");
     }

@@ -8,6 +8,7 @@ import heartbeat4j.core.resource.Verb;
 import heartbeat4j.host.address.AddressActions;
 import heartbeat4j.host.address.AddressResource;
 import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.threads.ThreadShortage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -62,5 +63,18 @@ class AddressWorkerTest {
         assertEquals(
                 new AddressActions.Answer.Done(new ScriptResult(3, false, "stopped\n", "")),
                 requestStatus());
+    }
+
+    @Test
+    void startedWorkerNeedsNoFurtherThread() throws Exception {
+        opened.set(2);
+        worker.start();
+
+        try (ThreadShortage _ = ThreadShortage.of("")) {
+            assertEquals(
+                    new AddressActions.Answer.Done(new ScriptResult(3, false, "stopped\n", "")),
+                    requestStatus());
+        }
+        assertEquals(3, opened.get());
     }
 }

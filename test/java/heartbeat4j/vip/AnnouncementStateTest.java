@@ -133,4 +133,14 @@ class AnnouncementStateTest {
         assertFalse(address.recordConflict(""));
         assertEquals(VipStatus.ANNOUNCED, address.currentStatus().state());
     }
+
+    @Test
+    void announcementThatCannotBeSentIsRepeatedUntilItWorks() {
+        for (int i = 0; i < 20; i++) {
+            address.recordSendFailure("Too many open files");
+        }
+
+        assertEquals(VipStatus.NOT_ANNOUNCED, address.currentStatus().state());
+        assertEquals(Optional.of(Duration.ofSeconds(1)), address.nextDelay(NEVER));
+    }
 }

@@ -6,6 +6,7 @@ import heartbeat4j.cli.common.HaLog;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.control.clientapi.ClientConnection;
 import heartbeat4j.control.clientapi.ClientMessage;
+import heartbeat4j.threads.Threads;
 
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -51,7 +52,7 @@ final class ClStatus {
     ExitCode run(List<String> arguments) {
         // Even connect blocks if the daemon hangs, so use a thread that ends with the process.
         CompletableFuture<ExitCode> done = new CompletableFuture<>();
-        Thread.ofPlatform().daemon().name("ask").start(() -> runAndComplete(done, arguments));
+        Threads.start("ask", () -> runAndComplete(done, arguments));
         return done.completeOnTimeout(ExitCode.HUNG, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }

@@ -8,6 +8,7 @@ import heartbeat4j.control.clientapi.ClientMessage;
 import heartbeat4j.control.status.LinkStatus;
 import heartbeat4j.control.status.NodeStatus;
 import heartbeat4j.control.status.OpenEnum;
+import heartbeat4j.threads.Threads;
 
 import java.io.PrintStream;
 import java.util.List;
@@ -278,7 +279,8 @@ final class ClStatusCommands {
                 CompletableFuture.supplyAsync(
                                 () ->
                                         daemon.queryClientStatus(
-                                                operands.getFirst(), operands.get(1)))
+                                                operands.getFirst(), operands.get(1)),
+                                Threads.threadPerTask("client status"))
                         .completeOnTimeout(
                                 Optional.empty(),
                                 Math.min(millis, CLIENT_STATUS_MILLIS_MAX),

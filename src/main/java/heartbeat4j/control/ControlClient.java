@@ -1,5 +1,7 @@
 package heartbeat4j.control;
 
+import heartbeat4j.threads.Threads;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -63,20 +65,17 @@ public final class ControlClient {
         // Java's Unix sockets have no timeouts, and even connect blocks if the daemon stops
         // accepting. So use a daemon thread, which ends with the process if it stays stuck.
         Thread requestThread =
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("control ask")
-                        .start(
-                                () -> {
-                                    try {
-                                        preparation.run();
-                                        result.add(
-                                                sendAndReadResponse(
-                                                        socket, request, prepared::countDown));
-                                    } finally {
-                                        prepared.countDown();
-                                    }
-                                });
+                Threads.start(
+                        "control ask",
+                        () -> {
+                            try {
+                                preparation.run();
+                                result.add(
+                                        sendAndReadResponse(socket, request, prepared::countDown));
+                            } finally {
+                                prepared.countDown();
+                            }
+                        });
         try {
             var _ = prepared.await(PREPARATION_MAX.toNanos(), TimeUnit.NANOSECONDS);
             ControlResult answer = result.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);

@@ -1,6 +1,7 @@
 package heartbeat4j.control;
 
 import heartbeat4j.core.Durations;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
@@ -93,7 +94,7 @@ public final class ControlServer implements AutoCloseable {
 
     private void start() {
         listener.start("control accept", this::onClientConnected);
-        Thread.ofPlatform().daemon().name("control idle").start(this::disconnectIdleClients);
+        Threads.start("control idle", Threads.restarting(this::disconnectIdleClients));
     }
 
     private void onClientConnected(SocketChannel client) throws IOException {
@@ -111,10 +112,10 @@ public final class ControlServer implements AutoCloseable {
                 new ControlSession(client, uid, handler, limits, access, quota, sessions::remove);
         sessions.add(session);
         boolean full = sessions.size() > limits.clientsMax();
-        Thread.ofPlatform()
-                .daemon()
-                .name("control client")
-                .start(full ? session::rejectOverClientLimit : session::serve);
+        Runnable work = full ? session::rejectOverClientLimit : session::serve;
+        if (Threads.tryStart("control client", work).isEmpty()) {
+            evict(session);
+        }
     }
 
     private void evict(ControlSession session) {

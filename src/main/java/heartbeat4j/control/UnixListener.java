@@ -1,5 +1,7 @@
 package heartbeat4j.control;
 
+import heartbeat4j.threads.Threads;
+
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -50,7 +52,7 @@ public final class UnixListener implements AutoCloseable {
     }
 
     public void start(String threadName, Clients clients) {
-        Thread.ofPlatform().daemon().name(threadName).start(() -> acceptLoop(clients));
+        Threads.start(threadName, Threads.restarting(() -> acceptLoop(clients)));
     }
 
     private void acceptLoop(Clients clients) {

@@ -18,6 +18,7 @@ import heartbeat4j.host.process.RespawnedPrograms;
 import heartbeat4j.host.process.ScriptRunner;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.runtime.SystemdNotifier;
+import heartbeat4j.threads.Threads;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,14 +91,13 @@ final class AuxiliaryServices {
      */
     void rebootAndHalt(String reason) {
         watchdog.stopFeeding();
-        Thread.ofPlatform()
-                .daemon()
-                .start(
-                        () -> {
-                            if (tryReboot(reason)) {
-                                Runtime.getRuntime().halt(REBOOTING);
-                            }
-                        });
+        Threads.start(
+                "reboot",
+                () -> {
+                    if (tryReboot(reason)) {
+                        Runtime.getRuntime().halt(REBOOTING);
+                    }
+                });
     }
 
     WatchdogManager watchdog() {

@@ -1,5 +1,7 @@
 package heartbeat4j.daemon;
 
+import heartbeat4j.threads.Threads;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,7 +64,7 @@ final class ClassPreloader {
     /** Starts loading in the background, in parallel with the rest of the startup. */
     static ClassPreloader start() {
         ClassPreloader preloader = new ClassPreloader();
-        Thread.ofPlatform().daemon().name("provisions").start(preloader::loadDaemonClasses);
+        Threads.start("provisions", preloader::loadDaemonClasses);
         return preloader;
     }
 

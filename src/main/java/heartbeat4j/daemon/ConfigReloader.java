@@ -18,6 +18,8 @@ import heartbeat4j.engine.EngineConfig;
 import heartbeat4j.link.LinkSet;
 import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
+import heartbeat4j.threads.WorkerPool;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,15 @@ import java.util.stream.Stream;
  * valid one takes effect immediately, except for settings that need a restart, which are logged.
  */
 final class ConfigReloader {
+    private static final String NO_THREADS =
+            "the host is short of tasks or memory; reload again later";
+
+    /** A link has a monitor, a sender and a receiver. */
+    private static final int THREADS_PER_LINK = 3;
+
+    /** Closing a link first sends its queued packets; the event loop must not wait for that. */
+    private final WorkerPool linkChanges = Threads.serial("link changes");
+
     private final DaemonContext context;
     private final DaemonComponents components;
     private final NodeUuid uuid;
@@ -41,12 +52,18 @@ final class ConfigReloader {
 
     /** Returns immediately, because reading the files may block on DNS. */
     void reload(Consumer<ControlAnswer> reply) {
-        Thread.ofPlatform().daemon().start(() -> readAndApply(reply));
+        if (Threads.tryStart("reload", () -> readAndApply(reply)).isEmpty()) {
+            reply.accept(refuse(NO_THREADS));
+        }
     }
 
     /** Runs on a thread of its own, which also keeps the copy of the files off the event loop. */
     private void readAndApply(Consumer<ControlAnswer> reply) {
         ConfigOnDisk disk = ConfigOnDisk.read(context);
+        if (!disk.usableConfiguration().map(this::hasThreadsForLinks).orElse(true)) {
+            context.eventLoop().post(_ -> reply.accept(refuse(NO_THREADS)));
+            return;
+        }
         CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
         context.eventLoop()
                 .post(
@@ -58,6 +75,13 @@ final class ConfigReloader {
             RuntimePaths paths = context.options().paths();
             new LoadedFiles(paths.configuration(), paths.state()).saveAfterReload();
         }
+    }
+
+    /** Without threads for the links that replace the current ones, heartbeats would stop. */
+    private boolean hasThreadsForLinks(Configuration changed) {
+        return changed.media().equals(context.configuration().media())
+                || (linkChanges.prestarted().getPoolSize() > 0
+                        && Threads.areAvailable(THREADS_PER_LINK * changed.media().size()));
     }
 
     private ControlAnswer applyOrRefuse(Engine engine, ConfigOnDisk disk) {
@@ -118,21 +142,13 @@ final class ConfigReloader {
             PingLinks pingsBefore = pings;
             PingLinks pingsAfter = components.createPingLinks(changed);
             pings = pingsAfter;
-            // Closing first sends the queued packets; the event loop must not wait for that.
-            Thread.ofPlatform()
-                    .daemon()
-                    .start(
-                            () -> {
-                                before.close();
-                                after.start();
-                            });
-            Thread.ofPlatform()
-                    .daemon()
-                    .start(
-                            () -> {
-                                pingsAfter.start();
-                                pingsBefore.close();
-                            });
+            linkChanges.execute(
+                    () -> {
+                        pingsAfter.start();
+                        before.close();
+                        after.start();
+                        pingsBefore.close();
+                    });
         }
         startup.restartRequiredWarnings(changed)
                 .forEach(warning -> context.log(Notice.Level.WARN, warning));

@@ -31,6 +31,7 @@ import heartbeat4j.link.LinkSet;
 import heartbeat4j.log.Journal;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.runtime.DaemonOptions;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -112,6 +113,7 @@ public final class Daemon {
         components.metrics().start();
         process.closeOnExit(components.configFileMonitor());
         components.configFileMonitor().start();
+        requireAllThreads();
         // Only now, so that a refused start leaves no copy.
         new LoadedFiles(options.paths().configuration(), options.paths().state()).saveAtStart();
         // All slow steps come before the engine first reads the clock.
@@ -138,6 +140,16 @@ public final class Daemon {
                         effects);
         adopted.forEach(event -> engine.onAddressEvent(context.now(), event));
         return runEventLoop(context, components, engine, configuration);
+    }
+
+    /** A node whose links cannot receive would declare its peers dead. */
+    private static void requireAllThreads() throws StartRefusal {
+        if (Threads.hasPostponedStarts()) {
+            throw new StartRefusal(
+                    EXIT_FAILED,
+                    ERROR,
+                    "The host is short of tasks or memory, heartbeat not started.");
+        }
     }
 
     private void logStart(ConfigResult.Accepted files) {

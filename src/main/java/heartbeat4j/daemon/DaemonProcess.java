@@ -56,7 +56,7 @@ public final class DaemonProcess {
         }
         Threads.startTimer();
         DaemonProcess process = new DaemonProcess(options);
-        // Log any other thread that dies.
+        Threads.setWarningListener(line -> process.log(WARN, line));
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, e) -> LogSetup.logCrash(thread.getName(), e));
         if (Signals.resetIgnored() instanceof Outcome.Failed(String reason)) {
@@ -146,10 +146,9 @@ public final class DaemonProcess {
         closeables.push(closeable);
     }
 
-    /** Handles a signal on a new thread, so that the handler may block. */
+    /** The JVM runs the handler on a new thread, so it may block. */
     public void installSignalHandler(Signals.Name signal, Runnable handler) {
-        Runnable asyncHandler = () -> Thread.ofPlatform().daemon().start(handler);
-        if (Signals.installHandler(signal, asyncHandler) instanceof Outcome.Failed(String reason)) {
+        if (Signals.installHandler(signal, handler) instanceof Outcome.Failed(String reason)) {
             log(WARN, reason);
         }
     }

@@ -11,6 +11,7 @@ import heartbeat4j.daemon.config.WriteProbe;
 import heartbeat4j.daemon.resource.DirectorManager;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,8 +42,7 @@ final class DiskCheck implements AutoCloseable {
     private final DaemonContext context;
     private final DirectorManager director;
     private final ScheduledExecutorService executor =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("disk check").factory());
+            Threads.scheduler(Threads.factory("disk check"));
 
     // Used only by that thread. The first round validates, as a key rotation may be unfinished.
     private List<Map<String, Object>> validatedAttributes = List.of();

@@ -102,12 +102,9 @@ public final class LogSetup {
         return new Notice(level, line, "");
     }
 
-    /** Logs a thread that died of an internal error; the daemon continues without it. */
+    /** Logs an internal error outside the event loop; the daemon continues. */
     static void logCrash(String thread, Throwable e) {
-        Log.write(
-                notice(
-                        Notice.Level.CRIT,
-                        "thread \"%s\" died of an internal error".formatted(thread)));
+        Log.write(notice(Notice.Level.CRIT, "internal error in thread \"%s\"".formatted(thread)));
         logCrash(e);
     }
 

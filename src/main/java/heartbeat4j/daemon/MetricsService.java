@@ -7,12 +7,12 @@ import heartbeat4j.core.Notice;
 import heartbeat4j.monitoring.MonitoringServer;
 import heartbeat4j.monitoring.TakeoverStatistics;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -55,9 +55,7 @@ final class MetricsService implements AutoCloseable {
     /** Applies a reloaded configuration; on the event loop's thread. */
     void applyConfiguration() {
         if (worker.isEmpty() && configuredAddress().isPresent()) {
-            ScheduledExecutorService created =
-                    Executors.newSingleThreadScheduledExecutor(
-                            Thread.ofPlatform().daemon().name("metrics").factory());
+            ScheduledExecutorService created = Threads.scheduler(Threads.factory("metrics"));
             long millis = RETRY.toMillis();
             var _ =
                     created.scheduleWithFixedDelay(

@@ -5,12 +5,12 @@ import heartbeat4j.link.LinkCounts;
 import heartbeat4j.link.SerialLink;
 import heartbeat4j.link.SerialQueue;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /** The serial links of ha.cf. Used on the event loop's thread, which never waits for a device. */
 final class SerialLinks implements AutoCloseable {
@@ -19,9 +19,7 @@ final class SerialLinks implements AutoCloseable {
     private final Map<MediumConfig.Serial, SerialLink> links = new LinkedHashMap<>();
 
     /** Opens and closes in order, because a device is locked until its former link is closed. */
-    private final ExecutorService executor =
-            Executors.newSingleThreadExecutor(
-                    Thread.ofPlatform().daemon().name("serial links").factory());
+    private final ExecutorService executor = Threads.serial("serial links");
 
     SerialLinks(DaemonContext context, SerialEndpoint.DropListener drops) {
         this.context = context;

@@ -8,6 +8,7 @@ import heartbeat4j.core.step.HostEvidence;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.link.Medium;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
 import heartbeat4j.vip.VipManager;
 
 import java.io.IOException;
@@ -27,7 +28,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /**
  * Probes the host of a peer whose heartbeats are missing, so that a firewall or a wrong key is not
@@ -46,13 +46,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
 
     private final DaemonContext context;
     private final Map<InetAddress, NodeName> hosts = new ConcurrentHashMap<>();
-    private final ExecutorService executor =
-            Executors.newSingleThreadExecutor(
-                    work -> {
-                        Thread created = new Thread(work, "silent-hosts");
-                        created.setDaemon(true);
-                        return created;
-                    });
+    private final ExecutorService executor = Threads.serial("silent-hosts");
     private Moment nextProbeAt = new Moment(0);
     private Moment nextReportAt = new Moment(0);
     private byte[] lastPacket = {};

@@ -23,6 +23,7 @@ import heartbeat4j.director.nft.NftTable;
 import heartbeat4j.director.probe.CheckSupervisor;
 import heartbeat4j.director.probe.ProbeRunner;
 import heartbeat4j.director.runtime.DirectorContext;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -184,10 +185,10 @@ public final class Director implements AutoCloseable {
         this.healthTracker = new ServerHealthTracker(file);
         this.nextHousekeeping = context.clock().get();
         this.initialChecksDeadline = nextHousekeeping.plus(INITIAL_CHECKS_MAX);
-        this.thread = Thread.ofPlatform().daemon().name("director").unstarted(this::run);
+        this.thread = Threads.unstarted("director", Threads.restarting(this::run));
         events.add(this::loadWeightOverrides);
         events.add(() -> schedule.configure(now(), file));
-        thread.start();
+        Threads.start(thread);
     }
 
     private Moment now() {

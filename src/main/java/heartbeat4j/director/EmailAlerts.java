@@ -14,6 +14,7 @@ import heartbeat4j.director.model.ServiceAddress;
 import heartbeat4j.director.model.VirtualService;
 import heartbeat4j.director.probe.ProbeRunner;
 import heartbeat4j.director.runtime.DirectorLog;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -127,7 +128,7 @@ final class EmailAlerts implements AutoCloseable {
     }
 
     private void send(AlertSettings alerts, List<String> lines) {
-        senders.removeIf(thread -> !thread.isAlive());
+        senders.removeIf(Threads::hasEnded);
         if (senders.size() >= SENDERS_MAX) {
             log.warn(
                     "email alert of "
@@ -139,20 +140,18 @@ final class EmailAlerts implements AutoCloseable {
         String subject = lines.getFirst() + more;
         String text = String.join("\r\n", lines) + "\r\n";
         senders.add(
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("mail")
-                        .start(
-                                () -> {
-                                    try {
-                                        mailer.send(alerts, subject, text);
-                                    } catch (IOException e) {
-                                        log.warn(
-                                                "cannot send email alert: "
-                                                        + CheckResult.sanitize(
-                                                                ProbeRunner.describeFailure(e)));
-                                    }
-                                }));
+                Threads.start(
+                        "mail",
+                        () -> {
+                            try {
+                                mailer.send(alerts, subject, text);
+                            } catch (IOException e) {
+                                log.warn(
+                                        "cannot send email alert: "
+                                                + CheckResult.sanitize(
+                                                        ProbeRunner.describeFailure(e)));
+                            }
+                        }));
     }
 
     /** Call this after the director thread has ended. */
@@ -162,7 +161,7 @@ final class EmailAlerts implements AutoCloseable {
         long end = System.nanoTime() + SHUTDOWN_WAIT_MAX.toNanos();
         try {
             for (Thread sender : senders) {
-                sender.join(Duration.ofNanos(Math.max(1, end - System.nanoTime())));
+                Threads.join(sender, Duration.ofNanos(Math.max(1, end - System.nanoTime())));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -7,6 +7,7 @@ import heartbeat4j.director.model.VirtualService;
 import heartbeat4j.director.model.VirtualService.QuorumCommands;
 import heartbeat4j.director.runtime.DirectorLog;
 import heartbeat4j.director.runtime.ProgramRunner;
+import heartbeat4j.threads.Threads;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ final class ServiceCommands implements AutoCloseable {
         String protocol =
                 service.virtual() instanceof ServiceAddress.Address a ? a.protocol().word() : "fwm";
         List<String> arguments = List.of(start ? "start" : "stop", virtual, protocol);
-        lastFallbackThreads.values().removeIf(thread -> !thread.isAlive());
+        lastFallbackThreads.values().removeIf(Threads::hasEnded);
         Optional<Thread> previous = Optional.ofNullable(lastFallbackThreads.get(service.virtual()));
         lastFallbackThreads.put(
                 service.virtual(), startAfterPrevious(previous, command, arguments));
@@ -94,7 +95,7 @@ final class ServiceCommands implements AutoCloseable {
     void runNotifyCommand(Notification notification) {
         List<String> arguments = notification.arguments();
         log.info("running " + notification.command() + " " + String.join(" ", arguments));
-        lastNotifyThreads.values().removeIf(thread -> !thread.isAlive());
+        lastNotifyThreads.values().removeIf(Threads::hasEnded);
         Optional<Thread> previous = Optional.ofNullable(lastNotifyThreads.get(arguments));
         lastNotifyThreads.put(
                 arguments, startAfterPrevious(previous, notification.command(), arguments));
@@ -107,11 +108,11 @@ final class ServiceCommands implements AutoCloseable {
 
     private Thread startAfterPrevious(
             Optional<Thread> previous, String command, List<String> arguments) {
-        running.removeIf(thread -> !thread.isAlive());
+        running.removeIf(Threads::hasEnded);
         running.add(
-                Thread.ofPlatform()
-                        .daemon()
-                        .start(() -> awaitPreviousAndRun(previous, command, arguments)));
+                Threads.start(
+                        "director-command",
+                        () -> awaitPreviousAndRun(previous, command, arguments)));
         return running.getLast();
     }
 
@@ -119,7 +120,7 @@ final class ServiceCommands implements AutoCloseable {
             Optional<Thread> previous, String command, List<String> arguments) {
         try {
             if (previous.isPresent()) {
-                var _ = previous.get().join(PREDECESSOR_WAIT_MAX);
+                Threads.join(previous.get(), PREDECESSOR_WAIT_MAX);
             }
             ProgramRunner.ProgramResult result = programs.run(command, arguments, COMMAND_TIMEOUT);
             if (!result.succeeded()) {
@@ -152,7 +153,7 @@ final class ServiceCommands implements AutoCloseable {
     public void close() {
         try {
             for (Thread command : running) {
-                command.join(SHUTDOWN_WAIT_MAX);
+                Threads.join(command, SHUTDOWN_WAIT_MAX);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -1,11 +1,11 @@
 package heartbeat4j.engine;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.threads.Threads;
 
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -74,14 +74,13 @@ public final class EventLoop<E extends EventLoop.Driven> {
      */
     public void postWithoutBlocking(Consumer<E> event) {
         if (!queue.offer(event)) {
-            Thread.ofPlatform().daemon().start(() -> post(event));
+            Threads.start("post", () -> post(event));
         }
     }
 
     /** Queues the event after a delay. */
     public void schedule(Duration delay, Consumer<E> event) {
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(() -> postWithoutBlocking(event));
+        Threads.runAfter(delay, () -> postWithoutBlocking(event));
     }
 
     /** Sets the observer of each timer's delay; it is called on the loop's thread. */

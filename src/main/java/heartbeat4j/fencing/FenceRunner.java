@@ -5,6 +5,7 @@ import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.host.DurableFile;
 import heartbeat4j.host.process.ScriptRunner;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -94,9 +95,9 @@ final class FenceRunner {
         try {
             writePrivateFile(file, secret);
         } catch (IOException e) {
-            Thread.ofPlatform()
-                    .daemon()
-                    .start(() -> onNotRun.accept(DurableFile.describeFailure(directory, e)));
+            Threads.runAfter(
+                    Duration.ZERO,
+                    () -> onNotRun.accept(DurableFile.describeFailure(directory, e)));
             return;
         }
         Consumer<ScriptResult> cleanUp = _ -> deleteQuietly(file);

@@ -23,6 +23,7 @@ import heartbeat4j.core.step.FenceResult.Verdict;
 import heartbeat4j.fencing.DeviceTestResults.Source;
 import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -197,12 +198,8 @@ public final class Fencer implements AutoCloseable {
         monitorThread.ifPresent(Thread::interrupt);
         monitorThread =
                 configuredMethod()
-                        .map(
-                                method ->
-                                        Thread.ofPlatform()
-                                                .daemon()
-                                                .name("fence device test")
-                                                .start(() -> testDevicePeriodically(method)));
+                        .map(method -> Threads.restarting(() -> testDevicePeriodically(method)))
+                        .map(loop -> Threads.start("fence device test", loop));
     }
 
     /** Forgets what the agents have reported, because a line may now select another machine. */

@@ -6,6 +6,7 @@ import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
+import heartbeat4j.threads.Threads;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,14 +115,8 @@ public final class StonithCommand {
             Consumer<ScriptResult> whenDone) {
         Optional<Path> command = paths.stream().filter(Files::isExecutable).findFirst();
         if (command.isEmpty()) {
-            Thread.ofPlatform()
-                    .daemon()
-                    .start(
-                            () ->
-                                    whenDone.accept(
-                                            notRunResult(
-                                                    paths.getFirst()
-                                                            + " not found; install cluster-glue")));
+            String reason = paths.getFirst() + " not found; install cluster-glue";
+            Threads.runAfter(Duration.ZERO, () -> whenDone.accept(notRunResult(reason)));
             return;
         }
         FenceRunner.Call call = new FenceRunner.Call(job, environment, limit, whenDone);

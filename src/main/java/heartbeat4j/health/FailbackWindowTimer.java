@@ -1,6 +1,7 @@
 package heartbeat4j.health;
 
 import heartbeat4j.config.model.HealthConfig.Window;
+import heartbeat4j.threads.Threads;
 
 import java.time.Duration;
 import java.time.LocalTime;
@@ -37,11 +38,8 @@ final class FailbackWindowTimer {
             stop();
             window = changed;
             thread =
-                    changed.map(
-                            failbackWindow ->
-                                    Thread.ofPlatform()
-                                            .daemon()
-                                            .start(() -> reportPeriodically(failbackWindow)));
+                    changed.map(it -> Threads.restarting(() -> reportPeriodically(it)))
+                            .map(loop -> Threads.start("failback window", loop));
         }
     }
 

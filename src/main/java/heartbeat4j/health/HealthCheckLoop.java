@@ -2,6 +2,7 @@ package heartbeat4j.health;
 
 import heartbeat4j.core.CheckName;
 import heartbeat4j.host.Descriptors;
+import heartbeat4j.threads.Threads;
 
 import java.time.Duration;
 import java.util.List;
@@ -49,8 +50,7 @@ final class HealthCheckLoop {
         this.interval = interval;
         this.listener = listener;
         this.names = new AtomicReference<>(List.copyOf(names));
-        this.thread = Thread.ofPlatform().daemon().name("watch " + names).unstarted(this::run);
-        thread.start();
+        this.thread = Threads.start("watch " + names, Threads.restarting(this::run));
     }
 
     private void run() {
@@ -106,19 +106,13 @@ final class HealthCheckLoop {
 
     /** Uses a new thread, because the listener may block. */
     private void reportLastResult(List<CheckName> checks) {
-        lastResult
-                .get()
-                .filter(_ -> !checks.isEmpty())
-                .ifPresent(
-                        result ->
-                                Thread.ofPlatform()
-                                        .daemon()
-                                        .start(
-                                                () ->
-                                                        checks.forEach(
-                                                                name ->
-                                                                        listener.onResult(
-                                                                                name, result))));
+        if (!checks.isEmpty() && lastResult.get().isPresent()) {
+            Threads.start("last result", () -> checks.forEach(this::reportLastResult));
+        }
+    }
+
+    private void reportLastResult(CheckName name) {
+        listener.onResult(name, lastResult.get().orElseThrow());
     }
 
     boolean runsCheck(CheckName name) {

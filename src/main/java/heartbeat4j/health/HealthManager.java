@@ -22,6 +22,7 @@ import heartbeat4j.host.netlink.NetworkEvent;
 import heartbeat4j.host.process.OperatorCommands;
 import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
 import heartbeat4j.vip.KnownInterfaces;
 import heartbeat4j.vip.VipManager;
 
@@ -33,8 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -45,6 +44,8 @@ import java.util.stream.Stream;
 public final class HealthManager implements AutoCloseable {
     /** The keepalived-style priority of a group's first node; each further node has one less. */
     private static final int PRIORITY_MAX = 100;
+
+    private static final Duration LOOKUP_RETRY = Duration.ofSeconds(10);
 
     private final DaemonContext context;
     private final OperatorCommands checkCommands;
@@ -167,14 +168,12 @@ public final class HealthManager implements AutoCloseable {
     private void scheduleInterfaceLookup(Duration delay) {
         List<AddressResource> addresses = withoutInterface;
         if (!addresses.isEmpty() && lookupPending.compareAndSet(false, true)) {
-            Executor executor =
-                    work -> Thread.ofPlatform().daemon().name("places of addresses").start(work);
-            CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, executor)
-                    .execute(
-                            () -> {
-                                lookupPending.set(false);
-                                lookUpAndRecordInterfaces(addresses);
-                            });
+            Runnable lookup =
+                    () -> {
+                        lookupPending.set(false);
+                        lookUpAndRecordInterfaces(addresses);
+                    };
+            Threads.runAfter(delay, () -> Threads.start("places of addresses", lookup));
         }
     }
 
@@ -191,6 +190,7 @@ public final class HealthManager implements AutoCloseable {
             context.log(
                     Notice.Level.WARN,
                     "cannot look up the interfaces of virtual IPs to monitor them: " + e);
+            context.eventLoop().schedule(LOOKUP_RETRY, _ -> scheduleInterfaceLookup());
         }
     }
 

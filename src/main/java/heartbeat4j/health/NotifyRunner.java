@@ -10,6 +10,7 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Role;
 import heartbeat4j.host.process.OperatorCommands;
 import heartbeat4j.host.process.OperatorCommands.Command;
+import heartbeat4j.threads.Threads;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,10 +120,8 @@ final class NotifyRunner implements AutoCloseable {
             // Nothing is run, and a takeover of hundreds of groups needs no thread for each.
             deliverQueued(state);
         } else {
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("notify " + change.group())
-                    .start(() -> deliverQueued(state));
+            Threads.start(
+                    "notify " + change.group(), Threads.restarting(() -> deliverQueued(state)));
         }
     }
 

@@ -1,6 +1,7 @@
 package heartbeat4j.history;
 
 import heartbeat4j.core.resource.Group;
+import heartbeat4j.threads.Threads;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,8 +98,8 @@ public final class History implements AutoCloseable {
     }
 
     public void start() {
-        Thread.ofPlatform().daemon().name("history").start(this::processQueue);
-        Thread.ofPlatform().daemon().name("history-files").start(writer::run);
+        Threads.start("history", Threads.restarting(this::processQueue));
+        Threads.start("history-files", Threads.restarting(writer::run));
     }
 
     public void addListener(Listener listener) {

@@ -1,6 +1,8 @@
 package heartbeat4j.history;
 
 import heartbeat4j.core.message.Message;
+import heartbeat4j.threads.Threads;
+import heartbeat4j.threads.WorkerPool;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -58,15 +59,7 @@ public final class PeerHistoryExchange {
     private final String self;
     private final PageSource pages;
     private final Consumer<List<Message.Text>> sender;
-    private final ThreadPoolExecutor server =
-            new ThreadPoolExecutor(
-                    1,
-                    1,
-                    0,
-                    TimeUnit.SECONDS,
-                    new ArrayBlockingQueue<>(REQUESTS_MAX),
-                    Thread.ofPlatform().daemon().name("history-server").factory(),
-                    new ThreadPoolExecutor.DiscardPolicy());
+    private final WorkerPool server = Threads.serial("history-server").prestarted();
 
     /** By peer, the last page served; confined to the server thread. */
     private final Map<String, Served> served = new HashMap<>();
@@ -106,7 +99,6 @@ public final class PeerHistoryExchange {
         this.self = self;
         this.pages = pages;
         this.sender = sender;
-        server.prestartCoreThread();
     }
 
     /** Handles an authenticated message from a cluster node; never blocks. */
@@ -123,7 +115,9 @@ public final class PeerHistoryExchange {
             if (!newestRequests.containsKey(peer)
                     || request.isNewerThan(newestRequests.get(peer))) {
                 newestRequests.put(peer, request);
-                server.execute(() -> sendMissingParts(peer, fields));
+                if (server.getQueue().size() < REQUESTS_MAX) {
+                    server.execute(() -> sendMissingParts(peer, fields));
+                }
             }
         } else {
             fetch.filter(it -> it.peer().equals(peer) && it.id() == readNumber(fields, ID))

@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /** Sends sd_notify messages to systemd: "READY=1", "STOPPING=1", "STATUS=...". */
 public final class SdNotify {
@@ -16,6 +17,9 @@ public final class SdNotify {
     private static final int DO_NOT_WAIT_NO_SIGNAL = NativeSocket.DO_NOT_WAIT | 0x4000;
 
     private final String socketPath;
+
+    /** Stays open, because systemd kills a daemon that cannot notify it for lack of descriptors. */
+    private Optional<NativeSocket> socket = Optional.empty();
 
     /**
      * Creates a notifier for one socket.
@@ -47,13 +51,15 @@ public final class SdNotify {
         }
     }
 
-    private static void send(byte[] path, byte[] state) throws NativeCallException {
-        try (Arena arena = Arena.ofConfined();
-                NativeSocket socket = NativeSocket.open(AF_UNIX, NativeSocket.DATAGRAM, 0)) {
+    private synchronized void send(byte[] path, byte[] state) throws NativeCallException {
+        if (socket.isEmpty()) {
+            socket = Optional.of(NativeSocket.open(AF_UNIX, NativeSocket.DATAGRAM, 0));
+        }
+        try (Arena arena = Arena.ofConfined()) {
             MemorySegment address = arena.allocate(FAMILY_BYTES + (long) path.length, 2);
             address.set(JAVA_SHORT, 0, (short) AF_UNIX);
             MemorySegment.copy(path, 0, address, JAVA_BYTE, FAMILY_BYTES, path.length);
-            socket.send(state, DO_NOT_WAIT_NO_SIGNAL, address);
+            socket.get().send(state, DO_NOT_WAIT_NO_SIGNAL, address);
         }
     }
 }

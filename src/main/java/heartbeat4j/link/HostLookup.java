@@ -1,5 +1,7 @@
 package heartbeat4j.link;
 
+import heartbeat4j.threads.Threads;
+
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -59,7 +61,7 @@ final class HostLookup {
             answer = new Answer.Found(literal.get());
         } else if (!resolving) {
             resolving = true;
-            Thread.ofPlatform().daemon().name("lookup " + host).start(this::runLookup);
+            Threads.start("lookup " + host, Threads.restarting(this::runLookup));
         }
     }
 

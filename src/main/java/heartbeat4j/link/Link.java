@@ -1,5 +1,7 @@
 package heartbeat4j.link;
 
+import heartbeat4j.threads.Threads;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -54,6 +56,8 @@ public final class Link {
     private final BackOff backOff = new BackOff();
     private final BlockingQueue<byte[]> queue = new ArrayBlockingQueue<>(QUEUE_PACKETS_MAX);
     private final Semaphore monitorWakeup = new Semaphore(0);
+    private final Semaphore receiverWakeup = new Semaphore(0);
+    private final Thread receiver;
     private final Thread monitor;
     private final Thread sender;
     private long nextLookupNanos = Long.MIN_VALUE;
@@ -79,11 +83,10 @@ public final class Link {
         this.stateTracker =
                 new LinkStateTracker(
                         () -> listener.onOpened(this), f -> listener.onFailed(this, f));
-        // A platform thread: the system calls that read interfaces would pin a carrier thread.
-        this.monitor =
-                Thread.ofPlatform().daemon().name("watch " + this).unstarted(this::runMonitor);
-        this.sender =
-                Thread.ofPlatform().daemon().name("send " + this).unstarted(this::runSendLoop);
+        this.monitor = Threads.unstarted("watch " + this, Threads.restarting(this::runMonitor));
+        this.sender = Threads.unstarted("send " + this, Threads.restarting(this::runSendLoop));
+        this.receiver =
+                Threads.unstarted("receive " + this, Threads.restarting(this::runReceiveLoop));
     }
 
     /** The interface, as in Heartbeat's "Link alice:eth0 up." */
@@ -119,8 +122,9 @@ public final class Link {
     /** Tries to open the link once and starts its threads; returns the failure, if any. */
     Optional<LinkFailure> start() {
         Optional<LinkFailure> failure = checkAndReopenIfNeeded();
-        monitor.start();
-        sender.start();
+        Threads.start(receiver);
+        Threads.start(monitor);
+        Threads.start(sender);
         return failure;
     }
 
@@ -148,13 +152,11 @@ public final class Link {
 
     /** Ends the threads, once {@link #beginClose} was called. */
     void close() throws InterruptedException {
-        if (monitor.getState() == Thread.State.NEW) {
-            return;
-        }
         sender.join(CLOSE_MILLIS_MAX);
         sender.interrupt();
         monitor.join();
         closeSockets();
+        receiverWakeup.release();
     }
 
     private void runMonitor() {
@@ -202,9 +204,12 @@ public final class Link {
             backOff.reset();
             failure = view.partialFailure();
         } catch (IOException | RuntimeException e) {
-            // Catch everything: if the monitor thread died, the link would never recover.
-            closeSockets();
-            endpoint = LinkEndpoint.withoutAddress(name());
+            // Open sockets stay in use if only the inspection has failed, as it does while the
+            // host is short of descriptors.
+            if (e instanceof LinkException || sockets == null || !sockets.areOpen()) {
+                closeSockets();
+                endpoint = LinkEndpoint.withoutAddress(name());
+            }
             failure = Optional.of(LinkFailures.fromOpenError(e, medium));
         }
         stateTracker.recordMonitorResult(failure);
@@ -221,9 +226,8 @@ public final class Link {
 
     private void reopen(Routing.View view) throws IOException {
         closeSockets();
-        LinkSockets opened = LinkSockets.open(medium, view.device(), view.route(), devices);
-        sockets = opened;
-        Thread.ofPlatform().daemon().name("receive " + this).start(() -> runReceiveLoop(opened));
+        sockets = LinkSockets.open(medium, view.device(), view.route(), devices);
+        receiverWakeup.release();
     }
 
     private void closeSockets() {
@@ -238,9 +242,23 @@ public final class Link {
         }
     }
 
-    private void runReceiveLoop(LinkSockets from) {
+    /** One thread serves all sockets in turn, so that reopening needs no new one. */
+    private void runReceiveLoop() {
         listener.onThreadStart();
         ByteBuffer buffer = ByteBuffer.allocateDirect(RECEIVE_BYTES);
+        while (true) {
+            LinkSockets current = sockets;
+            if (current != null && current.receiveChannel().isOpen()) {
+                receiveUntilClosed(current, buffer);
+            } else if (closed) {
+                return;
+            } else {
+                receiverWakeup.acquireUninterruptibly();
+            }
+        }
+    }
+
+    private void receiveUntilClosed(LinkSockets from, ByteBuffer buffer) {
         try {
             while (true) {
                 buffer.clear();
@@ -257,7 +275,6 @@ public final class Link {
         } catch (ClosedChannelException _) {
             // The monitor closed the socket.
         } catch (IOException | RuntimeException _) {
-            // Catch everything: without a receiver the link would never receive again.
             closeAfterError(from);
         }
     }

@@ -1,5 +1,7 @@
 package heartbeat4j.link;
 
+import heartbeat4j.threads.Threads;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -63,8 +65,7 @@ public final class PingLink {
                         () -> listener.onOpened(this), f -> listener.onFailed(this, f));
         this.echo = new IcmpEcho(target.family(), identifier);
         this.hosts = target.hosts().stream().map(h -> new HostLookup(h, target.family())).toList();
-        this.sender =
-                Thread.ofPlatform().daemon().name("send " + target).unstarted(this::runSendLoop);
+        this.sender = Threads.unstarted("send " + target, Threads.restarting(this::runSendLoop));
     }
 
     /** The ping node's name. */
@@ -86,7 +87,7 @@ public final class PingLink {
     public Optional<LinkFailure> start() {
         resolveHostNames();
         Optional<LinkFailure> failure = ensureOpen();
-        sender.start();
+        Threads.start(sender);
         return failure;
     }
 
@@ -102,9 +103,6 @@ public final class PingLink {
     /** Ends the threads. */
     public void close() throws InterruptedException {
         closed = true;
-        if (sender.getState() == Thread.State.NEW) {
-            return;
-        }
         send(END);
         sender.join(CLOSE_MILLIS_MAX);
         sender.interrupt();
@@ -126,14 +124,10 @@ public final class PingLink {
                 try {
                     EchoSocket opened = opener.open(target.family());
                     socket = Optional.of(opened);
-                    // A platform thread: a blocking system call would pin a carrier thread.
-                    Thread thread =
-                            Thread.ofPlatform()
-                                    .daemon()
-                                    .name("receive " + target)
-                                    .unstarted(() -> runReceiveLoop(opened));
-                    receiver = Optional.of(thread);
-                    thread.start();
+                    receiver =
+                            Optional.of(
+                                    Threads.start(
+                                            "receive " + target, () -> runReceiveLoop(opened)));
                 } catch (IOException | RuntimeException e) {
                     failure = Optional.of(LinkFailures.fromPingSocketError(e, target));
                 }

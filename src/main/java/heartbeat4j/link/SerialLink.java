@@ -1,5 +1,7 @@
 package heartbeat4j.link;
 
+import heartbeat4j.threads.Threads;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,17 +72,15 @@ public final class SerialLink {
         stateTracker = new LinkStateTracker(owner::onOpened, owner::onFailed);
         queue = new SerialQueue(clock, counters.dropped::increment);
         receiver =
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("receive " + device)
-                        .unstarted(this::receiveAndReopenOnFailure);
-        sender = Thread.ofPlatform().daemon().name("send " + device).unstarted(this::runSendLoop);
+                Threads.unstarted(
+                        "receive " + device, Threads.restarting(this::receiveAndReopenOnFailure));
+        sender = Threads.unstarted("send " + device, Threads.restarting(this::runSendLoop));
     }
 
     /** Opens the device in the background. */
     public void start() {
-        receiver.start();
-        sender.start();
+        Threads.start(receiver);
+        Threads.start(sender);
     }
 
     /** Does not block. The array must not be modified afterwards. */

@@ -1,5 +1,7 @@
 package heartbeat4j.link;
 
+import heartbeat4j.threads.Threads;
+
 import java.io.IOException;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
@@ -39,12 +41,9 @@ final class Tap {
         this.opener = opener;
         this.listener = listener;
         this.clock = clock;
-        // A platform thread: its blocking system calls would pin a carrier thread.
         this.thread =
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("tap " + this)
-                        .unstarted(this::captureAndReopenOnFailure);
+                Threads.unstarted(
+                        "tap " + this, Threads.restarting(this::captureAndReopenOnFailure));
     }
 
     /** Tries to open the capture once and starts the thread; returns the failure, if any. */
@@ -55,7 +54,7 @@ final class Tap {
         } catch (IOException e) {
             failure = Optional.of(describeFailure(e));
         }
-        thread.start();
+        Threads.start(thread);
         return failure;
     }
 

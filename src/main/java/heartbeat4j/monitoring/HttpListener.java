@@ -4,6 +4,8 @@ import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.log.Log;
+import heartbeat4j.threads.CachedPool;
+import heartbeat4j.threads.Threads;
 
 import org.apache.hc.core5.http.HttpStatus;
 
@@ -20,8 +22,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /** Accepts connections, serves one request on each, and enforces the limits on clients. */
@@ -53,10 +53,13 @@ final class HttpListener implements AutoCloseable {
     private final Supplier<Moment> clock;
     private final Handler handler;
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
-    private final ExecutorService workers =
-            Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("http").factory());
+
+    /** Bounded by {@link #CONNECTIONS_MAX}; a connection for which there is no thread is closed. */
+    private final CachedPool workers =
+            Threads.cachedPool("http", Integer.MAX_VALUE, Duration.ofMinutes(1));
+
     private final Thread acceptor =
-            Thread.ofPlatform().daemon().name("http accept").unstarted(this::acceptLoop);
+            Threads.unstarted("http accept", Threads.restarting(this::acceptLoop));
 
     private Moment secondEnd = Moment.LONG_AGO;
     private int uncompressedInSecond;
@@ -98,7 +101,7 @@ final class HttpListener implements AutoCloseable {
             throw e;
         }
         HttpListener listener = new HttpListener(server, clock, handler);
-        listener.acceptor.start();
+        Threads.start(listener.acceptor);
         return listener;
     }
 
@@ -129,10 +132,9 @@ final class HttpListener implements AutoCloseable {
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-        } finally {
-            connections.forEach(connection -> closeQuietly(connection.socket));
-            workers.shutdown();
         }
+        connections.forEach(connection -> closeQuietly(connection.socket));
+        workers.shutDownNow();
     }
 
     private void closeSlowClients() {
@@ -155,7 +157,10 @@ final class HttpListener implements AutoCloseable {
                     .setSoTimeout(connections.isEmpty() ? 0 : (int) CHECK_INTERVAL.toMillis());
             Connection connection = new Connection(server.socket().accept());
             connections.add(connection);
-            workers.execute(() -> serve(connection));
+            if (!workers.tryExecute(() -> serve(connection))) {
+                connections.remove(connection);
+                closeQuietly(connection.socket);
+            }
         } catch (SocketTimeoutException _) {
             // It is time to check the limits.
         } catch (IOException e) {

@@ -15,6 +15,7 @@ import heartbeat4j.host.process.ScriptEnvironment;
 import heartbeat4j.host.process.ScriptRunner;
 import heartbeat4j.log.Journal;
 import heartbeat4j.log.Log;
+import heartbeat4j.threads.Threads;
 
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -105,9 +106,9 @@ public final class DaemonContext {
      * hundredth of the CPU time of the JIT compiler, and queue behind the host's busy programs.
      */
     public ThreadFactory prioritizedThreads(String name) {
-        ThreadFactory threads = Thread.ofPlatform().daemon().name(name).factory();
         return work ->
-                threads.newThread(
+                Threads.unstarted(
+                        name,
                         () -> {
                             prioritizeCurrentThread();
                             work.run();

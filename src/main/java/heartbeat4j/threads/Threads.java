@@ -2,14 +2,20 @@ package heartbeat4j.threads;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -24,9 +30,14 @@ public final class Threads {
     /** The pause before a loop that has failed runs again. */
     private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
 
-    /** The postponed starts, oldest first. A retry is scheduled whenever it is not empty. */
+    /** The postponed starts. A retry is scheduled whenever it is not empty. */
     private static final Queue<BooleanSupplier> POSTPONED = new ArrayDeque<>();
 
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
+    private static final AtomicLong NEXT_WARNING_NANOS = new AtomicLong(System.nanoTime());
+
+    private static volatile Consumer<String> warnings = _ -> {};
     private static volatile Predicate<String> refusedNames = _ -> false;
 
     private Threads() {}
@@ -44,7 +55,9 @@ public final class Threads {
 
     /** Starts a thread from {@link #unstarted}, now or as soon as the host allows it. */
     public static void start(Thread thread) {
-        startOrPostpone(() -> tryStart(thread));
+        if (!tryStart(thread)) {
+            postpone(() -> attemptStart(thread));
+        }
     }
 
     /** Runs the work on a new thread; if the result is empty, the work never runs. */
@@ -55,11 +68,16 @@ public final class Threads {
 
     /** Starts a thread from {@link #unstarted}; returns false if the host refuses it. */
     public static boolean tryStart(Thread thread) {
+        boolean started = attemptStart(thread);
+        if (!started) {
+            reportShortage(thread.getName());
+        }
+        return started;
+    }
+
+    private static boolean attemptStart(Thread thread) {
         try {
-            if (isRefused(thread)) {
-                return false;
-            }
-            thread.start();
+            requireAllowed(thread).start();
             return true;
         } catch (OutOfMemoryError _) {
             // The JVM reports every failure of pthread_create in this way.
@@ -76,9 +94,60 @@ public final class Threads {
         return Thread.ofPlatform().daemon().name(name).stackSize(stackBytes).unstarted(work);
     }
 
-    /** Waits up to the limit; returns whether the thread has run and ended. */
+    /** Replaces {@link Thread#isAlive}, which is false for a postponed thread. */
+    public static boolean hasEnded(Thread thread) {
+        return thread.getState() == Thread.State.TERMINATED;
+    }
+
+    /** Waits up to the limit, also for a postponed thread; returns whether it has ended. */
     public static boolean join(Thread thread, Duration limit) throws InterruptedException {
-        return thread.getState() != Thread.State.NEW && thread.join(limit);
+        long start = System.nanoTime();
+        Duration left = limit;
+        while (thread.getState() == Thread.State.NEW) {
+            if (!left.isPositive()) {
+                return false;
+            }
+            Thread.sleep(left.compareTo(RETRY) < 0 ? left : RETRY);
+            left = limit.minusNanos(System.nanoTime() - start);
+        }
+        return thread.join(left);
+    }
+
+    /**
+     * Runs the tasks in parallel and returns when they have ended, or on an interrupt. The calling
+     * thread takes part, so they also run if no other can be started.
+     */
+    public static void runAll(String name, int threadsMax, List<Runnable> tasks) {
+        Queue<Runnable> waiting = new ConcurrentLinkedQueue<>(tasks);
+        Runnable worker =
+                () -> {
+                    for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
+                        runAndReport(task);
+                    }
+                };
+        List<Thread> others = new ArrayList<>();
+        for (int i = 1; i < Math.min(threadsMax, tasks.size()); i++) {
+            tryStart(name, worker).ifPresent(others::add);
+        }
+        worker.run();
+        try {
+            for (Thread other : others) {
+                other.join();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Tests whether this many more threads can run at the same time. */
+    public static boolean areAvailable(int count) {
+        Semaphore end = new Semaphore(0);
+        int started = 0;
+        while (started < count && tryStart("reserve", end::acquireUninterruptibly).isPresent()) {
+            started++;
+        }
+        end.release(started);
+        return started == count;
     }
 
     /**
@@ -110,6 +179,11 @@ public final class Threads {
     /** Runs tasks on up to this many threads, which start with the tasks and stay. */
     public static WorkerPool pool(ThreadFactory threads, int threadsMax) {
         return new WorkerPool(threads, threadsMax);
+    }
+
+    /** Runs tasks on up to this many threads, which end when they have been idle for that long. */
+    public static CachedPool cachedPool(String name, int threadsMax, Duration idleTimeout) {
+        return new CachedPool(name, threadsMax, idleTimeout);
     }
 
     /**
@@ -146,20 +220,38 @@ public final class Threads {
         }
     }
 
+    /** Sets the receiver of a log line about a shortage, once a minute; it must not block. */
+    public static void setWarningListener(Consumer<String> listener) {
+        warnings = listener;
+    }
+
+    static void reportShortage(String name) {
+        long now = System.nanoTime();
+        long next = NEXT_WARNING_NANOS.get();
+        if (now - next >= 0
+                && NEXT_WARNING_NANOS.compareAndSet(next, now + WARNING_INTERVAL.toNanos())) {
+            warnings.accept(
+                    ("cannot start the thread \"%s\": the host is short of tasks or memory;"
+                                    + " check TasksMax, ulimit -u and kernel.pid_max")
+                            .formatted(name));
+        }
+    }
+
     /** For tests: threads with these names cannot be started. */
     static void refuse(Predicate<String> names) {
         refusedNames = names;
     }
 
-    static boolean isRefused(Thread thread) {
-        return refusedNames.test(thread.getName());
+    /** Fails as {@link Thread#start} would, if a test refuses the thread. */
+    static Thread requireAllowed(Thread thread) {
+        if (refusedNames.test(thread.getName())) {
+            throw new OutOfMemoryError("unable to create native thread");
+        }
+        return thread;
     }
 
-    /** Repeats the attempt until it returns true. */
-    static void startOrPostpone(BooleanSupplier attempt) {
-        if (attempt.getAsBoolean()) {
-            return;
-        }
+    /** Repeats the attempt on the timer thread until it returns true. */
+    static void postpone(BooleanSupplier attempt) {
         synchronized (POSTPONED) {
             if (POSTPONED.isEmpty()) {
                 runAfter(RETRY, Threads::retryPostponed);
@@ -170,8 +262,12 @@ public final class Threads {
 
     private static void retryPostponed() {
         synchronized (POSTPONED) {
-            POSTPONED.removeIf(BooleanSupplier::getAsBoolean);
+            while (!POSTPONED.isEmpty() && POSTPONED.element().getAsBoolean()) {
+                POSTPONED.remove();
+            }
             if (!POSTPONED.isEmpty()) {
+                // A pool that needs many threads must not hold up the others.
+                POSTPONED.add(POSTPONED.remove());
                 runAfter(RETRY, Threads::retryPostponed);
             }
         }

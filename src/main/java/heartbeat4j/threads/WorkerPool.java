@@ -40,6 +40,18 @@ public final class WorkerPool extends ThreadPoolExecutor {
         }
     }
 
+    /** Whether tasks are queued although the host has refused all workers. */
+    public boolean isStalled() {
+        return getPoolSize() == 0 && !getQueue().isEmpty();
+    }
+
+    /** Runs the queued tasks on the calling thread. */
+    public void runQueuedTasks() {
+        for (Runnable task = getQueue().poll(); task != null; task = getQueue().poll()) {
+            task.run();
+        }
+    }
+
     private void runWorker(Runnable worker) {
         worker.run();
         // A task can arrive just as the worker ends.

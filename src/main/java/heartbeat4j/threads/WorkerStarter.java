@@ -14,6 +14,8 @@ final class WorkerStarter implements ThreadFactory {
     /** Set by the first failed attempt and cleared by its retry, so that only one is postponed. */
     private final AtomicBoolean postponed = new AtomicBoolean();
 
+    private volatile String lastName = "";
+
     WorkerStarter(ThreadFactory threads) {
         this.threads = threads;
     }
@@ -21,7 +23,8 @@ final class WorkerStarter implements ThreadFactory {
     /** Adds a worker unless the executor has all of them, now or as soon as the host allows it. */
     void addWorker(ThreadPoolExecutor executor) {
         if (!tryAddWorker(executor) && !postponed.getAndSet(true)) {
-            Threads.startOrPostpone(() -> retry(executor));
+            Threads.reportShortage(lastName);
+            Threads.postpone(() -> retry(executor));
         }
     }
 
@@ -51,9 +54,7 @@ final class WorkerStarter implements ThreadFactory {
             return null;
         }
         Thread thread = threads.newThread(worker);
-        if (Threads.isRefused(thread)) {
-            throw new OutOfMemoryError("unable to create native thread");
-        }
-        return thread;
+        lastName = thread.getName();
+        return Threads.requireAllowed(thread);
     }
 }

@@ -10,6 +10,8 @@ import heartbeat4j.host.address.ConflictSearch;
 import heartbeat4j.host.address.DuplicateDetection;
 import heartbeat4j.host.netlink.MacAddress;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
+import heartbeat4j.threads.WorkerPool;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,10 +19,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 
 /** Runs conflict probes and waits for duplicate address detection, off the event loop's thread. */
@@ -29,28 +28,28 @@ final class AddressProber implements AutoCloseable {
     private static final int THREADS_MAX = 32;
 
     private final DaemonContext context;
-    private final ThreadPoolExecutor executor;
+    private final WorkerPool pool;
+
+    /** Its thread stays, and runs the pool's tasks while the host refuses new threads. */
+    private final WorkerPool reserve;
 
     AddressProber(DaemonContext context) {
         this.context = context;
-        this.executor =
-                new ThreadPoolExecutor(
-                        THREADS_MAX,
-                        THREADS_MAX,
-                        1,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        context.prioritizedThreads("address probe"));
-        executor.allowCoreThreadTimeOut(true);
+        ThreadFactory threads = context.prioritizedThreads("address probe");
+        this.pool = Threads.pool(threads, THREADS_MAX).withIdleTimeout(Duration.ofSeconds(1));
+        this.reserve = Threads.pool(threads, 1);
     }
 
-    /** The pool, for other work that may block in the kernel. */
-    Executor executor() {
-        return executor;
+    /** Runs work that may block in the kernel. */
+    void execute(Runnable work) {
+        pool.execute(work);
+        if (pool.isStalled()) {
+            reserve.execute(pool::runQueuedTasks);
+        }
     }
 
     void startProbe(AddressAction.Probe probe, List<AddressResource> addresses) {
-        executor.execute(
+        execute(
                 () -> {
                     List<ProbeResult> results = runProbes(addresses, probe.time(), probe.sources());
                     AddressEvent event = new AddressEvent.Probed(probe, context.now(), results);
@@ -59,10 +58,11 @@ final class AddressProber implements AutoCloseable {
     }
 
     /**
-     * Runs a probe that sends nothing, so that the JVM links its code before the first takeover.
+     * Runs a probe that sends nothing, so that its code is linked and the reserve thread exists
+     * before the first takeover.
      */
     void warmUp(AddressResource address) {
-        executor.execute(() -> runProbes(List.of(address), Duration.ZERO, List.of()));
+        reserve.execute(() -> runProbes(List.of(address), Duration.ZERO, List.of()));
     }
 
     /** Never throws, because starts wait for the results. */
@@ -113,7 +113,7 @@ final class AddressProber implements AutoCloseable {
      */
     void awaitUsableAsync(
             AddressResource address, boolean force, Consumer<Optional<String>> callback) {
-        executor.execute(
+        execute(
                 () -> {
                     Optional<String> refusal = awaitDuplicateDetection(address, force);
                     context.eventLoop().post(_ -> callback.accept(refusal));
@@ -154,6 +154,7 @@ final class AddressProber implements AutoCloseable {
 
     @Override
     public void close() {
-        executor.shutdownNow();
+        pool.shutdownNow();
+        reserve.shutdownNow();
     }
 }

@@ -2,12 +2,12 @@ package heartbeat4j.vip;
 
 import heartbeat4j.host.address.AddressActions;
 import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.threads.Threads;
+import heartbeat4j.threads.WorkerPool;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
 /** Adds, finds and removes virtual IPs through netlink, in batches on its own thread. */
@@ -21,52 +21,56 @@ public final class AddressWorker implements AutoCloseable {
             List<AddressActions.Task> tasks, Consumer<List<AddressActions.Answer>> callback) {}
 
     /** Bounded by the number of addresses, since each has at most one pending operation. */
-    private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
+    private final WorkerPool executor;
 
     private final LeaseRenewer.NetlinkOpener netlinkOpener;
-    private final Runnable onStart;
     private Optional<Netlink> socket = Optional.empty();
-    private Optional<Thread> thread = Optional.empty();
 
     /**
-     * Creates the worker; its thread starts with the first request.
+     * Creates the worker; its thread starts with {@link #start} or the first request.
      *
      * @param onStart runs first on the worker's thread
      */
     public AddressWorker(LeaseRenewer.NetlinkOpener netlinkOpener, Runnable onStart) {
         this.netlinkOpener = netlinkOpener;
-        this.onStart = onStart;
+        this.executor =
+                Threads.pool(work -> Threads.unstarted("addresses", () -> run(onStart, work)), 1);
+    }
+
+    private void run(Runnable onStart, Runnable work) {
+        onStart.run();
+        work.run();
+        socket.ifPresent(Netlink::close);
+    }
+
+    /** Acquires the thread and the socket, which the host may refuse at the time of a takeover. */
+    public void start() {
+        executor.execute(
+                () -> {
+                    try {
+                        openSocket();
+                    } catch (IOException _) {
+                        // The first request tries again.
+                    }
+                });
     }
 
     /** Queues a batch without blocking. */
     public void submit(Request request) {
-        requests.add(request);
-        if (thread.isEmpty()) {
-            Thread started = Thread.ofPlatform().name("addresses").daemon().unstarted(this::run);
-            thread = Optional.of(started);
-            started.start();
-        }
+        executor.execute(() -> request.callback().accept(execute(request.tasks())));
     }
 
-    private void run() {
-        onStart.run();
-        try {
-            while (true) {
-                Request request = requests.take();
-                request.callback().accept(execute(request.tasks()));
-            }
-        } catch (InterruptedException _) {
-            socket.ifPresent(Netlink::close);
+    private Netlink openSocket() throws IOException {
+        if (socket.isEmpty()) {
+            socket = Optional.of(netlinkOpener.open());
         }
+        return socket.get();
     }
 
     /** After any failure the tasks fall back to the scripts, which determine the actual state. */
     private List<AddressActions.Answer> execute(List<AddressActions.Task> tasks) {
         try {
-            if (socket.isEmpty()) {
-                socket = Optional.of(netlinkOpener.open());
-            }
-            return AddressActions.execute(socket.get(), tasks);
+            return AddressActions.execute(openSocket(), tasks);
         } catch (IOException | RuntimeException | AssertionError e) {
             socket.ifPresent(Netlink::close);
             socket = Optional.empty();
@@ -79,6 +83,6 @@ public final class AddressWorker implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.ifPresent(Thread::interrupt);
+        executor.shutdownNow();
     }
 }

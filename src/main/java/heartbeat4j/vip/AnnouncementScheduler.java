@@ -16,6 +16,8 @@ import heartbeat4j.host.netlink.AddressText;
 import heartbeat4j.host.netlink.InterfaceAddress;
 import heartbeat4j.host.netlink.InterfaceState;
 import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.threads.Threads;
+import heartbeat4j.threads.WorkerPool;
 
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -30,11 +32,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -64,8 +64,8 @@ final class AnnouncementScheduler implements AutoCloseable {
     private static final int CHECK_THREADS_MAX = 4;
 
     private final Inputs inputs;
-    private final ThreadPoolExecutor checkPool;
-    private final ScheduledThreadPoolExecutor executor;
+    private final WorkerPool checkPool;
+    private final ScheduledExecutorService executor;
     private final Map<String, AnnouncementState> states = new LinkedHashMap<>();
     private final Map<String, Moment> dueTimes = new LinkedHashMap<>();
     private Moment nextRound = Moment.NEVER;
@@ -101,19 +101,9 @@ final class AnnouncementScheduler implements AutoCloseable {
     AnnouncementScheduler(Inputs inputs, ThreadFactory threads) {
         this.inputs = inputs;
         this.checkPool =
-                new ThreadPoolExecutor(
-                        CHECK_THREADS_MAX,
-                        CHECK_THREADS_MAX,
-                        1,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        Thread.ofPlatform().daemon().name("neighbour question").factory());
-        checkPool.allowCoreThreadTimeOut(true);
-        this.executor = new ScheduledThreadPoolExecutor(1, threads);
-        executor.setRemoveOnCancelPolicy(true);
-        // A check may still complete during shutdown.
-        executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+                Threads.pool(Threads.factory("neighbour question"), CHECK_THREADS_MAX)
+                        .withIdleTimeout(Duration.ofSeconds(1));
+        this.executor = Threads.scheduler(threads);
     }
 
     /** Starts announcing these addresses, immediately and in one round. */
@@ -322,7 +312,7 @@ final class AnnouncementScheduler implements AutoCloseable {
             // Logging and neighbour checks wake other threads, which would delay the last address.
             followUps.forEach(Runnable::run);
         } catch (IOException | RuntimeException e) {
-            ready.forEach(address -> address.recordFailure(describeException(e)));
+            ready.forEach(address -> address.recordSendFailure(describeException(e)));
         }
     }
 
@@ -369,7 +359,11 @@ final class AnnouncementScheduler implements AutoCloseable {
             address.recordFailure("duplicate address detection is still running on " + iface.get());
         } else if (announcer.announce(iface.get(), entry.address())
                 instanceof Outcome.Failed(String reason)) {
-            address.recordFailure(reason);
+            if (Announcer.canAnnounceOn(iface.get())) {
+                address.recordSendFailure(reason);
+            } else {
+                address.recordFailure(reason);
+            }
         } else {
             return Optional.of(() -> recordAnnouncement(address, network, entry, iface.get()));
         }

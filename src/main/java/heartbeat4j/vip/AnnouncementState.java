@@ -32,6 +32,9 @@ final class AnnouncementState {
                     Duration.ofSeconds(2),
                     Duration.ofSeconds(4));
 
+    /** The initial round that is repeated while nothing can be sent. */
+    private static final int RETRY_ROUND = 4;
+
     /** The status before the first announcement. */
     static final View STARTING =
             new View("", VipStatus.STARTING, "the address is being added", false);
@@ -118,6 +121,14 @@ final class AnnouncementState {
         round++;
         error = reason;
         duplicate = false;
+    }
+
+    /**
+     * Records a round that failed for lack of a socket or buffer; it is repeated until it works.
+     */
+    void recordSendFailure(String reason) {
+        recordFailure(reason);
+        round = Math.min(round, RETRY_ROUND);
     }
 
     /** Records that the kernel detected a duplicate; returns whether that is new. */

@@ -61,6 +61,7 @@ public final class KernelLeases {
         this.renewer =
                 new LeaseRenewer(
                         this::onRenewed, Netlink::open, context::makeCurrentThreadRealtime);
+        renewer.start();
     }
 
     /** Finds the addresses that the previous daemon left, before the first heartbeat. */

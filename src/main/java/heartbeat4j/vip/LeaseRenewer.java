@@ -11,6 +11,7 @@ import heartbeat4j.host.netlink.InterfaceState;
 import heartbeat4j.host.netlink.Lifetime;
 import heartbeat4j.host.netlink.Netlink;
 import heartbeat4j.host.netlink.NetlinkAnswer;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -100,7 +101,7 @@ public final class LeaseRenewer {
     }
 
     /**
-     * Creates the renewer; its thread starts with the first request.
+     * Creates the renewer; its thread starts with {@link #start} or the first request.
      *
      * @param listener receives the results on the renewer's thread
      * @param onStart runs first on that thread
@@ -111,14 +112,32 @@ public final class LeaseRenewer {
         this.onStart = onStart;
     }
 
+    /** Acquires the thread and the socket, which the host may refuse at the time of a takeover. */
+    void start() {
+        try {
+            openSocket();
+        } catch (IOException _) {
+            // The first request tries again.
+        }
+        startThread();
+    }
+
+    private void startThread() {
+        if (thread.isEmpty()) {
+            thread = Optional.of(Threads.start("address lease", Threads.restarting(this::run)));
+        }
+    }
+
+    private Netlink openSocket() throws IOException {
+        if (socket.isEmpty()) {
+            socket = Optional.of(netlinkOpener.open());
+        }
+        return socket.get();
+    }
+
     /** Queues a request without blocking. */
     void submit(Request request) {
-        if (thread.isEmpty()) {
-            Thread started =
-                    Thread.ofPlatform().name("address lease").daemon().unstarted(this::run);
-            thread = Optional.of(started);
-            started.start();
-        }
+        startThread();
         if (!(request instanceof Request.Refresh)) {
             // Queued renewals are older and would override this request.
             requests.removeIf(queued -> !(queued instanceof Request.Drop));
@@ -147,10 +166,7 @@ public final class LeaseRenewer {
     /** A failure affects only this request; the next one opens a new socket. */
     private void execute(Request request) {
         try {
-            if (socket.isEmpty()) {
-                socket = Optional.of(netlinkOpener.open());
-            }
-            execute(socket.get(), request);
+            execute(openSocket(), request);
         } catch (IOException | RuntimeException | AssertionError e) {
             socket.ifPresent(Netlink::close);
             socket = Optional.empty();

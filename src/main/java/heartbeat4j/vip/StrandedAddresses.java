@@ -12,8 +12,10 @@ import heartbeat4j.host.netlink.InterfaceAddress;
 import heartbeat4j.host.netlink.InterfaceState;
 import heartbeat4j.host.netlink.Netlink;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -22,6 +24,8 @@ import java.util.List;
  * lost address. Called on the event loop's thread.
  */
 public final class StrandedAddresses {
+    private static final Duration RETRY = Duration.ofSeconds(5);
+
     private final DaemonContext context;
     private final VipManager vipManager;
 
@@ -38,10 +42,7 @@ public final class StrandedAddresses {
     public void startRemoval(List<Vip> managed, List<InterfaceState> before) {
         List<AddressResource> addresses = vipManager.resolve(managed);
         if (!addresses.isEmpty()) {
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("stranded addresses")
-                    .start(() -> findAndRemove(addresses, before));
+            Threads.start("stranded addresses", () -> findAndRemove(addresses, before));
         }
     }
 
@@ -70,6 +71,8 @@ public final class StrandedAddresses {
             }
         } catch (IOException e) {
             context.log(ERROR, "Cannot check for virtual IPs on bridge ports: " + e.getMessage());
+            context.eventLoop()
+                    .schedule(RETRY, engine -> startRemoval(engine.managedAddresses(), before));
         }
     }
 

@@ -25,7 +25,9 @@ import heartbeat4j.host.address.ScriptLocator;
 import heartbeat4j.host.netlink.InterfaceState;
 import heartbeat4j.host.netlink.NetworkEvent;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
 
+import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -38,9 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -58,6 +58,8 @@ public final class VipManager implements AutoCloseable {
 
     /** A takeover adds hundreds of addresses within this time; their events are handled once. */
     public static final Duration ADD_BATCH_DELAY = Duration.ofMillis(200);
+
+    private static final Duration MAC_RETRY = Duration.ofSeconds(5);
 
     private final DaemonContext context;
     private final AddressProber prober;
@@ -123,15 +125,16 @@ public final class VipManager implements AutoCloseable {
     /** Rereads the MAC addresses after a delay; calls during the delay are coalesced. */
     private void scheduleMacRefresh(Duration delay) {
         if (!configured.isEmpty() && macRefreshPending.compareAndSet(false, true)) {
-            CompletableFuture.delayedExecutor(
-                            delay.toNanos(), TimeUnit.NANOSECONDS, prober.executor())
-                    .execute(
-                            () -> {
-                                macRefreshPending.set(false);
-                                macs =
-                                        PeerEndpoints.macAddressFields(
-                                                ConflictSearch.readInterfaceMacs(configured));
-                            });
+            Threads.runAfter(delay, () -> prober.execute(this::refreshMacs));
+        }
+    }
+
+    private void refreshMacs() {
+        macRefreshPending.set(false);
+        try {
+            macs = PeerEndpoints.macAddressFields(ConflictSearch.readInterfaceMacs(configured));
+        } catch (IOException _) {
+            scheduleMacRefresh(MAC_RETRY);
         }
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.control.ConnectionSlot;
+import heartbeat4j.threads.ThreadShortage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +80,20 @@ class ClientSocketMisuseTest {
                     "it is said", () -> daemon.logLines().toString().contains("was disconnected"));
             other.send(other.request("getrsc"));
             assertTrue(other.receive().contains("rsc_hold=local"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"client write", "client read"})
+    void clientWithoutAThreadIsDisconnectedAndTheNextIsServed(String thread) throws Exception {
+        try (ThreadShortage _ = ThreadShortage.of(thread);
+                TestClient dropped = TestClient.connect(socket)) {
+            assertEquals("EOF", dropped.receive());
+        }
+
+        try (TestClient next = TestClient.signedOn(socket, "")) {
+            next.send(next.request("getrsc"));
+            assertTrue(next.receive().contains("rsc_hold=local"));
         }
     }
 

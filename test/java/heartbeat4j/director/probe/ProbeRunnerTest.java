@@ -11,6 +11,7 @@ import heartbeat4j.director.health.ServerHealthTrackerTest;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.ServerCheck;
 import heartbeat4j.director.runtime.ProgramRunner;
+import heartbeat4j.threads.ThreadShortage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -522,5 +523,17 @@ class ProbeRunnerTest {
 
             assertFalse(answer.get(60, TimeUnit.SECONDS).healthy());
         }
+    }
+
+    @Test
+    void checkWithoutAThreadWaitsInsteadOfFailing() throws Exception {
+        CompletableFuture<CheckResult> answer = new CompletableFuture<>();
+
+        try (ThreadShortage shortage = ThreadShortage.of("check")) {
+            probes.run(new ServerCheck.Fixed(true), answer::complete);
+            shortage.awaitRefusal();
+        }
+
+        assertTrue(answer.get(60, TimeUnit.SECONDS).healthy());
     }
 }

@@ -8,6 +8,7 @@ import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.cli.remote.SshConnector;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.threads.Threads;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,7 +55,7 @@ abstract class ClusterCommand implements Callable<Integer> {
     public Integer call() {
         CommandProgress progress = new CommandProgress(connector, SIGNAL_WAIT_MAX);
         // The JVM runs this hook on INT, TERM and HUP, and then exits with 128 plus the signal.
-        Thread hook = new Thread(() -> reportInterruption(progress));
+        Thread hook = Threads.unstarted("interruption", () -> reportInterruption(progress));
         Runtime.getRuntime().addShutdownHook(hook);
         try (Coordinator coordinator =
                 new Coordinator(

@@ -1,5 +1,7 @@
 package heartbeat4j.cli.demo;
 
+import heartbeat4j.threads.Threads;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +43,7 @@ final class DemoClient {
                         // Not imported: it runs as a separate process in the hosts' network.
                         "heartbeat4j.host.packet.EchoClient",
                         DemoHosts.VIP);
-        Thread.ofPlatform().daemon().start(() -> readReplies(client));
+        Threads.start("demo client", () -> readReplies(client));
     }
 
     private void readReplies(Process client) {

@@ -1,5 +1,7 @@
 package heartbeat4j.cli.demo;
 
+import heartbeat4j.threads.Threads;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -38,7 +40,7 @@ final class DemoHostMonitor {
     void startAddressMonitor(DemoHosts hosts) throws IOException {
         setPoweredOn(true);
         Process monitor = hosts.startInBackground("run", host, "ip", "monitor", "address");
-        Thread.ofPlatform().daemon().start(() -> readAddressChanges(monitor));
+        Threads.start("demo monitor", () -> readAddressChanges(monitor));
     }
 
     private void readAddressChanges(Process monitor) {
@@ -72,7 +74,7 @@ final class DemoHostMonitor {
     /** Follows the log until the hosts are removed; a power cut does not disturb it. */
     void followLog(DemoHosts hosts) {
         Path log = hosts.hostDirectory(host).resolve("log/ha-log");
-        Thread.ofPlatform().daemon().start(() -> pollLog(log));
+        Threads.start("demo monitor", () -> pollLog(log));
     }
 
     private void pollLog(Path log) {

@@ -2,6 +2,8 @@ package heartbeat4j.cli.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartbeat4j.threads.Threads;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,15 +32,15 @@ final class LineChannel implements AutoCloseable {
 
     private final BlockingQueue<Optional<String>> lines = new ArrayBlockingQueue<>(LINES_MAX);
     private final PrintWriter out;
-    private final Thread keepalive = Thread.ofPlatform().daemon().unstarted(this::sendKeepalives);
+    private final Thread keepalive = Threads.unstarted("keepalive", this::sendKeepalives);
 
     LineChannel(InputStream in, OutputStream out) {
         this.out = new PrintWriter(out, true, UTF_8);
-        Thread.ofPlatform().daemon().start(() -> readLines(in));
+        Threads.start("line reader", () -> readLines(in));
     }
 
     void startKeepalive() {
-        keepalive.start();
+        Threads.start(keepalive);
     }
 
     /** A failure shows in the next {@link #receive}. */

@@ -10,6 +10,7 @@ import heartbeat4j.control.IoErrorText;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.core.ScriptText;
 import heartbeat4j.daemon.config.HostName;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -103,7 +104,7 @@ public final class LocalReports implements NodeReports {
     /** A dead network file system blocks a read forever, so the work has a thread of its own. */
     <T> T callWithTimeout(Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
-        Thread.ofPlatform().name("report").daemon().start(task);
+        Threads.start("report", task);
         try {
             return task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {

@@ -4,6 +4,7 @@ import heartbeat4j.control.ConnectionSlot;
 import heartbeat4j.control.IoErrorText;
 import heartbeat4j.control.OpenResult;
 import heartbeat4j.control.UnixListener;
+import heartbeat4j.threads.Threads;
 import heartbeat4j.wire.Decoded;
 
 import java.io.IOException;
@@ -116,15 +117,18 @@ public final class ClientSocket implements AutoCloseable {
     private void startClientThreads(ByteChannel channel, ClientCredentials program) {
         ClientChannel clientChannel = new ClientChannel(channel, program);
         connections.add(clientChannel);
-        Thread.ofPlatform().daemon().name("client write").start(clientChannel::writeLoop);
-        Thread.ofPlatform()
-                .daemon()
-                .name("client read")
-                .start(() -> readLoop(channel, clientChannel));
-        Thread.ofPlatform()
-                .daemon()
-                .name("client sign-on")
-                .start(() -> enforceSignOnTimeout(clientChannel));
+        // The reader comes last, because it announces the client and cleans up after it.
+        boolean started =
+                Threads.tryStart("client write", clientChannel::writeLoop).isPresent()
+                        && Threads.tryStart(
+                                        "client sign-on", () -> enforceSignOnTimeout(clientChannel))
+                                .isPresent()
+                        && Threads.tryStart("client read", () -> readLoop(channel, clientChannel))
+                                .isPresent();
+        if (!started) {
+            connections.remove(clientChannel);
+            clientChannel.abort();
+        }
     }
 
     private void enforceSignOnTimeout(ClientChannel clientChannel) {

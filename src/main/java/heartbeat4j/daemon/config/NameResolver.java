@@ -1,5 +1,7 @@
 package heartbeat4j.daemon.config;
 
+import heartbeat4j.threads.Threads;
+
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -20,7 +22,10 @@ final class NameResolver {
     /** The host's first address that matches {@code kind}; empty on failure or timeout. */
     static Optional<InetAddress> resolveWithTimeout(String host, Predicate<InetAddress> kind) {
         CompletableFuture<Optional<InetAddress>> answer = new CompletableFuture<>();
-        Thread.ofPlatform().daemon().start(() -> answer.complete(lookUp(host, kind)));
+        if (Threads.tryStart("lookup " + host, () -> answer.complete(lookUp(host, kind)))
+                .isEmpty()) {
+            return Optional.empty();
+        }
         try {
             return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (TimeoutException | ExecutionException _) {

@@ -31,6 +31,7 @@ import heartbeat4j.engine.Engine;
 import heartbeat4j.host.address.ScriptLocator;
 import heartbeat4j.host.process.OperatorCommands;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,10 +48,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -95,15 +93,10 @@ public final class DirectorManager implements AutoCloseable {
      * Reads the files one at a time, and may block on disk or DNS. Once the load balancer runs,
      * operations that need neither bypass this thread.
      */
-    private final ExecutorService fileReader =
-            Executors.newSingleThreadExecutor(
-                    Thread.ofPlatform().daemon().name("director-desk").factory());
+    private final ExecutorService fileReader = Threads.serial("director-desk");
 
     private final ScheduledExecutorService timer =
-            new ScheduledThreadPoolExecutor(
-                    1,
-                    Thread.ofPlatform().daemon().name("director-check").factory(),
-                    new ThreadPoolExecutor.DiscardPolicy());
+            Threads.scheduler(Threads.factory("director-check"));
 
     private final DataPlaneCheck dataPlaneCheck = new DataPlaneCheck();
     private final ServiceFailoverCheck serviceCheck = new ServiceFailoverCheck();
@@ -547,7 +540,7 @@ public final class DirectorManager implements AutoCloseable {
                         director.requestView()
                                 .thenApplyAsync(
                                         view -> ControlAnswer.Ok.of(new Gson().toJson(view)),
-                                        work -> Thread.ofPlatform().daemon().start(work)));
+                                        Threads.threadPerTask("director-status")));
     }
 
     /** The virtual services and their real servers; empty where no load balancer runs. */

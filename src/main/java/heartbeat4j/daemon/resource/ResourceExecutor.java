@@ -86,6 +86,7 @@ public final class ResourceExecutor implements AutoCloseable {
                         new SystemdUnits(new LocalHostFacts(configuration, Optional.empty())),
                         SystemdNotifier.ofThisProcess().isRunningUnderSystemd());
         this.worker = new AddressWorker(Netlink::open, context::makeCurrentThreadRealtime);
+        worker.start();
         this.applicationChecks = new ApplicationChecks(createCheckRunner(context), context::log);
     }
 

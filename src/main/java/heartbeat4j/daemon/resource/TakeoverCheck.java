@@ -8,6 +8,7 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.daemon.config.LocalHostFacts;
 import heartbeat4j.daemon.config.ProcessCapabilities;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
 
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,8 +31,7 @@ public final class TakeoverCheck implements AutoCloseable {
     private final DaemonContext context;
     private final ProcessCapabilities capabilities = ProcessCapabilities.ofThisProcess();
     private final ScheduledExecutorService executor =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("takeover check").factory());
+            Threads.scheduler(Threads.factory("takeover check"));
     private Optional<ScheduledFuture<?>> schedule = Optional.empty();
     private Map<String, Set<GroupName>> findings = Map.of();
 

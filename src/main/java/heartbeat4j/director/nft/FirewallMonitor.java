@@ -2,6 +2,7 @@ package heartbeat4j.director.nft;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.threads.Threads;
 
 import java.time.Duration;
 import java.util.List;
@@ -35,12 +36,11 @@ final class FirewallMonitor {
                         ? hasElapsedSinceLastRead(now, INTERVAL_MIN)
                         : hasElapsedSinceLastRead(now, LEGACY_INTERVAL)
                                 && FirewallRules.hasLegacyTables();
-        if (due && reader.filter(Thread::isAlive).isEmpty()) {
+        if (due && reader.map(Threads::hasEnded).orElse(true)) {
             outdated = false;
             lastRead = Optional.of(now);
             Runnable read = () -> report = Firewall.inspect(file);
-            reader =
-                    Optional.of(Thread.ofPlatform().daemon().name("director-firewall").start(read));
+            reader = Optional.of(Threads.start("director-firewall", read));
         }
     }
 

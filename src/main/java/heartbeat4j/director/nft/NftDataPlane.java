@@ -11,6 +11,7 @@ import heartbeat4j.director.model.VirtualService;
 import heartbeat4j.director.runtime.DirectorContext;
 import heartbeat4j.director.runtime.Netfilter;
 import heartbeat4j.director.runtime.SerialWorker;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -369,7 +370,7 @@ public final class NftDataPlane implements DataPlane {
 
     /** Walking a large conntrack table takes seconds. */
     private static void runInBackground(Runnable work) {
-        Thread.ofPlatform().daemon().name("director-conntrack").start(work);
+        Threads.start("director-conntrack", work);
     }
 
     private void updatePassiveMonitoring() {

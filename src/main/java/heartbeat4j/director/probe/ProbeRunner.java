@@ -7,6 +7,8 @@ import heartbeat4j.director.model.ServerCheck;
 import heartbeat4j.director.model.ServerCheck.Alternating;
 import heartbeat4j.director.model.ServerCheck.Fixed;
 import heartbeat4j.director.runtime.ProgramRunner;
+import heartbeat4j.threads.CachedPool;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -18,14 +20,10 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -41,16 +39,14 @@ public final class ProbeRunner implements AutoCloseable {
 
     private static final int RETRY_MILLIS = 50;
 
-    private static final int IDLE_SECONDS = 20;
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(20);
 
     /** The depth to which an exception's cause chain is searched. */
     private static final int CAUSES_MAX = 20;
 
-    private final ExecutorService threads;
-
-    private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(
-                    1, Thread.ofPlatform().daemon().name("check-timeouts").factory());
+    private final CachedPool threads;
+    private final ScheduledExecutorService timer =
+            Threads.scheduler(Threads.factory("check-timeouts"));
 
     private final ProgramRunner programs;
     private final Consumer<LinkageError> onLinkageError;
@@ -71,15 +67,7 @@ public final class ProbeRunner implements AutoCloseable {
     ProbeRunner(ProgramRunner programs, int threadsMax, Consumer<LinkageError> onLinkageError) {
         this.onLinkageError = onLinkageError;
         this.programs = programs;
-        this.timer.setRemoveOnCancelPolicy(true);
-        this.threads =
-                new ThreadPoolExecutor(
-                        0,
-                        threadsMax,
-                        IDLE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new SynchronousQueue<>(),
-                        Thread.ofPlatform().daemon().name("check-", 0).factory());
+        this.threads = Threads.cachedPool("check", threadsMax, IDLE_TIMEOUT);
     }
 
     /** The result of a check, with the server's text unmodified. */
@@ -113,18 +101,14 @@ public final class ProbeRunner implements AutoCloseable {
     }
 
     private void run(ServerCheck check, Consumer<CheckResult> callback, Duration slotWaitMax) {
-        try {
-            Run run = new Run(check, callback, slotWaitMax);
-            if (!run.tryStart()) {
-                // All threads are busy, which is not this server's fault: retry later.
-                ScheduledFuture<?> _ =
-                        timer.schedule(
-                                () -> run(check, callback, slotWaitMax),
-                                RETRY_MILLIS,
-                                TimeUnit.MILLISECONDS);
-            }
-        } catch (RejectedExecutionException _) {
-            // The runner has been closed.
+        Run run = new Run(check, callback, slotWaitMax);
+        if (!threads.tryExecute(run::runProbeAndComplete)) {
+            // No thread is available, which is not this server's fault: retry later.
+            ScheduledFuture<?> _ =
+                    timer.schedule(
+                            () -> run(check, callback, slotWaitMax),
+                            RETRY_MILLIS,
+                            TimeUnit.MILLISECONDS);
         }
     }
 
@@ -165,28 +149,14 @@ public final class ProbeRunner implements AutoCloseable {
             this.task = new FutureTask<>(() -> taskFor(check).run(sockets));
         }
 
-        /** Returns false if no thread is free. */
-        boolean tryStart() {
-            try {
-                threads.execute(this::runProbeAndComplete);
-                return true;
-            } catch (RejectedExecutionException _) {
-                return false;
-            }
-        }
-
-        private void runProbeAndComplete() {
-            try {
-                enforceDeadline();
-                task.run();
-                if (!task.isCancelled()) {
-                    complete(
-                            task.state() == Future.State.SUCCESS
-                                    ? task.resultNow()
-                                    : handleProbeException(task.exceptionNow()));
-                }
-            } catch (RejectedExecutionException _) {
-                // The runner has been closed.
+        void runProbeAndComplete() {
+            enforceDeadline();
+            task.run();
+            if (!task.isCancelled()) {
+                complete(
+                        task.state() == Future.State.SUCCESS
+                                ? task.resultNow()
+                                : handleProbeException(task.exceptionNow()));
             }
         }
 
@@ -323,6 +293,6 @@ public final class ProbeRunner implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
-        threads.shutdownNow();
+        threads.shutDownNow();
     }
 }

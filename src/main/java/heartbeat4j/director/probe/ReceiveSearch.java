@@ -3,6 +3,7 @@ package heartbeat4j.director.probe;
 import heartbeat4j.director.model.ReceivePattern;
 import heartbeat4j.director.model.ReceivePattern.Start;
 import heartbeat4j.director.probe.CheckBudget.Slot;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -140,7 +141,7 @@ final class ReceiveSearch {
             throws IOException {
         sockets.budget().acquireSlot(Slot.STACK);
         try {
-            Thread.ofPlatform().daemon().name("deep-match").stackSize(STACK_BYTES).start(match);
+            Threads.start(Threads.unstarted("deep-match", STACK_BYTES, match));
             return match.get();
         } catch (InterruptedException _) {
             match.cancel(true);

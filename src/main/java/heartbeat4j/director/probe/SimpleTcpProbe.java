@@ -7,6 +7,7 @@ import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.FileText;
 import heartbeat4j.director.model.ServerCheck.Exchange;
 import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.threads.Threads;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -125,7 +126,7 @@ final class SimpleTcpProbe {
                             }
                             return outcome;
                         });
-        Thread.ofPlatform().daemon().name("simpletcp").start(tcp);
+        Threads.start("simpletcp", tcp);
         try {
             socket.setSoTimeout(0);
             sendUdpRequest(socket);

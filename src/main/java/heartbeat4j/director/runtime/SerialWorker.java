@@ -1,9 +1,10 @@
 package heartbeat4j.director.runtime;
 
+import heartbeat4j.threads.Threads;
+import heartbeat4j.threads.WorkerPool;
+
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -11,19 +12,11 @@ import java.util.function.Supplier;
 
 /** Runs tasks in order on its own thread. Tasks submitted after shutdown are dropped. */
 public final class SerialWorker {
-    private final ThreadPoolExecutor executor;
+    private final WorkerPool executor;
 
     /** The thread starts with the first task, in the network namespace of the submitting thread. */
     public SerialWorker(String name) {
-        executor =
-                new ThreadPoolExecutor(
-                        1,
-                        1,
-                        0,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        Thread.ofPlatform().daemon().name(name).factory(),
-                        new ThreadPoolExecutor.DiscardPolicy());
+        executor = Threads.serial(name);
     }
 
     /**
@@ -50,7 +43,7 @@ public final class SerialWorker {
                         }
                     }
                 };
-        Thread.ofPlatform().daemon().name("director-timer").start(timer);
+        Threads.start("director-timer", timer);
     }
 
     /** Queues a task with a result. An exception fails the future and also goes to the handler. */

@@ -38,7 +38,7 @@ public final class Announcer implements AutoCloseable {
 
     /** Sends one round without blocking. */
     public Outcome announce(InterfaceState iface, InetAddress address) {
-        if (iface.mac().isEmpty() || iface.loopback()) {
+        if (!canAnnounceOn(iface)) {
             return new Outcome.Failed(iface + " has no MAC address to announce");
         }
         MacAddress ownMac = iface.mac().get();
@@ -61,6 +61,10 @@ public final class Announcer implements AutoCloseable {
             return new Outcome.Failed(
                     "cannot announce " + address.getHostAddress() + ": " + e.getMessage());
         }
+    }
+
+    public static boolean canAnnounceOn(InterfaceState iface) {
+        return iface.mac().isPresent() && !iface.loopback();
     }
 
     private FrameSocket getOrOpenSocket(InterfaceState iface, int protocol) throws IOException {

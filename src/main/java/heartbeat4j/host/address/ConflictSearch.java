@@ -7,6 +7,7 @@ import heartbeat4j.host.netlink.InterfaceState;
 import heartbeat4j.host.netlink.MacAddress;
 import heartbeat4j.host.netlink.Netlink;
 import heartbeat4j.host.netlink.Route;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -130,25 +131,10 @@ public final class ConflictSearch {
                             w -> groups.computeIfAbsent(w, _ -> new ArrayList<>()).add(resource),
                             () -> findings.put(resource, noInterfaceFinding(resource)));
         }
-        if (groups.size() == 1) {
-            groups.forEach((group, members) -> findings.putAll(probeGroup(group, members)));
-            return findings;
-        }
-        List<Thread> threads = new ArrayList<>();
+        List<Runnable> probes = new ArrayList<>();
         groups.forEach(
-                (group, members) ->
-                        threads.add(
-                                Thread.ofPlatform()
-                                        .daemon()
-                                        .name("address probe on " + group.iface().name())
-                                        .start(() -> findings.putAll(probeGroup(group, members)))));
-        try {
-            for (Thread thread : threads) {
-                thread.join();
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+                (group, members) -> probes.add(() -> findings.putAll(probeGroup(group, members))));
+        Threads.runAll("address probe", probes.size(), probes);
         resources.forEach(
                 it -> findings.putIfAbsent(it, Finding.failed("the probe did not finish")));
         return findings;
@@ -256,7 +242,8 @@ public final class ConflictSearch {
      * Returns the MAC addresses of the interfaces for these virtual IPs. Peers use them to
      * recognise this host in an address conflict.
      */
-    public static Set<String> readInterfaceMacs(List<AddressResource> resources) {
+    public static Set<String> readInterfaceMacs(List<AddressResource> resources)
+            throws IOException {
         Set<String> macs = new TreeSet<>();
         try (Netlink netlink = Netlink.open()) {
             List<InterfaceState> interfaces = netlink.listInterfaces().orThrow();
@@ -271,9 +258,6 @@ public final class ConflictSearch {
                             .forEach(mac -> macs.add(mac.toString()));
                 }
             }
-        } catch (IOException _) {
-            // Peers then report a conflict with this host without identifying it.
-            return Set.of();
         }
         return macs;
     }

@@ -9,20 +9,21 @@ import heartbeat4j.host.netlink.Route;
 import heartbeat4j.host.packet.ArpPacket;
 import heartbeat4j.host.packet.FrameSocket;
 import heartbeat4j.host.packet.NeighbourPacket;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -198,19 +199,16 @@ final class ProxyDetection {
         Set<InetAddress> remote = new LinkedHashSet<>(addresses);
         network.addresses().forEach(local -> remote.remove(local.address()));
         Set<InetAddress> reached = ConcurrentHashMap.newKeySet();
-        try (ExecutorService threads =
-                Executors.newFixedThreadPool(
-                        PINGS_MAX, Thread.ofPlatform().daemon().name("address ping").factory())) {
-            for (InetAddress address : remote) {
-                threads.execute(
-                        () -> {
-                            if (IntStream.range(0, PING_ATTEMPTS)
-                                    .anyMatch(_ -> answersPing(address))) {
-                                reached.add(address);
-                            }
-                        });
-            }
+        List<Runnable> pings = new ArrayList<>();
+        for (InetAddress address : remote) {
+            pings.add(
+                    () -> {
+                        if (IntStream.range(0, PING_ATTEMPTS).anyMatch(_ -> answersPing(address))) {
+                            reached.add(address);
+                        }
+                    });
         }
+        Threads.runAll("address ping", PINGS_MAX, pings);
         return reached;
     }
 

@@ -1,6 +1,7 @@
 package heartbeat4j.host.netlink;
 
 import heartbeat4j.host.NativeCallException;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -57,7 +58,7 @@ public final class ConnectionMonitor implements AutoCloseable {
         this.onTick = onTick;
         this.socket =
                 NetlinkSocket.open(NetlinkSocket.NETLINK_NETFILTER, GROUPS, BUFFER_BYTES, WAIT);
-        this.thread = Thread.ofPlatform().name("connections").daemon().unstarted(this::run);
+        this.thread = Threads.unstarted("connections", this::run);
     }
 
     /**
@@ -69,12 +70,18 @@ public final class ConnectionMonitor implements AutoCloseable {
     public static ConnectionMonitor start(int mark, int mask, Listener listener, Runnable onTick)
             throws IOException {
         ConnectionMonitor monitor = new ConnectionMonitor(mark, mask, listener, onTick);
-        monitor.thread.start();
+        Threads.start(monitor.thread);
         return monitor;
     }
 
     private void run() {
         try (socket) {
+            Threads.restarting(this::readEvents).run();
+        }
+    }
+
+    private void readEvents() {
+        try {
             while (!closed) {
                 try {
                     socket.receive().forEach(this::dispatchConntrackEvent);

@@ -4,6 +4,7 @@ import static heartbeat4j.host.NativeCallException.ENOBUFS;
 
 import heartbeat4j.host.NativeCallException;
 import heartbeat4j.host.netlink.NetlinkAnswer.Success;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -32,7 +33,6 @@ public final class NetlinkMonitor implements AutoCloseable {
 
     private final Consumer<NetworkEvent> consumer;
     private final int bufferBytes;
-    private final Thread thread;
     private final Netlink netlink;
     private NetlinkSocket socket;
     private NetworkStateTracker tracker;
@@ -48,7 +48,6 @@ public final class NetlinkMonitor implements AutoCloseable {
             netlink.close();
             throw e;
         }
-        this.thread = Thread.ofPlatform().name("network monitor").daemon().unstarted(this::run);
     }
 
     /**
@@ -63,18 +62,22 @@ public final class NetlinkMonitor implements AutoCloseable {
     static NetlinkMonitor start(Consumer<NetworkEvent> consumer, int bufferBytes)
             throws IOException {
         NetlinkMonitor monitor = new NetlinkMonitor(consumer, bufferBytes);
-        monitor.thread.start();
+        Threads.start("network monitor", monitor::run);
         return monitor;
     }
 
     private void run() {
-        Optional<String> resyncReason = Optional.of("network monitoring started");
         try (netlink) {
-            while (!closed) {
-                resyncReason = resyncAndReadEvents(resyncReason);
-            }
+            Threads.restarting(this::monitorUntilClosed).run();
         } finally {
             socket.close();
+        }
+    }
+
+    private void monitorUntilClosed() {
+        Optional<String> resyncReason = Optional.of("network monitoring started");
+        while (!closed) {
+            resyncReason = resyncAndReadEvents(resyncReason);
         }
     }
 

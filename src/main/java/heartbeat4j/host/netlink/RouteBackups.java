@@ -4,6 +4,7 @@ import heartbeat4j.core.Notice.Level;
 import heartbeat4j.host.NativeCallException;
 import heartbeat4j.host.netlink.NetlinkAnswer.Refused;
 import heartbeat4j.host.netlink.NetlinkAnswer.Success;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -60,11 +62,28 @@ public final class RouteBackups implements AutoCloseable {
     public static RouteBackups start(
             Predicate<InetAddress> isVirtualIp, BiConsumer<Level, String> log) {
         RouteBackups backups = new RouteBackups(isVirtualIp, log);
-        Thread.ofPlatform().name("route backups").daemon().start(backups::run);
+        Threads.start("route backups", Threads.restarting(backups::run));
         return backups;
     }
 
     private void run() {
+        for (boolean reported = false; !closed; reported = true) {
+            try {
+                monitorRoutes();
+            } catch (IOException e) {
+                if (!reported) {
+                    log.accept(
+                            Level.WARN,
+                            "Routes that IPsrcaddr changes are not backed up: " + e.getMessage());
+                }
+                LockSupport.parkNanos(WAIT.toNanos());
+            }
+        }
+    }
+
+    private void monitorRoutes() throws IOException {
+        // Events may have been lost since an earlier attempt.
+        sources.clear();
         int groups = GROUP_IPV4_ROUTES | NetlinkSocket.GROUP_IPV4_ADDRESSES;
         try (NetlinkSocket events = NetlinkSocket.open(groups, BUFFER_BYTES, WAIT);
                 Netlink netlink = Netlink.open()) {
@@ -74,10 +93,6 @@ public final class RouteBackups implements AutoCloseable {
                 boolean failed = due && !reconcileAllRoutes(netlink);
                 due = awaitRelevantChange(events) || failed;
             }
-        } catch (IOException e) {
-            log.accept(
-                    Level.WARN,
-                    "Routes that IPsrcaddr changes are not backed up: " + e.getMessage());
         }
     }
 

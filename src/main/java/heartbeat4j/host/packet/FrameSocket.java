@@ -13,6 +13,8 @@ import heartbeat4j.host.NativeCallException;
 import heartbeat4j.host.NativeSocket;
 import heartbeat4j.host.netlink.InterfaceState;
 import heartbeat4j.host.netlink.MacAddress;
+import heartbeat4j.threads.Threads;
+import heartbeat4j.threads.WorkerPool;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -26,10 +28,6 @@ import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A packet socket for ARP or IPv6 neighbour discovery on one interface. It receives only incoming
@@ -50,15 +48,8 @@ public final class FrameSocket implements AutoCloseable {
     private static final int CLOSING_MAX = 32;
 
     /** Closing a packet socket takes about 10 ms, which must not delay a takeover. */
-    private static final Executor CLOSER =
-            new ThreadPoolExecutor(
-                    0,
-                    1,
-                    1,
-                    TimeUnit.SECONDS,
-                    new ArrayBlockingQueue<>(CLOSING_MAX),
-                    Thread.ofPlatform().daemon().name("socket closer").factory(),
-                    new ThreadPoolExecutor.CallerRunsPolicy());
+    private static final WorkerPool CLOSER =
+            Threads.serial("socket closer").withIdleTimeout(Duration.ofSeconds(1));
 
     private static final int ICMP_V6 = 58;
 
@@ -128,7 +119,7 @@ public final class FrameSocket implements AutoCloseable {
     public static void checkPermission() throws IOException {
         try {
             NativeSocket socket = NativeSocket.open(AF_PACKET, NativeSocket.DATAGRAM, 0);
-            CLOSER.execute(socket::close);
+            closeInBackground(socket);
         } catch (NativeCallException e) {
             throw new IOException(describeOpenFailure("any interface", e), e);
         }
@@ -213,6 +204,17 @@ public final class FrameSocket implements AutoCloseable {
         } catch (IOException _) {
             // The channel is closed even on failure.
         }
+        closeInBackground(socket);
+    }
+
+    private static void closeInBackground(NativeSocket socket) {
+        if (CLOSER.getQueue().size() >= CLOSING_MAX) {
+            socket.close();
+            return;
+        }
         CLOSER.execute(socket::close);
+        if (CLOSER.isStalled()) {
+            CLOSER.runQueuedTasks();
+        }
     }
 }
