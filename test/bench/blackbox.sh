@@ -1,6 +1,6 @@
 #!/bin/bash
 # Random faults against clusters with a shared disk. Exits with 1 if two hosts ever write to it at
-# the same time, or if a cluster does not recover.
+# the same time, if a cluster does not recover, or if a daemon does not survive a shortage.
 #
 #   usage: blackbox.sh [FAULTS [SEED [SETUP...]]]     default: 300 faults, seed 1, six labs; as root
 #
@@ -16,7 +16,7 @@
 #
 #   fault      power cut; daemon killed or hung; full, inbound or outbound cut; only one peer
 #              receives; service death; a reload that renames the groups, also with a daemon killed
-#              halfway; move
+#              halfway; move; shortage of tasks, descriptors or memory; frozen disk
 #   target     the writing host four times in five, otherwise another one
 #   scripts    normal; a start or stop of the disk that takes 6 s, or that fails
 #   duration   1.5 to 9 s, 3 s more with self-fencing; at most half a second beyond a takeover
@@ -24,7 +24,16 @@
 # The test then repairs the fault, runs ha clear and restarts whatever is down. Within 90 s, all
 # nodes must be members and one must write. A seed does not fix the scheduling; replays can differ.
 #
-# After every 11 faults, a spare host joins as a node or witness. Then a random member is shut down
+# In a shortage, the kernel refuses the requests of the target's daemon and its scripts; a frozen disk
+# holds the daemon's logs and state (test/lab/shortages.sh). Meanwhile the target must answer a command,
+# and run its monitors, move the disk or react to another host's power cut. For another 2 s, a few
+# tasks, descriptors or pages are free, so that operations fail halfway. The daemon must survive,
+# unless memory is short or a failing stop reboots its host, and an owner must hand over while its disk
+# is frozen. Afterwards the target must report OK, take the disk, give it up when its monitor finds a
+# dead service, and fence the next owner or have its watchdog armed. The column "With a refusal" counts
+# the shortages in which the kernel's counters or the daemon's log show a refused or blocked request.
+#
+# After every 15 faults, a spare host joins as a node or witness. Then a random member is shut down
 # or loses power, is removed, and becomes the spare host. The hosts get each new ha.cf in random
 # order, and reload it, reload and restart, or stop and start. Two further faults, which FAULTS does
 # not count, occur while the files differ. Afterwards the test repeats refused reloads, and confirms
@@ -41,6 +50,7 @@ faults=${1:-300} seed=${2:-1} setups=("${@:3}")
     die "usage: blackbox.sh [FAULTS [SEED [FENCED_PAIR|FENCED_THREE|FENCED_FIVE|WATCHDOG_THREE]...]]"
 [ "$(id -u)" = 0 ] || die "run it as root: hosts are made of network namespaces"
 command -v nft >/dev/null || die "no nft: apt-get install nftables"
+bash "$hosts" check_shortages || exit 1
 mkdir -p "$results"
 {
     run_java heartbeat4j.live.BlackBoxBench "$results" "$faults" "$seed" "${setups[@]}"

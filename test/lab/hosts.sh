@@ -1,7 +1,7 @@
 #!/bin/bash
 # Small clusters of "hosts" on one machine: each host has its own network, host name, processes, /run,
 # /etc/ha.d, /etc/init.d, /var/lib/heartbeat and /var/log. "ha demo" and the live tests are built on it.
-# Nothing outside the hosts' namespaces is touched. Works as root, and without root inside a user
+# It changes only its own namespaces, cgroups and files. Works as root, and without root inside a user
 # namespace ("unshare -Ur"). Needs bash, iproute2, util-linux; nftables for one-way cuts only.
 # shellcheck disable=SC2015,SC2016  # "A && B || fail": fail unless A and B; '$x' is for a shell inside
 set -u -o pipefail
@@ -17,6 +17,8 @@ usage: [LAB=name] hosts.sh COMMAND ...
   kill HOST                kill -9 of the daemon only; its resources stay active
   pause HOST | resume HOST stop and continue the daemon's processes
   freeze HOST | thaw HOST  the same with the cgroup freezer, which sends no signal
+  short HOST KIND          a shortage of tasks, descriptors or memory, or a frozen disk, until
+                           standard input closes (shortages.sh); check_shortages tests the machine
   power_cut HOST           power loss: every process, address and route is gone, the disk stays
   power_on HOST            boot it again (nothing is started)
   cut HOST [LINK] [WAY]    pull the cable of eth0 or eth1; WAY out: drop only outbound packets,
@@ -38,6 +40,7 @@ With LAB_PACKAGES, only the files of those Debian packages are copied from the m
 With LAB_INIT=systemd each host has a systemd of its own as process 1 (systemd.sh).
 HEARTBEAT_LAZY_JIT is passed to the hosts' commands and to the services of their systemd.
 With LAB_SYSTEM=own a host has a private overlay of the root file system (system.sh).
+With LAB_DISK=own the daemon's state and logs are on a disk that the command short can freeze.
 Exit codes: 0 success, 1 failure, 2 usage error, 4 not possible on this machine.
 TEXT
 }
@@ -377,6 +380,7 @@ up() {
     wire_switch
     find_cards
     for host in "$@"; do
+        if [ "${LAB_DISK:-}" = own ]; then load_shortages && own_disk "$host"; fi
         boot "$host"
         wire "$host" "${cards[@]}"
     done
@@ -430,9 +434,13 @@ power_cut() {
 }
 
 await_off() {
-    local group
+    local group finder
+    # A process that waits for a frozen disk cannot die.
+    thaw_disk "$1"
     wait_until is_off "$1" || fail "host $1 does not die (its process 1 is in $lab/$1/init)"
-    ! find_group "$1" || [ ! -d "$group" ] || wait_until remove_group "$group"
+    for finder in find_group find_task_group; do
+        ! $finder "$1" || [ ! -d "$group" ] || wait_until remove_group "$group"
+    done
 }
 
 is_off() { ! is_on "$1"; }
@@ -542,6 +550,15 @@ find_group() {
     return 1
 }
 
+# The host's cgroup for the controller pids, of version 1 or 2.
+find_task_group() {
+    local root=${LAB_ROOT%/} controllers
+    group=/sys/fs/cgroup/pids/${root##*/}-$LAB-$1
+    [ ! -e /sys/fs/cgroup/pids/cgroup.procs ] || return 0
+    find_group "$1" && read -r controllers <"${group%/*}/cgroup.subtree_control" &&
+        [[ " $controllers " = *" pids "* ]]
+}
+
 freeze() {
     local group
     find_group "$1" || fail "this machine has no control groups of version 2" 4
@@ -557,6 +574,18 @@ thaw() {
     local group
     find_group "$1" && echo 0 >"$group/cgroup.freeze"
 }
+
+# shellcheck source=/dev/null
+load_shortages() { . "${self%/*}/shortages.sh"; }
+
+has_own_disk() { [ -e "$lab/$1/disk.img" ] && mountpoint -q "$lab/$1/lib"; }
+
+# fsfreeze acts on whatever file system contains the path. lost+found exists only on the host's disk,
+# so the machine's is safe even if another caller unmounts that disk right now.
+on_own_disk() { has_own_disk "$1" && fsfreeze "$2" "$lab/$1/lib/lost+found"; }
+
+# A disk that is not frozen is no error.
+thaw_disk() { on_own_disk "$1" --unfreeze 2>/dev/null || true; }
 
 # --- inside a host: the daemon's processes ----------------------------------------------------------
 
@@ -636,7 +665,10 @@ down() {
     for host in "${hosts[@]}" switch; do
         if find_pid "$host"; then kill -9 "$pid" 2>/dev/null; fi
     done
-    for host in "${hosts[@]}" switch; do await_off "$host"; done
+    for host in "${hosts[@]}" switch; do
+        await_off "$host"
+        ! has_own_disk "$host" || umount --lazy "$lab/$host/lib"
+    done
     if ! rm -rf --one-file-system "$lab" 2>/dev/null; then
         chmod -R u+rwx "$lab" 2>/dev/null
         rm -rf --one-file-system "$lab"
@@ -650,7 +682,7 @@ main() {
     [ $# -gt 0 ] && shift
     check_names
     case $command in
-        run | start | daemon | kill | pause | resume | freeze | thaw | card | \
+        run | start | daemon | kill | pause | resume | freeze | thaw | card | short | \
             power_cut | power_on | cut | heal | part | join | state)
             [ $# -gt 0 ] || fail "$command: which host?" 2
             [ -e "$lab/names" ] || fail "there is no lab $LAB in $LAB_ROOT; make it with: up HOST..." ;;
@@ -662,6 +694,7 @@ main() {
         daemon) on_daemon "$1" print_daemon ;;
         kill | pause | resume) on_daemon "$1" "${command}_family" || fail "no daemon runs on $1" ;;
         power_cut | power_on | freeze | thaw) "$command" "$1" ;;
+        short | check_shortages) load_shortages && "$command" "$@" ;;
         card) unplug "$1" "${2:-eth0}"; wire "$1" "${2:-eth0}" ;;
         cut) cut_cable "$@" ;;
         heal) heal_cable "$@" ;;

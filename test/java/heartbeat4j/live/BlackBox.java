@@ -16,6 +16,7 @@ final class BlackBox implements AutoCloseable {
             """
             monitor Svc::web interval=1s timeout=20s fall=1 restart=0
             monitor 198.51.100.100/24/eth0 interval=1s timeout=20s fall=1
+            debugfile /var/log/ha-debug
             flap_damping off
             env STOPRETRYMAX=2
             """;
@@ -48,6 +49,7 @@ final class BlackBox implements AutoCloseable {
     private final Consumer<String> journal;
     private final Setup setup;
     private final List<MockWatchdog> watchdogs = new ArrayList<>();
+    final BlackBoxShortages shortages;
     private int revision;
     private String preferred = "alice";
 
@@ -56,13 +58,26 @@ final class BlackBox implements AutoCloseable {
 
     BlackBox(Setup setup, Consumer<String> journal) {
         this.journal = journal;
-        cluster = new DiskCluster(setup.nodes, 1, DIRECTIVES + setup.directives, haresources());
-        lab = cluster.lab;
+        // One spare host, for the member changes.
+        lab = Lab.withOwnDisks(DiskCluster.hostNames(setup.nodes + 1));
+        cluster = new DiskCluster(lab, setup.nodes, DIRECTIVES + setup.directives, haresources());
         this.setup = setup;
+        shortages = new BlackBoxShortages(this, journal);
+        lab.hosts().forEach(this::prepare);
+    }
+
+    private void prepare(LabHost host) {
+        // As init scripts do. The daemon copies the output to the debugfile.
+        host.setBehavior("web", "start", "errors", "Starting web");
+        host.setBehavior("web", "stop", "errors", "Stopping web");
         if (setup.directives.contains(MockWatchdog.DEVICE)) {
-            lab.hosts()
-                    .forEach(host -> watchdogs.add(MockWatchdog.install(lab, host, this::reset)));
+            watchdogs.add(MockWatchdog.install(lab, host, this::reset));
         }
+    }
+
+    /** Empty in a setup with a fencing device. */
+    Optional<MockWatchdog> watchdog(LabHost host) {
+        return watchdogs.stream().skip(lab.hosts().indexOf(host)).findFirst();
     }
 
     /** Ends the host's process 1 directly: a watchdog does not wait for a script to start. */
@@ -92,23 +107,32 @@ final class BlackBox implements AutoCloseable {
         return "198.51.100." + (100 + revision % 2) + "/24/eth0";
     }
 
-    private String webGroup() {
+    String webGroup() {
         return "Svc::front" + revision % 2;
     }
 
     /** Returns when the cluster has recovered from the fault. */
     void play(DiskFault fault) {
-        disturb(fault, () -> {});
-        cluster.start();
+        if (fault.kind().isShortage()) {
+            shortages.assertEveryPartWorks(shortages.endure(fault));
+        } else {
+            disturb(fault, () -> {});
+            cluster.start();
+        }
+    }
+
+    LabHost target(DiskFault fault) {
+        List<LabHost> hosts = cluster.members();
+        // During a member change, the last writer may have left and a new host may be missing.
+        int first = Math.max(0, hosts.indexOf(cluster.writer()));
+        return hosts.get((first + fault.target()) % hosts.size());
     }
 
     /** Injects the fault, runs the action before the repair, and waits for no recovery. */
     void disturb(DiskFault fault, Runnable duringFault) {
         List<LabHost> hosts = cluster.members();
         LabHost writer = cluster.writer();
-        // During a member change, the last writer may have left and a new host may be missing.
-        int first = Math.max(0, hosts.indexOf(writer));
-        LabHost target = hosts.get((first + fault.target()) % hosts.size());
+        LabHost target = target(fault);
         LabHost peer = cluster.others(target).get(fault.peer() % (hosts.size() - 1));
         Duration length = fault.length().plusSeconds(setup.extraSeconds);
         journal.accept(
@@ -123,7 +147,7 @@ final class BlackBox implements AutoCloseable {
                                 length.toMillis()));
 
         hosts.forEach(host -> DiskCluster.setMode(host, fault.mode()));
-        Runnable repair = inject(fault.kind(), target, peer);
+        Runnable repair = inject(fault, target, peer);
         duringFault.run();
         hold(length, () -> cluster.writer() != writer);
         hold(AFTER_TAKEOVER, () -> false);
@@ -144,9 +168,9 @@ final class BlackBox implements AutoCloseable {
     }
 
     /** Returns the repair. Hosts and daemons that are down are restarted in any case. */
-    private Runnable inject(DiskFault.Kind kind, LabHost target, LabHost peer) {
+    private Runnable inject(DiskFault fault, LabHost target, LabHost peer) {
         List<LabHost> others = cluster.others(target);
-        return switch (kind) {
+        return switch (fault.kind()) {
             case POWER_CUT -> {
                 cluster.power.exclusively(target::powerCut);
                 yield () -> {};
@@ -193,6 +217,8 @@ final class BlackBox implements AutoCloseable {
                 }
                 yield () -> {};
             }
+            case TASK_SHORTAGE, DESCRIPTOR_SHORTAGE, MEMORY_SHORTAGE, FROZEN_DISK ->
+                    shortages.inject(fault, target, peer);
         };
     }
 
@@ -212,7 +238,13 @@ final class BlackBox implements AutoCloseable {
 
     /** Begins a clean shutdown of the daemon, if one runs. */
     void terminate(LabHost host) {
+        shortages.excuseExit(host);
         logIfFailed(host.run("sh", "-c", "read -r pid </run/lab-daemon.pid && kill $pid"));
+    }
+
+    void restart(LabHost host) {
+        shortages.excuseExit(host);
+        logIfFailed(host.command("ha", "restart"));
     }
 
     private static Runnable cut(LabHost target, List<LabHost> from, String direction) {
@@ -253,8 +285,8 @@ final class BlackBox implements AutoCloseable {
     @Override
     public void close() {
         // The watchdogs guard until the last record is checked.
-        try {
-            cluster.close();
+        try (cluster) {
+            shortages.close();
         } finally {
             watchdogs.forEach(MockWatchdog::close);
         }

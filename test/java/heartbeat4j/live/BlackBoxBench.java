@@ -25,6 +25,8 @@ final class BlackBoxBench {
     private final long seed;
     private final Random changes;
     private int faults;
+    private int shortages;
+    private int shortagesWithRefusal;
     private int memberChanges;
     private long records;
     private int handovers;
@@ -56,9 +58,9 @@ final class BlackBoxBench {
         try (ExecutorService threads = Executors.newFixedThreadPool(labs)) {
             List<Future<BlackBoxBench>> results = threads.invokeAll(runs);
             System.out.println(
-                    "| Setup | Seed | Faults | Member changes | Records | Handovers |"
-                            + " Two writers | Other failures |");
-            System.out.println("| --- | --: | --: | --: | --: | --: | --: | --: |");
+                    "| Setup | Seed | Faults | Member changes | Shortages | With a refusal |"
+                            + " Records | Handovers | Two writers | Other failures |");
+            System.out.println("| --- | --: | --: | --: | --: | --: | --: | --: | --: | --: |");
             for (Future<BlackBoxBench> result : results) {
                 BlackBoxBench bench = result.get();
                 System.out.println(bench.row());
@@ -107,6 +109,8 @@ final class BlackBoxBench {
             }
         } finally {
             memberChanges += members.completed();
+            shortages += box.shortages.injected();
+            shortagesWithRefusal += box.shortages.withRefusal();
             records += log.records();
             handovers += log.handovers();
             violations += log.violations().isEmpty() ? 0 : 1;
@@ -114,12 +118,14 @@ final class BlackBoxBench {
     }
 
     private String row() {
-        return "| %s | %d | %d | %d | %d | %d | %d | %d |"
+        return "| %s | %d | %d | %d | %d | %d | %d | %d | %d | %d |"
                 .formatted(
                         setup,
                         seed,
                         faults,
                         memberChanges,
+                        shortages,
+                        shortagesWithRefusal,
                         records,
                         handovers,
                         violations,

@@ -144,7 +144,7 @@ final class BlackBoxMembers {
             case RELOAD -> box.logIfFailed(host.command("ha", "reload"));
             case RELOAD_AND_RESTART -> {
                 box.logIfFailed(host.command("ha", "reload"));
-                box.logIfFailed(host.command("ha", "restart"));
+                box.restart(host);
             }
             case STOP_AND_START -> {
                 box.terminate(host);

@@ -35,13 +35,13 @@ final class DiskCluster implements AutoCloseable {
 
     /** Builds the hosts; no daemon runs yet. The directives overrule the timings set here. */
     DiskCluster(int nodes, String directives, String haresources) {
-        this(nodes, 0, directives, haresources);
+        this(Lab.build(Pair.JJ, 1, hostNames(nodes)), nodes, directives, haresources);
     }
 
-    /** Spare hosts have the cluster's files, but are not in ha.cf and run no daemon. */
-    DiskCluster(int nodes, int spares, String directives, String haresources) {
+    /** The lab's further hosts have the cluster's files, but are not in ha.cf and run no daemon. */
+    DiskCluster(Lab lab, int nodes, String directives, String haresources) {
         List<String> names = NAMES.subList(0, nodes);
-        lab = Lab.build(Pair.JJ, 1, NAMES.subList(0, nodes + spares).toArray(String[]::new));
+        this.lab = lab;
         members = lab.hosts().subList(0, nodes);
         disk = lab.directory().resolve("shared-disk");
         List<String> owners =
@@ -76,6 +76,10 @@ final class DiskCluster implements AutoCloseable {
         }
         PowerSwitch.install(lab);
         power = PowerSwitch.of(lab);
+    }
+
+    static String[] hostNames(int count) {
+        return NAMES.subList(0, count).toArray(String[]::new);
     }
 
     /** Boots and starts whatever is down, until all nodes are members and one of them writes. */
@@ -113,7 +117,9 @@ final class DiskCluster implements AutoCloseable {
                     }
                     if (!daemonRuns(host)) {
                         // Fails if the host has just rebooted itself; the next round repeats it.
-                        lab.script("start", host.name(), Program.JAVA.daemon(), "-f");
+                        // A JVM that crashes writes its report to the working directory.
+                        String daemon = Program.JAVA.daemon();
+                        lab.script("start", host.name(), "env", "-C", "/var/log", daemon, "-f");
                     }
                 });
     }

@@ -15,8 +15,13 @@ import java.util.Random;
  * @param target counted from the host that writes: 0 is that host
  * @param peer the index, among the other hosts, of the second host that some faults involve
  * @param length until the repair, unless the disk has moved before
+ * @param demand the work that arises during a shortage
+ * @param spare how many tasks, descriptors or steps of memory are free at the end of a shortage
  */
-record DiskFault(Kind kind, Mode mode, int target, int peer, Duration length) {
+record DiskFault(
+        Kind kind, Mode mode, int target, int peer, Duration length, Demand demand, int spare) {
+    private static final int SPARE_MAX = 4;
+
     /** What happens to the target. */
     enum Kind {
         POWER_CUT,
@@ -36,7 +41,29 @@ record DiskFault(Kind kind, Mode mode, int target, int peer, Duration length) {
         /**
          * One of the two lines is moved to the peer; if that is refused, the target goes standby.
          */
-        MOVE
+        MOVE,
+        /** The daemon and its scripts can create no process or thread. */
+        TASK_SHORTAGE,
+        /** They can open no file, pipe or socket. */
+        DESCRIPTOR_SHORTAGE,
+        /** The scripts get no memory, and then the daemon, which may die of that. */
+        MEMORY_SHORTAGE,
+        /** Every write of the daemon to its logs and its state blocks. */
+        FROZEN_DISK;
+
+        boolean isShortage() {
+            return compareTo(TASK_SHORTAGE) >= 0;
+        }
+    }
+
+    /** What the target has to do during a shortage, besides answering a command. */
+    enum Demand {
+        /** Its monitors; a move instead if it runs none, or if only its disk is frozen. */
+        MONITOR,
+        /** The disk is moved away from the target, or to it. */
+        MOVE,
+        /** The writer loses power, or the peer if the target writes. */
+        PEER_FAILURE
     }
 
     /** Each kind occurs once before any is repeated, so that a short series is varied too. */
@@ -55,7 +82,9 @@ record DiskFault(Kind kind, Mode mode, int target, int peer, Duration length) {
                             Mode.values()[random.nextInt(Mode.values().length)],
                             random.nextInt(5) == 0 ? random.nextInt(1, nodes) : 0,
                             random.nextInt(nodes - 1),
-                            Duration.ofMillis(random.nextInt(1500, 9000))));
+                            Duration.ofMillis(random.nextInt(1500, 9000)),
+                            Demand.values()[random.nextInt(Demand.values().length)],
+                            random.nextInt(1, SPARE_MAX + 1)));
         }
         return faults;
     }

@@ -44,6 +44,7 @@ final class Lab implements ScenarioRetry.Fixture {
         environment.put("LAB_LINKS", Integer.toString(links));
         environment.put("LAB_INIT", "");
         environment.put("LAB_SYSTEM", "");
+        environment.put("LAB_DISK", "");
         environment.put("LAB_PACKAGES", "heartbeat resource-agents cluster-glue nginx-common");
         environment.put("LAB_ETC", pair.etc().toString());
         environment.put("LAB_PATH", pair.commands().toString());
@@ -63,6 +64,11 @@ final class Lab implements ScenarioRetry.Fixture {
                         .mustSucceed();
             }
         }
+    }
+
+    /** Fails, with the reason, where a {@link Shortage} is not possible. */
+    static Shell.Output checkShortages() {
+        return Shell.run(commandLine(List.of("check_shortages")));
     }
 
     static Lab up(Pair pair, int links, String... names) {
@@ -111,6 +117,11 @@ final class Lab implements ScenarioRetry.Fixture {
     /** Like {@link #up}, but without JUnit assumptions, for use outside a test. */
     static Lab build(Pair pair, int links, String... names) {
         return build(pair, links, Map.of(), names);
+    }
+
+    /** Like {@link #build}, for hosts whose disk a {@link Shortage} can freeze. */
+    static Lab withOwnDisks(String... names) {
+        return build(Pair.JJ, 1, Map.of("LAB_DISK", "own"), names);
     }
 
     private static Lab build(Pair pair, int links, Map<String, String> options, String... names) {
