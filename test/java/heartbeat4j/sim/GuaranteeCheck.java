@@ -20,8 +20,8 @@ import java.util.List;
  *       {@code deadtime} ago
  *   <li>"hung": the daemon is stopped or the host suspended; after a VM pause, until its votes
  *       expire by its own clock
- *   <li>"dead": no daemon runs, or a new one has found the resource running and has not yet had
- *       {@code initdead} plus one vote timeout
+ *   <li>"dead": no daemon runs, or a new one has found the resource running and has not yet had one
+ *       vote timeout, nor reached the end of an announced restart
  *   <li>"still stopping": a stop or status script of the line runs, or a stop has failed. Under
  *       quorum the stop began half a vote timeout earlier. The owner must keep sending heartbeats
  *       unless its peer is an earlier release
@@ -179,6 +179,8 @@ final class GuaranteeCheck {
                         || reception.hasTimedOutSince(owner, taker, world.now() - keepalive);
         if (isHungOrDead(owner, overlap.slot)
                 || isHungOrDead(taker, overlap.slot)
+                || isAdopting(owner, taker, overlap.slot)
+                || isAdopting(taker, owner, overlap.slot)
                 || (apart && (Row.of(world) == Row.PLAIN || bothReachTiebreaker()))) {
             overlap.idleNanos = 0;
         } else if (!history.isStoppingResource(owner, overlap.slot)
@@ -189,15 +191,30 @@ final class GuaranteeCheck {
         return overlap.idleNanos <= 2 * deadtime;
     }
 
+    /**
+     * A new daemon with quorum has one more vote timeout to ask for votes. If no majority decides,
+     * or both daemons are new, the wait for absent nodes may come first.
+     */
+    private boolean isAdopting(Machine machine, Machine other, ResourceSlot slot) {
+        boolean decides =
+                Row.of(world) != Row.PLAIN
+                        && world.clusterSetup().isMultiNode()
+                        && !history.isOrphan(other, slot);
+        long joinedBy =
+                decides
+                        ? machine.startupGraceEnd()
+                        : machine.generationStartedAt() + world.timing().initdead().toNanos();
+        return history.isOrphan(machine, slot) && world.now() < joinedBy + voteTimeout;
+    }
+
     // ---- terms of the table ----
 
-    /** A dead daemon is replaced when its successor has had the time to ask for votes. */
+    /** A dead daemon is replaced when its successor has had the time to gain quorum. */
     private boolean isHungOrDead(Machine machine, ResourceSlot slot) {
-        long startup = world.timing().initdead().toNanos() + voteTimeout;
         return history.wasUnresponsive(machine, world.now() - keepalive, world.now())
                 || hasJustThawed(machine)
                 || (history.isOrphan(machine, slot)
-                        && world.now() < machine.generationStartedAt() + startup);
+                        && world.now() < machine.startupGraceEnd() + keepalive);
     }
 
     /**

@@ -80,27 +80,6 @@ class KnownFailuresTest {
                 """);
     }
 
-    /** alice's new daemon keeps the address for initdead, so the others find it in use. */
-    @Test
-    void recoveryCheckRejectsTheWaitForAnAddressThatAnIsolatedNewDaemonHasFound() {
-        assertViolation(
-                "row QUORUM: 192.0.2.10 is still down .*",
-                """
-                nodes alice bob carol
-                initdead 60
-                group alice 192.0.2.10
-                > start alice
-                > start bob
-                > start carol
-                > run 5s
-                > crash alice
-                > isolate alice
-                > expect-recovery
-                > start alice
-                > run 50s
-                """);
-    }
-
     /** On a standby, such failures usually mean that the service's files are on the absent disk. */
     @Test
     void manuallyStartedServiceWhoseScriptFailsCountsAsStoppedWithoutItsDisk() {

@@ -6,6 +6,7 @@ import heartbeat4j.core.Holdings;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.ownership.RestartRules;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
@@ -16,6 +17,7 @@ import heartbeat4j.core.step.RequestId;
 import heartbeat4j.engine.Engine;
 import heartbeat4j.engine.EngineConfig;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -55,6 +57,8 @@ final class Machine {
     private long requests;
     private long startedAt;
     private long generationStartedAt;
+    private Moment generationBeganAt = Moment.LONG_AGO;
+    private Moment announcedRestartEnd = Moment.LONG_AGO;
     private Consumer<Moment> whenExitedForRestart = _ -> {};
     private boolean frozen;
     private long frozenSince = Long.MIN_VALUE;
@@ -257,6 +261,7 @@ final class Machine {
         leases.powerCut();
         marks.clear();
         directories.takeRestartState();
+        announcedRestartEnd = Moment.LONG_AGO;
         scripts.powerCut();
         world.verifier().roles().onPowerCut(this);
     }
@@ -511,10 +516,20 @@ final class Machine {
         return generationStartedAt;
     }
 
+    /**
+     * When one vote timeout has passed since the current generation began, and an announced restart
+     * is over, by this machine's clock.
+     */
+    long startupGraceEnd() {
+        Duration voteTimeout = Duration.ofNanos(MajoritySafety.voteTimeout(world.timing()));
+        return worldTime(Moment.later(generationBeganAt.plus(voteTimeout), announcedRestartEnd));
+    }
+
     /** Begins the daemon's next generation, which needs no new process. */
     Generation beginGeneration() {
         storedGeneration = nextGeneration();
         generationStartedAt = world.now();
+        generationBeganAt = moment();
         return new Generation(storedGeneration);
     }
 
@@ -535,6 +550,9 @@ final class Machine {
 
     /** The daemon has exited for a planned restart that is due by {@code until}. */
     void onExitedForRestart(Moment until) {
+        announcedRestartEnd =
+                until.plus(
+                        world.timing().keepaliveIntervals(RestartRules.UNACKNOWLEDGED_HEARTBEATS));
         watchdog.disarm();
         onDaemonGone();
         whenExitedForRestart.accept(until);

@@ -199,6 +199,15 @@ class VerifierTest {
     }
 
     @Test
+    void startWhileAnIsolatedNewDaemonKeepsItsResourceBeyondAVoteTimeoutIsAViolation() {
+        alice.crashDaemon();
+        alice.start();
+        runFor(10, bob, carol);
+
+        assertViolation("while it is active on alice", () -> acquire(bob));
+    }
+
+    @Test
     void startWhileARestartedOwnerIsReachableIsAViolation() {
         alice.crashDaemon();
         runFor(3, bob, carol);

@@ -212,6 +212,8 @@ public final class RestartRules {
     /** Applies the previous daemon's state; names that are no longer members are ignored. */
     public void restoreState(RestartState state) {
         context.phaseTracker().inheritManualMoves(state.manualMoves());
+        // The peers take nothing over before then, and may be restarting their daemons too.
+        electorate.majority().extendStartupGrace(state.until());
         boolean sameRules =
                 electorate.majority().isRequired()
                         ? state.majorityDecided()

@@ -143,12 +143,44 @@ public final class Candidacy {
 
     /** Stops what a peer owns, even while this daemon still waits for absent nodes. */
     void stopIfPeerOwnsAtStartup(Moment now) {
-        if (!claim.areAllGroupsStopped()
-                && electorate.anyPeerMatches(
-                        it -> it.isReportCurrent() && it.stance(now, name()) == Stance.OWNING)) {
+        if (electorate.anyPeerMatches(it -> reportsStance(now, it, Stance.OWNING))) {
+            stopAtStartup(OwnershipReason.CONFLICT, "another node has taken over");
+        }
+    }
+
+    /**
+     * The wait for absent nodes can last initdead, but the majority takes over after one vote
+     * timeout. A bundle that this daemon could not adopt therefore stops before that wait ends.
+     */
+    void stopIfUnsupportedAtStartup(Moment now) {
+        Majority majority = electorate.majority();
+        if (!majority.isStartupGraceOver(now)) {
+            return;
+        }
+        if (majority.isFirstQuorumOverdue(now)) {
+            stopAtStartup(OwnershipReason.QUORUM, majority.describeQuorum(now));
+        } else if (majority.isOutvoted(now, electorate.peersVotingForOthers(name()).count())) {
+            stopAtStartup(OwnershipReason.QUORUM, "no majority for this node");
+        } else if (isFoundOnPreferredPeer(now)) {
+            stopAtStartup(OwnershipReason.CONFLICT, "a preferred node runs it too");
+        }
+    }
+
+    private boolean isFoundOnPreferredPeer(Moment now) {
+        return bundle().order().stream()
+                .takeWhile(it -> !it.equals(electorate.self()))
+                .flatMap(it -> electorate.findPeer(it).stream())
+                .anyMatch(it -> it.peer().isAlive() && reportsStance(now, it, Stance.FOUND));
+    }
+
+    private boolean reportsStance(Moment now, PeerOwnershipState member, Stance expected) {
+        return member.isReportCurrent() && member.stance(now, name()) == expected;
+    }
+
+    private void stopAtStartup(OwnershipReason reason, String detail) {
+        if (bundle().anyGroupMatches(resources::mayHoldResourcesOf)) {
             if (bundle().allGroupsMatch(resources::isWanted)) {
-                listener.onReleasing(
-                        Optional.empty(), OwnershipReason.CONFLICT, "another node has taken over");
+                listener.onReleasing(Optional.empty(), reason, detail);
             }
             bundle().groupNames().forEach(resources::requestGroupStop);
         }
@@ -433,7 +465,8 @@ public final class Candidacy {
                     now, OwnershipReason.CONFIGURATION, "this node is not an allowed owner");
         } else if (isRegrouped()
                 ? !electorate.hasQuorum(now) && !backed
-                : electorate.majority().hasQuorumExpired(now)) {
+                : electorate.majority().hasQuorumExpired(now)
+                        || electorate.majority().isFirstQuorumOverdue(now)) {
             // Neither a new name nor a new daemon extends the votes that the group had.
             releaseForLostMajority(now);
         } else if (loss.isPresent()) {

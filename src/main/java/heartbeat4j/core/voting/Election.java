@@ -34,6 +34,7 @@ public final class Election {
         this.candidacies = candidacies;
         this.resources = resources;
         this.voter = new Voter(electorate, now);
+        electorate.majority().extendStartupGrace(now.plus(electorate.voteTimeout()));
     }
 
     /** Releases the bundles whose votes have expired; returns true if there was one. */
@@ -106,9 +107,10 @@ public final class Election {
      */
     public void applyTargetStates(Moment now, Phase phase, Predicate<GroupName> ready) {
         if (!phase.joined() && !phase.isLeaving()) {
-            if (resources.isInitialProbeDone() && electorate.onlyPeer().isEmpty()) {
+            if (resources.isInitialProbeDone() && !electorate.hasLegacyPeer()) {
                 candidacies.all().forEach(each -> each.stopIfPeerOwnsAtStartup(now));
             }
+            candidacies.all().forEach(each -> each.stopIfUnsupportedAtStartup(now));
             resources.requestStopOfRunningGroups(voting.adminRules()::mustStopForRequiredCheck);
             return;
         }

@@ -172,6 +172,7 @@ public final class Electorate {
 
     Moment wakeAt(Moment now) {
         Moment wake = hasQuorum(now) ? majority.quorumExpiresAt() : Moment.NEVER;
+        wake = Moment.earlier(wake, majority.startupGraceWakeAt(now));
         for (PeerOwnershipState member : peersByName.values()) {
             if (member.peer().isDead() && !member.isGone(now)) {
                 wake = Moment.earlier(wake, member.goneAt());

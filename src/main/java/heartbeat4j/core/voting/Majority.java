@@ -27,6 +27,9 @@ public final class Majority {
     private Policy policy;
     private Moment lastQuorumUntil = Moment.NEVER;
 
+    /** Until when this generation may keep the groups that it has found without a majority. */
+    private Moment startupGraceEnd = Moment.LONG_AGO;
+
     Majority(
             Policy policy,
             Collection<PeerOwnershipState> peers,
@@ -130,6 +133,33 @@ public final class Majority {
         return isRequired()
                 && now.hasReached(mayKeepRunningUntil(lastQuorumUntil, _ -> false))
                 && now.hasReached(lastQuorumUntil);
+    }
+
+    /** Lets this generation keep the groups that it finds running until at least that time. */
+    public void extendStartupGrace(Moment end) {
+        startupGraceEnd = Moment.later(startupGraceEnd, end);
+    }
+
+    boolean isStartupGraceOver(Moment now) {
+        return isRequired() && now.hasReached(startupGraceEnd);
+    }
+
+    Moment startupGraceWakeAt(Moment now) {
+        return isRequired() && !now.hasReached(startupGraceEnd) ? startupGraceEnd : Moment.NEVER;
+    }
+
+    /**
+     * Whether the startup grace is over, and this generation has had neither quorum nor backing.
+     */
+    boolean isFirstQuorumOverdue(Moment now) {
+        return isStartupGraceOver(now)
+                && lastQuorumUntil.equals(Moment.NEVER)
+                && now.hasReached(mayKeepRunningUntil(Moment.LONG_AGO, _ -> false));
+    }
+
+    /** Whether the members in contact are no majority without those that vote for another node. */
+    boolean isOutvoted(Moment now, long votesForOthers) {
+        return votesForOthers > 0 && 1 + countPeersInContact(now) - votesForOthers < votesNeeded();
     }
 
     private Moment decidingVoteExpiry(List<Moment> expiries) {
