@@ -163,11 +163,14 @@ final class GuaranteeCheck {
 
     /**
      * A new daemon does not wait deadtime again for a node that its ha.cf no longer lists. That
-     * node is lost if its daemon is dead, or has sent no heartbeat for deadtime.
+     * node is lost if its daemon is dead, or no heartbeat has passed between the two hosts for
+     * deadtime.
      */
     private boolean isRemovedAndSilent(Machine taker, Machine owner) {
-        return !(owner.daemonRuns() && reception.isSending(owner))
-                && taker.loadedFile().filter(it -> !it.nodes().contains(owner.name())).isPresent();
+        return taker.loadedFile().filter(it -> !it.nodes().contains(owner.name())).isPresent()
+                && (!owner.daemonRuns()
+                        || !reception.isSending(owner)
+                        || reception.hasHostTimedOutSince(taker, owner, world.now() - deadtime));
     }
 
     /** An overlap may last as long as its cause, plus a stop that begins within twice deadtime. */

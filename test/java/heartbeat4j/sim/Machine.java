@@ -359,6 +359,9 @@ final class Machine {
     // ---- input ----
 
     void receivePacket(int from, int link, byte[] packet, long heartbeat) {
+        if (heartbeat > 0 && !isSuspended()) {
+            world.verifier().onHeartbeatReachedHost(this, from, heartbeat);
+        }
         daemon.filter(_ -> !isSuspended())
                 .ifPresent(
                         d ->

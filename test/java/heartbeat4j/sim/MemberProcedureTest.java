@@ -651,9 +651,9 @@ class MemberProcedureTest {
         assertThrows(Violation.class, () -> cluster.run(10));
     }
 
-    /** A known false alarm: the guarantee table allows this start without fencing. */
+    /** The guarantee table allows this start without fencing, until alice's daemon stops it. */
     @Test
-    void verifierRejectsAStartByANewDaemonWhileARemovedOwnerIsCutOff() {
+    void newDaemonStartsAGroupWhileARemovedOwnerIsCutOff() {
         start("alice bob carol dave", DISK);
         Machine alice = cluster.machine("alice");
         alice.crashDaemon();
@@ -666,8 +666,10 @@ class MemberProcedureTest {
 
         cluster.machine("bob").shutdown();
 
-        String message = assertThrows(Violation.class, () -> cluster.run(2)).getMessage();
-        assertTrue(message.matches("row QUORUM: carol starts disk .* active on alice"), message);
+        cluster.run(2);
+        assertEquals(List.of("alice", "carol"), hosts(DISK));
+        cluster.run(6);
+        assertEquals(List.of("carol"), hosts(DISK));
     }
 
     /** A known false alarm: alice's watchdog has expired before the settings change. */

@@ -19,6 +19,11 @@ final class Reception {
         long receivedAt = NEVER;
         long aliveAt = NEVER;
         long timedOutAt = NEVER;
+
+        /** As {@link #receivedAt} and {@link #timedOutAt}, whether or not a daemon ran there. */
+        long reachedHostAt;
+
+        long hostTimedOutAt = NEVER;
     }
 
     private final World world;
@@ -63,6 +68,18 @@ final class Reception {
         path.aliveAt = Math.max(path.aliveAt, fresh ? world.now() : world.now() - age);
     }
 
+    /** Records that a heartbeat has crossed the network; a retransmission does not count. */
+    void onHeartbeatReachedHost(Machine host, Machine from, long heartbeat) {
+        if (world.now() - sentAt.getOrDefault(heartbeat, world.now()) > LATE) {
+            return;
+        }
+        Path path = path(host, from);
+        if (world.now() - path.reachedHostAt >= deadtime() * DRIFT_FACTOR) {
+            path.hostTimedOutAt = world.now();
+        }
+        path.reachedHostAt = world.now();
+    }
+
     void onDaemonStarted(Machine machine) {
         for (Machine other : world.machines()) {
             Path path = path(machine, other);
@@ -85,6 +102,13 @@ final class Reception {
     boolean hasTimedOutSince(Machine by, Machine of, long since) {
         long silent = Math.min(sinceAlive(by, of), world.now() - by.startedAt());
         return silent >= deadtime() * DRIFT_FACTOR || path(by, of).timedOutAt >= since;
+    }
+
+    /** As {@link #hasTimedOutSince} for a host, whose silence outlasts a restart of its daemon. */
+    boolean hasHostTimedOutSince(Machine host, Machine of, long since) {
+        Path path = path(host, of);
+        return world.now() - path.reachedHostAt >= deadtime() * DRIFT_FACTOR
+                || path.hostTimedOutAt >= since;
     }
 
     private Path path(Machine by, Machine from) {

@@ -125,6 +125,11 @@ final class Verifier {
         reception.onHeartbeatSent(from, heartbeat);
     }
 
+    /** A heartbeat reached a host, on which no daemon need run. */
+    void onHeartbeatReachedHost(Machine host, int from, long heartbeat) {
+        reception.onHeartbeatReachedHost(host, world.machines().get(from), heartbeat);
+    }
+
     /** A heartbeat reached a daemon. */
     void onHeartbeatReceived(Machine by, int from, long heartbeat) {
         reception.onHeartbeatReceived(by, world.machines().get(from), heartbeat);

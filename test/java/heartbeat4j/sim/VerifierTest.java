@@ -217,6 +217,33 @@ class VerifierTest {
         assertViolation("while it is active on alice", () -> acquire(bob));
     }
 
+    @Test
+    void startByANewDaemonWhileARemovedOwnerIsCutOffIsAllowed() {
+        runFor(9, bob, carol);
+        restartAliceAndBobWithoutHer();
+
+        assertDoesNotThrow(() -> acquire(bob));
+    }
+
+    @Test
+    void startByANewDaemonWhileARemovedOwnerIsReachableIsAViolation() {
+        runFor(9, alice, bob, carol);
+        restartAliceAndBobWithoutHer();
+
+        assertViolation("while it is active on alice", () -> acquire(bob));
+    }
+
+    private void restartAliceAndBobWithoutHer() {
+        var pair =
+                new ClusterFile(List.of(bob.name(), carol.name()), List.of(), true, false, false);
+        bob.edit(pair, List.of(WEB));
+        for (Machine machine : List.of(alice, bob)) {
+            machine.crashDaemon();
+            machine.start();
+        }
+        world.verifier().onHeartbeatSent(alice, ++beats);
+    }
+
     // ---- majorities ----
 
     @Test
@@ -270,6 +297,7 @@ class VerifierTest {
                 beats++;
                 for (Machine to : together) {
                     if (to != from) {
+                        world.verifier().onHeartbeatReachedHost(to, from.index(), beats);
                         world.verifier().onHeartbeatReceived(to, from.index(), beats);
                     }
                 }
