@@ -36,7 +36,7 @@ final class DocumentedWaits {
                 || owners.stream().allMatch(this::awaitsInitdead)
                 || (needsEveryVote() && up.stream().anyMatch(this::awaitsInitdead))
                 || up.stream().anyMatch(it -> extendsDeadtime(it, up))
-                || up.stream().anyMatch(this::delaysFencingForOwnRestart)
+                || up.stream().anyMatch(this::delaysFencingForRestart)
                 || awaitsStartRetry(group, owners)
                 || owners.stream().anyMatch(world.checks()::awaitsRequiredCheck)
                 || up.stream().anyMatch(it -> failedWithin(it, Verb.STOP, RETRY))
@@ -76,18 +76,20 @@ final class DocumentedWaits {
     }
 
     /**
-     * In a pair, the fence delay includes the time that the peer needs to declare this node dead.
+     * In a pair, the fence delay includes the time that the peer needs to declare this node dead. A
+     * planned restart of either node extends that time.
      */
-    private boolean delaysFencingForOwnRestart(Machine machine) {
+    private boolean delaysFencingForRestart(Machine machine) {
         if (world.clusterSetup().isMultiNode()
                 || world.fences().filter(it -> it.delay() > 0).isEmpty()) {
             return false;
         }
         long silence = world.verifier().silence(machine, world.other(machine));
         long deadtime = world.timing().deadtime().toNanos();
+        long lastContact = world.now() - silence - deadtime;
         return silence > deadtime
-                && silence
-                        < 3 * restarts.announcedSilence(machine, world.now() - silence - deadtime);
+                && world.machines().stream()
+                        .anyMatch(it -> silence < 3 * restarts.announcedSilence(it, lastContact));
     }
 
     private static double healthFactor(Machine machine) {

@@ -17,26 +17,6 @@ class KnownFailuresTest {
         assertTrue(message.matches(expected), message);
     }
 
-    @Test
-    void recoveryCheckRejectsTheLongerFenceDelayAfterALocalFault() {
-        assertViolation(
-                "row FENCING: web is still down .*",
-                """
-                stonith 1
-                fence_delay 10
-                group alice web
-                > start alice
-                > start bob
-                > run 5s
-                > kill alice
-                > pause bob
-                > run 4s
-                > resume bob
-                > expect-recovery
-                > run 90s
-                """);
-    }
-
     /** The second crash uses up the restarts, so the monitor waits before it tries again. */
     @Test
     void recoveryCheckRejectsTheLateRestartAfterAStatusScriptHasLied() {

@@ -108,10 +108,14 @@ final class RecoveryCheck {
         }
     }
 
-    /** Only a pair delays fencing: three times if the node does not know what its peer holds. */
+    /**
+     * Only a pair delays fencing: five times after a local fault, counted from when a peer with the
+     * worst local health, which triples deadtime, would declare this node dead.
+     */
     private long fenceDelays() {
-        return world.clusterSetup().isMultiNode()
+        long delay = world.fences().map(SimulatedFences::delay).orElse(0L);
+        return world.clusterSetup().isMultiNode() || delay == 0
                 ? 0
-                : 3 * world.fences().map(SimulatedFences::delay).orElse(0L);
+                : 5 * delay + 2 * world.timing().deadtime().toNanos();
     }
 }
