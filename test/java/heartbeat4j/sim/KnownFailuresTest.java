@@ -17,27 +17,6 @@ class KnownFailuresTest {
         assertTrue(message.matches(expected), message);
     }
 
-    /** The second crash uses up the restarts, so the monitor waits before it tries again. */
-    @Test
-    void recoveryCheckRejectsTheLateRestartAfterAStatusScriptHasLied() {
-        assertViolation(
-                "row PLAIN: web is still down .*",
-                """
-                nodes alice
-                group alice web
-                monitor web 1 1 1
-                > start alice
-                > run 15s
-                > die web on alice
-                > run 5s
-                > lie web
-                > die web on alice
-                > run 40s
-                > expect-recovery
-                > run 90s
-                """);
-    }
-
     /** bob's last reply from the tie-breaker is recent only by his own clock. */
     @Test
     void pausedVmThatResumesWithoutANetworkStartsASecondCopy() {

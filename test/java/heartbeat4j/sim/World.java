@@ -30,9 +30,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -63,6 +65,7 @@ final class World {
     private final Timing timing;
     private final ClusterSetup clusterSetup;
     private final TreeSet<GroupName> unreliableStatusGroups = new TreeSet<>();
+    private final Map<GroupName, Long> statusRepairedAt = new TreeMap<>();
     private final Consumer<String> transcript;
     private SimulatedPings pings = new SimulatedPings(this, List.of(), false);
     private Consumer<Machine> whenExited = _ -> {};
@@ -471,11 +474,18 @@ final class World {
         return unreliableStatusGroups.contains(group);
     }
 
+    /** Whether the group's status script was unreliable at that time or later. */
+    boolean hadUnreliableStatusSince(GroupName group, long time) {
+        return hasUnreliableStatus(group)
+                || statusRepairedAt.getOrDefault(group, Long.MIN_VALUE) >= time;
+    }
+
     void breakStatusScript(GroupName group) {
         unreliableStatusGroups.add(group);
     }
 
     void repairStatusScripts() {
+        unreliableStatusGroups.forEach(group -> statusRepairedAt.put(group, now()));
         unreliableStatusGroups.clear();
     }
 
