@@ -7,6 +7,7 @@ import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Verb;
 
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The waits that the manual adds to the liveness bound. Each applies only while its cause is
@@ -40,6 +41,7 @@ final class DocumentedWaits {
                 || awaitsStartRetry(group, owners)
                 || owners.stream().anyMatch(world.checks()::awaitsRequiredCheck)
                 || up.stream().anyMatch(it -> failedWithin(it, Verb.STOP, RETRY))
+                || world.machines().stream().anyMatch(it -> isStoppingBeforeAddress(group, it))
                 || owners.stream().anyMatch(it -> awaitsMonitor(group, it));
     }
 
@@ -104,6 +106,23 @@ final class DocumentedWaits {
         return owners.stream()
                 .filter(it -> failedWithin(it, Verb.START, RETRY))
                 .anyMatch(it -> failedEverywhere || it.scripts().runsAny(group.name()));
+    }
+
+    /**
+     * A node that is cut off still answers for an address until the resources to its right have
+     * stopped, and no other node takes an address that is in use.
+     */
+    private boolean isStoppingBeforeAddress(Group group, Machine machine) {
+        return IntStream.range(0, group.resources().size())
+                .mapToObj(index -> new ResourceSlot(group, index))
+                .filter(slot -> slot.isAddress() && machine.scripts().runs(slot))
+                .anyMatch(
+                        slot ->
+                                (machine.scripts().mayDelay(group.name())
+                                                || failedWithin(machine, Verb.STOP, RETRY))
+                                        && world.verifier()
+                                                .history()
+                                                .isStoppingResource(machine, slot));
     }
 
     private boolean failedWithin(Machine machine, Verb verb, long nanos) {

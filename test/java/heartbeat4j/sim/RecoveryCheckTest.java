@@ -1,0 +1,55 @@
+package heartbeat4j.sim;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+/** Tests that the {@link DocumentedWaits} excuse an outage only while their causes last. */
+class RecoveryCheckTest {
+    @Test
+    void serviceThatStaysDownAfterItsStatusScriptHasLiedIsAViolation() {
+        assertViolation(
+                "row PLAIN: web is still down",
+                """
+                nodes alice
+                group alice web
+                monitor web 1 1 1
+                > start alice
+                > run 15s
+                > lie web
+                > die web on alice
+                > run 5s
+                > pause alice
+                > expect-recovery
+                > run 30s
+                """);
+    }
+
+    @Test
+    void addressThatAnAbsentNodeKeepsWithoutStoppingItIsAViolation() {
+        assertViolation(
+                "row PLAIN: 192.0.2.10 is still down",
+                """
+                nodes alice bob carol
+                quorum off
+                group alice 192.0.2.10 web
+                > start alice
+                > start bob
+                > start carol
+                > run 5s
+                > crash alice
+                > isolate alice
+                > expect-recovery
+                > start alice
+                > run 30s
+                """);
+    }
+
+    private static void assertViolation(String expected, String scenario) {
+        String message =
+                assertThrows(Violation.class, () -> Scenario.play(scenario.lines().toList()))
+                        .getMessage();
+        assertTrue(message.startsWith(expected), message);
+    }
+}
