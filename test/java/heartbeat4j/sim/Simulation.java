@@ -371,9 +371,23 @@ final class Simulation {
     private void awaitFinalPlacement(List<Machine> present) {
         awaitLiveness(present);
         long end = world.now() + livenessBound();
-        while (world.now() < end && present.stream().anyMatch(Simulation::hasDampedMove)) {
+        while (world.now() < end
+                && (present.stream().anyMatch(Simulation::hasDampedMove)
+                        || mayPostponeFailbackForHealth(present))) {
+            while (world.now() < end && mayPostponeFailbackForHealth(present)) {
+                world.scheduler().runUntil(world.now() + timing.deadtime().toNanos());
+            }
             awaitLiveness(present);
         }
+    }
+
+    /** Whether a node has a poor local health score while another runs a group that may return. */
+    private boolean mayPostponeFailbackForHealth(List<Machine> present) {
+        return world.failback() != Failback.OFF
+                && present.stream().anyMatch(it -> runsForeignGroup(it, world.machines()))
+                && present.stream()
+                        .flatMap(it -> it.status().stream())
+                        .anyMatch(it -> it.condition().health() > 0);
     }
 
     private void audit() {
