@@ -38,25 +38,4 @@ class KnownFailuresTest {
                 > run 10s
                 """);
     }
-
-    /** On a standby, such failures usually mean that the service's files are on the absent disk. */
-    @Test
-    void manuallyStartedServiceWhoseScriptFailsCountsAsStoppedWithoutItsDisk() {
-        assertViolation(
-                "model, rule 3: bob reports .* as stopped while db is active.*",
-                """
-                group alice disk db
-                > start alice
-                > start bob
-                > run 5s
-                > ha alice maintenance disk on
-                > run 3s
-                > die db on alice
-                > by-hand db on bob
-                > fail db on bob status 20
-                > fail db on bob stop 20
-                > ha alice maintenance disk off
-                > run 30s
-                """);
-    }
 }

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * the run if the cluster then starts a second copy.
  *
  * <p>The operator follows the manual: a resource is moved only while every node has it in
- * maintenance, and a manual copy is stopped again where it would be neither probed nor fenced.
+ * maintenance, and a manual copy is stopped again where it would be neither probed nor fenced, or
+ * would be probed without the resources to its left.
  */
 final class ManualMoves {
     /** A resource that the operator has started, until its host has probed it. */
@@ -113,7 +114,7 @@ final class ManualMoves {
                         world.wallSeconds()));
     }
 
-    /** Stops a resource wherever it runs, and starts it on any host that may run its line. */
+    /** Moves a resource, after those to its left, to any host that may run its line. */
     private void move() {
         List<Predicate<ResourceSlot>> rules =
                 world.machines().stream().map(this::inMaintenanceOn).toList();
@@ -130,9 +131,22 @@ final class ManualMoves {
         }
         ResourceSlot slot = any(movable);
         Machine host = any(world.eligibleOwners(slot.line()));
-        if (!host.isResponsive()) {
-            return;
+        List<ResourceSlot> missing = stoppedDependencies(host, slot);
+        if (host.isResponsive() && movable.containsAll(missing)) {
+            missing.forEach(it -> move(it, host));
+            move(slot, host);
         }
+    }
+
+    /** The services and disks to the left of the resource that do not run on the host. */
+    private static List<ResourceSlot> stoppedDependencies(Machine host, ResourceSlot slot) {
+        return lines(host, slot.resource()).stream()
+                .flatMap(line -> slots(line).takeWhile(it -> !it.id().equals(slot.id())))
+                .filter(it -> !it.isAddress() && !host.scripts().runs(it))
+                .toList();
+    }
+
+    private void move(ResourceSlot slot, Machine host) {
         world.trace(host.name(), "OPERATOR moves %s here".formatted(slot.resource()));
         world.machines().forEach(it -> stop(it, slot));
         host.scripts().startByHand(slot);
@@ -174,7 +188,8 @@ final class ManualMoves {
             if (hasProbed(host)) {
                 copies.remove(copy);
             } else if (lines(host, copy.slot().resource()).isEmpty()
-                    || (ending && mayEscapeProbe(host))) {
+                    || (ending && mayEscapeProbe(host))
+                    || (ending && !stoppedDependencies(host, copy.slot()).isEmpty())) {
                 copies.remove(copy);
                 world.trace(host.name(), "OPERATOR stops " + copy.slot().resource());
                 stop(host, copy.slot());
