@@ -672,9 +672,9 @@ class MemberProcedureTest {
         assertEquals(List.of("carol"), hosts(DISK));
     }
 
-    /** A known false alarm: alice's watchdog has expired before the settings change. */
+    /** alice's watchdog has expired before the settings change. */
     @Test
-    void modelRejectsAVoteAfterALostSelfFencingOwnerHasBecomeAWitness() {
+    void groupFailsOverAfterALostSelfFencingOwnerHasBecomeAWitness() {
         start("alice bob carol dave self_fence", DISK);
         cluster.machine("alice").powerCut();
         cluster.run(60);
@@ -683,13 +683,13 @@ class MemberProcedureTest {
         cluster.run(10);
         cluster.machine("bob").start();
 
-        String message = assertThrows(Violation.class, () -> cluster.run(60)).getMessage();
-        assertTrue(message.startsWith("model, rule M1:"), message);
+        cluster.run(60);
+        assertEquals(1, hosts(DISK).size());
     }
 
-    /** A known false alarm: alice has timed out before fencing is added, and bob starts nothing. */
+    /** alice has timed out before fencing is added, and bob starts nothing. */
     @Test
-    void modelRejectsAnAdoptionWhenFencingIsAddedAfterTheOwnerHasTimedOut() {
+    void groupIsKeptWhenFencingIsAddedAfterTheOwnerHasTimedOut() {
         start("alice bob witness:carol", DISK);
         cluster.machine("alice").powerCut();
         cluster.run(20);
@@ -697,8 +697,8 @@ class MemberProcedureTest {
 
         reload("alice bob witness:carol dave fence", "bob");
 
-        String message = assertThrows(Violation.class, () -> cluster.run(5)).getMessage();
-        assertTrue(message.startsWith("model, rule 2: bob adopts"), message);
+        cluster.run(5);
+        assertEquals(List.of("bob"), hosts(DISK));
     }
 
     /** The paused generation must notice its stall before the next one inherits from it. */

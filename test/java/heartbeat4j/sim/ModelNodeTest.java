@@ -128,6 +128,32 @@ class ModelNodeTest {
     }
 
     @Test
+    void timeoutBeforeFencingIsAddedFreesAVoteUntilTheNextReport() {
+        alice = begin(UNFENCED);
+        votesForOwnerBob();
+        now = now.plus(WAIT);
+        step(new Event.PolicyChanged(policy(FENCED)));
+        sends(IDLE);
+        assertEquals(List.of(ModelStep.VOTE_FREED_BY_SILENCE), checked);
+
+        votesForOwnerBob();
+        now = now.plus(WAIT);
+
+        assertRejected("rule 1", () -> sends(IDLE));
+    }
+
+    @Test
+    void timeoutAfterFencingIsAddedFreesNoVote() {
+        alice = begin(UNFENCED);
+        votesForOwnerBob();
+        now = now.plus(WAIT.minusMillis(1));
+        step(new Event.PolicyChanged(policy(FENCED)));
+        now = now.plus(WAIT);
+
+        assertRejected("rule 1", () -> sends(IDLE));
+    }
+
+    @Test
     void ownerKeepsItsOwnVote() {
         owns();
         receives(BOB, OWNING);

@@ -53,6 +53,11 @@ final class ModelPeer {
 
     private boolean inherited;
 
+    /**
+     * The former settings under which its silence freed its groups; the next report clears this.
+     */
+    private Optional<Policy> timedOutUnder = Optional.empty();
+
     /** For each node that it has backed, the newest heartbeat that it answered so. */
     private final Map<NodeName, Echo> backing = new TreeMap<>();
 
@@ -104,6 +109,7 @@ final class ModelPeer {
                                         .forEach(it -> backing.put(it.node(), it)));
         if (reports) {
             silentSince = now;
+            timedOutUnder = Optional.empty();
             report = status.ownership();
             reportGeneration = generation;
             relayed = Optional.empty();
@@ -130,7 +136,25 @@ final class ModelPeer {
         inherited = true;
     }
 
+    /** Call before other settings replace these: a takeover that they have allowed stays valid. */
+    void latchTimeout(Moment now, Policy former) {
+        if (timedOutUnder.isEmpty() && former.fenceDevice().isEmpty() && hasTimedOut(now, former)) {
+            timedOutUnder = Optional.of(former);
+        }
+    }
+
     // ---- queries ----
+
+    boolean hasTimedOutUnderFormerSettings() {
+        return timedOutUnder.isPresent();
+    }
+
+    /** M5: whether its watchdog had expired while it still had the same settings as this node. */
+    boolean hasSelfFencedUnderFormerSettings() {
+        return timedOutUnder
+                .filter(it -> it.quorum().selfFence() && !isForeign(MemberList.of(it)))
+                .isPresent();
+    }
 
     /** Rule 5: whether a confirmation or a shutdown notice covers that generation. */
     boolean covers(Generation other) {

@@ -42,6 +42,7 @@ final class ModelView {
         for (ModelPeer peer : previous.peers()) {
             boolean absent = peer.isOff() || peer.hasTimedOut(previous.now, previous.policy);
             if (absent && peers.replace(peer.name(), peer) != null) {
+                peer.latchTimeout(previous.now, previous.policy);
                 peer.inherit();
             }
         }
@@ -52,6 +53,7 @@ final class ModelView {
     }
 
     void setPolicy(Policy changed) {
+        peers().forEach(it -> it.latchTimeout(now, policy));
         policy = changed;
     }
 
@@ -89,7 +91,9 @@ final class ModelView {
 
     /** The guard of the model's {@code release}. */
     boolean isGone(ModelPeer peer) {
-        return peer.isOff() || (peer.hasTimedOut(now, policy) && !needsFencing(peer));
+        return peer.isOff()
+                || peer.hasTimedOutUnderFormerSettings()
+                || (peer.hasTimedOut(now, policy) && !needsFencing(peer));
     }
 
     /**
@@ -162,6 +166,7 @@ final class ModelView {
         boolean guarded = policy.fenceDevice().isPresent() || policy.quorum().selfFence();
         return peers().stream()
                 .filter(it -> it.isForeign(own) && !it.isOff())
+                .filter(it -> !it.hasSelfFencedUnderFormerSettings())
                 .filter(it -> guarded || !it.hasTimedOut(now, policy))
                 .map(ModelPeer::name)
                 .findFirst();
