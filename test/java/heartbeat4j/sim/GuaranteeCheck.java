@@ -155,8 +155,8 @@ final class GuaranteeCheck {
             case FENCING, WATCHDOG -> false;
             case QUORUM ->
                     (ownerLost && (isHungOrDead(owner, slot) || isStillStopping(owner, slot)))
-                            || (takerLost && hasJustThawed(taker))
-                            || ((ownerLost || takerLost) && bothReachTiebreaker());
+                            || ((ownerLost || takerLost)
+                                    && (hasJustThawed(taker) || bothReachTiebreaker()));
             case PLAIN -> ownerLost || takerLost;
         };
     }

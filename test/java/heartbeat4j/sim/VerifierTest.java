@@ -177,6 +177,16 @@ class VerifierTest {
         assertDoesNotThrow(() -> acquire(bob));
     }
 
+    @Test
+    void startByAPausedVmIsAViolationOnceItsVotesHaveExpired() {
+        bob.freeze();
+        runFor(9, alice, carol);
+        bob.thaw();
+        runFor(5, bob, carol);
+
+        assertViolation("while it is active on alice", () -> acquire(bob));
+    }
+
     /** The daemon resumed within deadtime, and mistook its queued packets for fresh ones. */
     @Test
     void startAfterAStalledOwnerHasResumedIsAViolation() {
