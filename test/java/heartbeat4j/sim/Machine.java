@@ -468,6 +468,11 @@ final class Machine {
         return members;
     }
 
+    /** As {@link #members}, including a write that the running daemon has yet to repeat. */
+    MemberState lastStoredMembers() {
+        return daemon.map(SimulatedProcess::storedMembers).orElse(members);
+    }
+
     /** Whether it has completed a change to a cluster of one, where no peer can take over. */
     boolean isOnlyMember() {
         return loadedFile

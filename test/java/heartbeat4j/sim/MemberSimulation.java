@@ -242,16 +242,7 @@ final class MemberSimulation {
 
     private boolean hasCompleted(Machine machine) {
         return established.contains(machine.name())
-                && (machine.members().lists().equals(List.of(target().members()))
-                        || reportsCompletion(machine));
-    }
-
-    /** The stored list stays outdated if the state directory was unwritable at the completion. */
-    private boolean reportsCompletion(Machine machine) {
-        return machine.directories().isWritable()
-                && machine.isResponsive()
-                && machine.loadedFile().equals(Optional.of(target()))
-                && EditedCluster.obstacles(machine).isEmpty();
+                && machine.members().lists().equals(List.of(target().members()));
     }
 
     private void updateOff() {

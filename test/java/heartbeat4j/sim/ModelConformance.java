@@ -146,7 +146,7 @@ final class ModelConformance {
 
         @Override
         public MemberState storedMembers() {
-            return machine.members();
+            return machine.lastStoredMembers();
         }
 
         @Override

@@ -46,7 +46,7 @@ final class ModelNode {
         /** The highest generation that the node has really begun. */
         Generation newestGeneration(NodeName node);
 
-        /** The member lists and protections on this node's disk. */
+        /** The member lists and protections that this node has stored last. */
         MemberState storedMembers();
 
         /** False while the daemon uses the Heartbeat 3 protocol, which has no votes. */

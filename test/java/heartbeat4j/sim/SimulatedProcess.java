@@ -64,6 +64,9 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
 
     private static final long WARM_UP_DEADTIME = 250 * Time.MILLISECOND;
 
+    /** As in the daemon's {@code MembersFile}. */
+    private static final Duration WRITE_RETRY_INTERVAL = Duration.ofSeconds(2);
+
     private static final BuiltInAddresses BUILT_IN =
             new BuiltInAddresses(List.of("IPaddr"), List.of());
 
@@ -77,6 +80,10 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     /** What this process has stored, which it remembers even if the write failed. */
     private final SortedMap<NodeName, Generation> peerGenerations = new TreeMap<>();
 
+    /** The member state whose write has failed; it is lost if the process ends before a retry. */
+    private Optional<MemberState> unwrittenMembers = Optional.empty();
+
+    private boolean writeRetryScheduled;
     private final SimulatedAddresses addresses;
     private final NodeProgram program;
     private boolean paused;
@@ -412,15 +419,30 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
 
     @Override
     public void storeMembers(MemberState state, boolean promised) {
-        if (machine.directories().isWritable()
-                && world.sabotage() != Sabotage.MEMBER_LIST_IS_FORGOTTEN) {
-            machine.storeMembers(state);
+        if (world.sabotage() != Sabotage.MEMBER_LIST_IS_FORGOTTEN) {
+            unwrittenMembers = Optional.of(state);
+            writeMembers();
+        }
+    }
+
+    private void writeMembers() {
+        if (machine.directories().isWritable()) {
+            unwrittenMembers.ifPresent(machine::storeMembers);
+            unwrittenMembers = Optional.empty();
+        } else if (unwrittenMembers.isPresent() && !writeRetryScheduled) {
+            writeRetryScheduled = true;
+            schedule(
+                    WRITE_RETRY_INTERVAL,
+                    () -> {
+                        writeRetryScheduled = false;
+                        writeMembers();
+                    });
         }
     }
 
     @Override
     public MemberState storedMembers() {
-        return machine.members();
+        return unwrittenMembers.orElseGet(machine::members);
     }
 
     @Override

@@ -4,8 +4,9 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Makes state directories unwritable for a time. A running daemon then loses what it stores and
- * cannot rejoin, no new daemon starts, and a planned restart is refused.
+ * Makes state directories unwritable for a time. A running daemon then cannot rejoin, and loses
+ * what it stores, except for its member state, whose write it repeats. No new daemon starts, and a
+ * planned restart is refused.
  */
 final class StateDirectoryChaos {
     /** One run in this many has the fault. */
