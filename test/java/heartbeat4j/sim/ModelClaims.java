@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Checks one daemon generation's own stances against rules 2, 3 and M1. A way to own without the
@@ -55,6 +56,12 @@ final class ModelClaims {
     /** For a line with reassigned resources, their former line while it awaits adoption. */
     private final Map<GroupName, Group> reassigned = new LinkedHashMap<>();
 
+    /**
+     * For each line that a reload has changed or regrouped, its present and former names in
+     * heartbeats. An entry ends when this node wins the line, or has stopped its part.
+     */
+    private final Map<GroupName, Set<GroupName>> regrouped = new LinkedHashMap<>();
+
     /** Whether this generation has reloaded haresources. */
     private boolean reloaded;
 
@@ -81,6 +88,7 @@ final class ModelClaims {
     /** Call before the view has the new lines. */
     void onLinesChanged(List<Group> lines) {
         reloaded = true;
+        recordRegroupedLines(view.policy().groups(), lines);
         for (Group former : view.policy().groups()) {
             for (Group line : lines) {
                 if (!line.preferredNode().equals(former.preferredNode())
@@ -89,6 +97,34 @@ final class ModelClaims {
                 }
             }
         }
+    }
+
+    private void recordRegroupedLines(List<Group> before, List<Group> after) {
+        List<Group> edited =
+                Stream.concat(before.stream(), after.stream())
+                        .filter(it -> before.contains(it) != after.contains(it))
+                        .toList();
+        for (Group line : after) {
+            if (edited.stream().anyMatch(it -> shareAResource(it, line))) {
+                Set<GroupName> names = new LinkedHashSet<>(names(line));
+                before.stream()
+                        .filter(it -> shareAResource(it, line))
+                        .forEach(it -> names.addAll(presentAndFormerNames(it)));
+                regrouped.put(line.name(), names);
+            }
+        }
+    }
+
+    private static boolean shareAResource(Group one, Group other) {
+        return one.resources().stream().anyMatch(it -> contains(other, it));
+    }
+
+    private static boolean contains(Group line, Resource resource) {
+        return line.resources().stream().anyMatch(resource::isSameAs);
+    }
+
+    private Set<GroupName> presentAndFormerNames(Group line) {
+        return regrouped.getOrDefault(line.name(), new LinkedHashSet<>(names(line)));
     }
 
     /** M1: a request does not survive a change of the settings. */
@@ -118,6 +154,9 @@ final class ModelClaims {
                         .toList();
         acquired.addAll(names);
         checked.accept(found ? checkAdoption(names, lines) : checkElection(names, lines));
+        if (!found) {
+            lines.forEach(regrouped::remove);
+        }
     }
 
     /**
@@ -178,14 +217,30 @@ final class ModelClaims {
         if (unopposed && isReportedFound(names) && !policy.requiresMajority()) {
             return ModelStep.ADOPTED_UNOPPOSED;
         }
-        if (reloaded
-                && policy.nodes().size() == 2
-                && lines.stream()
-                        .anyMatch(it -> host.line(it).preferredNode().equals(view.self()))) {
+        if (policy.nodes().size() == 2 && isMergedOnPreferredNode(lines)) {
             return ModelStep.ADOPTED_MERGED;
         }
         throw view.violation(
                 "2", "adopts %s without the required votes, and no exception applies", lines);
+    }
+
+    /**
+     * Whether a reload has regrouped the lines while this node held a part of them. A line whose
+     * status is unknown after a reload counts as such a part.
+     */
+    private boolean isMergedOnPreferredNode(List<GroupName> names) {
+        List<Group> lines = names.stream().map(host::line).toList();
+        boolean merged =
+                names.stream().anyMatch(regrouped::containsKey)
+                        && lines.stream().anyMatch(this::holdsPartOf);
+        return lines.stream().anyMatch(it -> it.preferredNode().equals(view.self()))
+                && (merged || (reloaded && lines.stream().anyMatch(host::hasUnknownStatus)));
+    }
+
+    /** By the last heartbeat or the host, never by the reason that the daemon gives. */
+    private boolean holdsPartOf(Group line) {
+        return presentAndFormerNames(line).stream().anyMatch(it -> stance(it).mayBeRunning())
+                || host.active().stream().anyMatch(it -> contains(line, it.resource()));
     }
 
     private Optional<NodeName> conflictingPeer(List<GroupName> names) {
@@ -287,6 +342,7 @@ final class ModelClaims {
         for (Entry was : before.values()) {
             if (was.stance().mayBeRunning() && !stance(was.group()).mayBeRunning()) {
                 requireStopped(was.group(), status);
+                forgetRegroupingIfStopped(was.group());
             }
         }
         reassigned.values().removeIf(former -> !isReportedFound(names(former)));
@@ -299,6 +355,16 @@ final class ModelClaims {
             }
         }
         acquired.clear();
+    }
+
+    private void forgetRegroupingIfStopped(GroupName stopped) {
+        for (Group line : view.policy().groups()) {
+            if (regrouped.containsKey(line.name())
+                    && regrouped.get(line.name()).contains(stopped)
+                    && !holdsPartOf(line)) {
+                regrouped.remove(line.name());
+            }
+        }
     }
 
     private void checkTransition(Entry was, Entry entry, long sequence) {

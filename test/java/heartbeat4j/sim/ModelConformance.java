@@ -132,6 +132,11 @@ final class ModelConformance {
         }
 
         @Override
+        public boolean hasUnknownStatus(Group line) {
+            return machine.scripts().hasUnknownStatus(line);
+        }
+
+        @Override
         public Group line(GroupName name) {
             return node.policy().groups().stream()
                     .filter(it -> it.name().equals(name))

@@ -40,6 +40,9 @@ final class ModelNode {
         /** The resources that are active on this node's host, and for which rule 3 holds. */
         Collection<ResourceSlot> active();
 
+        /** Whether the last status call for a resource of the line gave no usable answer. */
+        boolean hasUnknownStatus(Group line);
+
         /** The line of that name in this node's haresources, or in an earlier one. */
         Group line(GroupName name);
 

@@ -255,6 +255,44 @@ class ModelNodeTest {
     }
 
     @Test
+    void preferredNodeAdoptsAMergedLineOnlyIfItHeldAPart() {
+        alice = begin(PAIR);
+        name = new GroupName("@alice");
+        receives(BOB, OWNING);
+        step(new Event.PolicyChanged(policy(PAIR, World.group("alice", "web", "mail"))));
+
+        assertRejected("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
+
+        active.add(new ResourceSlot(WEB, 0));
+        acquires(OwnershipReason.ALREADY_RUNNING);
+        assertEquals(List.of(ModelStep.ADOPTED_MERGED), checked);
+    }
+
+    @Test
+    void reloadOfAnotherLinePermitsNoAdoption() {
+        alice = begin(PAIR);
+        name = new GroupName("@alice");
+        sends(FOUND);
+        receives(BOB, OWNING);
+        step(new Event.PolicyChanged(policy(PAIR, WEB, World.group("bob", "mail"))));
+
+        assertRejected("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
+    }
+
+    @Test
+    void mergePermitsNoAdoptionAfterTheLineHasStopped() {
+        alice = begin(PAIR);
+        name = new GroupName("@alice");
+        sends(FOUND);
+        step(new Event.PolicyChanged(policy(PAIR, World.group("alice", "web", "mail"))));
+        sends(IDLE);
+        receives(BOB, OWNING);
+        sends(FOUND);
+
+        assertRejected("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
+    }
+
+    @Test
     void reassignedLineIsAdoptedInTheBundleInWhichItWasReported() {
         alice = begin(PAIR);
         name = new GroupName("@alice");
@@ -538,13 +576,13 @@ class ModelNodeTest {
         return policy(file, WEB);
     }
 
-    private static Policy policy(ClusterFile file, Group line) {
+    private static Policy policy(ClusterFile file, Group... lines) {
         var cluster =
                 new EditedCluster(
                         new Random(1),
                         Faults.NONE,
                         file,
-                        List.of(line),
+                        List.of(lines),
                         Sabotage.NONE,
                         World.NO_TRANSCRIPT);
         return cluster.world().engineConfig(0).policy();
@@ -555,6 +593,11 @@ class ModelNodeTest {
         @Override
         public Collection<ResourceSlot> active() {
             return active;
+        }
+
+        @Override
+        public boolean hasUnknownStatus(Group line) {
+            return false;
         }
 
         @Override

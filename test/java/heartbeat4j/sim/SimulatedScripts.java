@@ -75,6 +75,7 @@ final class SimulatedScripts {
     private final TreeSet<ResourceSlot> crashing = new TreeSet<>();
     private final Map<ResourceSlot, Sickness> sick = new TreeMap<>();
     private final Set<ResourceSlot> failedLastStart = new TreeSet<>();
+    private final Set<ResourceSlot> unknownStatus = new TreeSet<>();
     private final Map<String, Long> delays = new TreeMap<>();
 
     /** For each running script, what ends it early. */
@@ -266,6 +267,12 @@ final class SimulatedScripts {
         return slots(group).stream().anyMatch(failedLastStart::contains);
     }
 
+    /** Whether the last status call for a resource of the line has failed, hung or lied. */
+    boolean hasUnknownStatus(Group line) {
+        return unknownStatus.stream()
+                .anyMatch(it -> line.resources().stream().anyMatch(it.resource()::isSameAs));
+    }
+
     /** Whether a script with this verb has failed or timed out since that time. */
     boolean hasFailedSince(Verb verb, long time) {
         return failedAt.getOrDefault(verb, Long.MIN_VALUE) >= time;
@@ -450,6 +457,7 @@ final class SimulatedScripts {
             boolean killed,
             boolean injectedFailure,
             boolean leased) {
+        recordStatusCall(job, slot, killed || injectedFailure);
         if (job.verb() == Verb.STATUS && injectedFailure && !killed) {
             // In LSB, 4 means that the status is unknown.
             int code = random(job).nextBoolean() ? 4 : 255;
@@ -502,6 +510,15 @@ final class SimulatedScripts {
                 killed,
                 activeUnit ? text + ": " + StatusText.CONFIRMED_BY_SYSTEMD : text,
                 "");
+    }
+
+    private void recordStatusCall(Action.RunScript job, ResourceSlot slot, boolean failed) {
+        if (job.verb() == Verb.STATUS) {
+            unknownStatus.remove(slot);
+            if (failed || world.hasUnreliableStatus(job.group())) {
+                unknownStatus.add(slot);
+            }
+        }
     }
 
     private void setRunning(ResourceSlot slot, boolean on) {
