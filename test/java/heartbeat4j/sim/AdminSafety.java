@@ -47,10 +47,13 @@ final class AdminSafety {
         startedByHand.add(machine.name() + " " + slot.id());
     }
 
+    boolean wasStartedByHand(Machine machine, ResourceSlot slot) {
+        return startedByHand.contains(machine.name() + " " + slot.id());
+    }
+
     /** Whether an operator has started the resource, and maintenance has not ended there since. */
     boolean isUnknownToDaemon(Machine machine, ResourceSlot slot) {
-        return startedByHand.contains(machine.name() + " " + slot.id())
-                && !machine.admin().read().unprobed().isEmpty();
+        return wasStartedByHand(machine, slot) && !machine.admin().read().unprobed().isEmpty();
     }
 
     void onScriptLaunched(Machine machine, GroupName group, ResourceSlot slot, Verb verb) {

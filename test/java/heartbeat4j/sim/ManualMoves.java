@@ -150,7 +150,6 @@ final class ManualMoves {
         world.trace(host.name(), "OPERATOR moves %s here".formatted(slot.resource()));
         world.machines().forEach(it -> stop(it, slot));
         host.scripts().startByHand(slot);
-        world.verifier().admin().onStartedByHand(host, slot);
         copies.add(new Copy(host, slot));
     }
 

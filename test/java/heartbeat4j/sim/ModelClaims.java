@@ -430,15 +430,15 @@ final class ModelClaims {
 
     /**
      * A resource may stay active if another line, which the node still reports, has it too. Not in
-     * the models: after a reload, the heartbeat may name the resource itself instead.
+     * the models: after a reload, the heartbeat may name the resource itself instead, and a daemon
+     * cannot know what an operator has started before it has probed.
      */
     private void requireStopped(GroupName group, Body.Status status) {
-        if (status.admin().filter(AdminReport::hasUnprobedTargets).isPresent()) {
-            checked.accept(ModelStep.STOP_REPORTED_UNPROBED);
-            return;
-        }
-
+        boolean unprobed = status.admin().filter(AdminReport::hasUnprobedTargets).isPresent();
         for (ResourceSlot slot : host.active()) {
+            if (unprobed && host.wasStartedByHand(slot)) {
+                continue;
+            }
             List<GroupName> names = new ArrayList<>(names(slot.line()));
             view.policy().groups().stream()
                     .filter(line -> line.resources().stream().anyMatch(slot.resource()::isSameAs))
@@ -450,7 +450,7 @@ final class ModelClaims {
                         "3", "reports %s as stopped while %s is active", group, slot.resource());
             }
         }
-        checked.accept(ModelStep.STOP_REPORTED);
+        checked.accept(unprobed ? ModelStep.STOP_REPORTED_UNPROBED : ModelStep.STOP_REPORTED);
     }
 
     private static boolean isAdvertised(ResourceSlot slot, Body.Status status) {

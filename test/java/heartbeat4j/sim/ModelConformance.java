@@ -137,6 +137,11 @@ final class ModelConformance {
         }
 
         @Override
+        public boolean wasStartedByHand(ResourceSlot slot) {
+            return world.verifier().admin().wasStartedByHand(machine, slot);
+        }
+
+        @Override
         public Group line(GroupName name) {
             return node.policy().groups().stream()
                     .filter(it -> it.name().equals(name))

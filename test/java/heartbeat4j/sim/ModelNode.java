@@ -43,6 +43,9 @@ final class ModelNode {
         /** Whether the last status call for a resource of the line gave no usable answer. */
         boolean hasUnknownStatus(Group line);
 
+        /** Whether an operator has started the resource, and no script has changed it since. */
+        boolean wasStartedByHand(ResourceSlot slot);
+
         /** The line of that name in this node's haresources, or in an earlier one. */
         Group line(GroupName name);
 

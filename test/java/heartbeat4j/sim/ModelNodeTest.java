@@ -16,6 +16,8 @@ import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
+import heartbeat4j.core.SettingHistory;
+import heartbeat4j.core.message.AdminReport;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.FencingState;
 import heartbeat4j.core.message.MemberReport;
@@ -24,6 +26,7 @@ import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.message.OwnershipReport.Echo;
 import heartbeat4j.core.message.OwnershipReport.Entry;
 import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.message.ReceptionReport;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.policy.Protection;
 import heartbeat4j.core.resource.Group;
@@ -69,6 +72,7 @@ class ModelNodeTest {
     private final List<ResourceSlot> active = new ArrayList<>();
     private final Map<NodeName, Generation> generations = new TreeMap<>();
     private Moment now = new Moment(0);
+    private boolean startedByHand;
     private long sent;
     private long received;
     private GroupName name = WEB.name();
@@ -363,6 +367,33 @@ class ModelNodeTest {
         assertRejected("rule 3", () -> sends(IDLE));
     }
 
+    @Test
+    void maintenanceExcusesOnlyAResourceThatAnOperatorHasStarted() {
+        var unprobed =
+                new AdminReport(
+                        "0",
+                        Optional.empty(),
+                        List.of(),
+                        SettingHistory.NONE,
+                        List.of("web"),
+                        List.of(),
+                        new TreeMap<>());
+        Body.Status idle =
+                heartbeat(IDLE, Optional.empty(), 0)
+                        .withReceptionAndAdmin(
+                                new ReceptionReport(List.of()), Optional.of(unprobed));
+        active.add(new ResourceSlot(WEB, 0));
+        startedByHand = true;
+        sends(RELEASING);
+        sends(idle);
+        assertEquals(List.of(ModelStep.STOP_REPORTED_UNPROBED), checked);
+
+        startedByHand = false;
+        sends(RELEASING);
+
+        assertRejected("rule 3", () -> sends(idle));
+    }
+
     // ---- rule 5 ----
 
     @Test
@@ -598,6 +629,11 @@ class ModelNodeTest {
         @Override
         public boolean hasUnknownStatus(Group line) {
             return false;
+        }
+
+        @Override
+        public boolean wasStartedByHand(ResourceSlot slot) {
+            return startedByHand;
         }
 
         @Override

@@ -34,7 +34,7 @@ enum ModelStep {
     LINE_JOINED,
     /** Rule 3: a heartbeat no longer reports that the node may run a group. */
     STOP_REPORTED,
-    /** Not in the models: as before, while operators may have started resources in maintenance. */
+    /** Not in the models: as before, except for what an operator has started in maintenance. */
     STOP_REPORTED_UNPROBED,
     /** Rule 5: a heartbeat reports a generation of a peer as off. */
     OFF_REPORTED

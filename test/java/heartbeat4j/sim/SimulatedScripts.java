@@ -129,6 +129,7 @@ final class SimulatedScripts {
 
     void startByHand(ResourceSlot slot) {
         setRunning(slot, true);
+        world.verifier().admin().onStartedByHand(machine, slot);
     }
 
     /** Activates the whole group as if a daemon had started it. */
