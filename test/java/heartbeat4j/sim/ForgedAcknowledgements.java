@@ -6,7 +6,6 @@ import heartbeat4j.core.message.OwnershipReport;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** Sabotage that rewrites heartbeats to acknowledge the receiver's latest one, received or not. */
@@ -21,7 +20,8 @@ final class ForgedAcknowledgements {
     }
 
     private boolean isActive() {
-        return world.sabotage() == Sabotage.DEAF_NODE_SAYS_THAT_IT_HEARS;
+        return world.sabotage() == Sabotage.DEAF_NODE_SAYS_THAT_IT_HEARS
+                || world.sabotage() == Sabotage.EARLIER_VOTES_COUNT;
     }
 
     /** Records the sender's latest heartbeat. */
@@ -41,20 +41,16 @@ final class ForgedAcknowledgements {
     }
 
     private static Message withAcknowledgement(Message.Header beat, Message message) {
-        if (!(message.body() instanceof Body.Status status) || status.claim().isEmpty()) {
+        if (!(message.body() instanceof Body.Status status)) {
             return message;
         }
-        Body.Claim original = status.claim().get();
-        Body.Claim forged =
-                new Body.Claim(
-                        original.holdings(), original.stable(), beat.generation(), beat.sequence());
         return new Message(
                 message.header(),
                 new Body.Status(
                         status.state(),
                         status.deadtimeMillis(),
                         status.protocol(),
-                        Optional.of(forged),
+                        status.claim().map(claim -> withAcknowledgement(beat, claim)),
                         status.ownership().map(voice -> withAcknowledgement(beat, voice)),
                         status.addresses(),
                         status.health(),
@@ -65,6 +61,11 @@ final class ForgedAcknowledgements {
                         status.members(),
                         status.services()),
                 message.extra());
+    }
+
+    private static Body.Claim withAcknowledgement(Message.Header beat, Body.Claim original) {
+        return new Body.Claim(
+                original.holdings(), original.stable(), beat.generation(), beat.sequence());
     }
 
     private static OwnershipReport withAcknowledgement(

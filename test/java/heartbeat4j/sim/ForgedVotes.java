@@ -31,9 +31,15 @@ final class ForgedVotes {
                     packet, message -> with(message, ForgedVotes::withShortVoteTimeout));
         }
         NodeName receiver = world.machines().get(to).name();
-        return votesForEveryNode(world.machines().get(from))
-                ? forger.rewrite(packet, message -> with(message, v -> votingFor(receiver, v)))
+        Machine sender = world.machines().get(from);
+        return votesForEveryNode(sender)
+                ? forger.rewrite(packet, message -> forge(sender, receiver, message))
                 : packet;
+    }
+
+    /** The heartbeat with the votes that the receiver gets from this sender. */
+    Message forge(Machine sender, NodeName receiver, Message message) {
+        return votesForEveryNode(sender) ? with(message, it -> votingFor(receiver, it)) : message;
     }
 
     private boolean votesForEveryNode(Machine voter) {

@@ -17,6 +17,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Trace validation: checks each claim, vote and fence confirmation of every daemon against its
@@ -28,9 +29,17 @@ final class ModelConformance {
     private final World world;
     private final Map<NodeName, Daemon> daemons = new LinkedHashMap<>();
     private final Map<ModelStep, Long> checked = new EnumMap<>(ModelStep.class);
+    private final SabotagedTrace trace;
+    private Optional<String> sabotageViolation = Optional.empty();
 
     ModelConformance(World world) {
         this.world = world;
+        this.trace = new SabotagedTrace(world);
+    }
+
+    /** The first step of a sabotaged run that the model has rejected. */
+    Optional<String> sabotageViolation() {
+        return sabotageViolation;
     }
 
     /** How many steps of each kind have been checked. */
@@ -63,14 +72,18 @@ final class ModelConformance {
             Event input,
             List<StateChange> changes,
             List<Action> actions) {
-        // A sabotage has to show that the checks of the outcome detect it without this one.
-        if (world.sabotage() != Sabotage.NONE) {
+        if (sabotageViolation.isPresent()) {
             return;
         }
         Daemon daemon = daemons.get(machine.name());
         try {
-            daemon.node.checkStep(now, input, changes, actions);
+            daemon.node.checkStep(now, trace.input(input), changes, trace.output(machine, actions));
         } catch (Violation violation) {
+            if (world.sabotage() != Sabotage.NONE) {
+                // The run goes on, to show that the checks of the outcome detect it on their own.
+                sabotageViolation = Optional.of(violation.getMessage());
+                return;
+            }
             daemon.node
                     .peers()
                     .forEach(it -> world.trace(machine.name(), "has received from " + it));

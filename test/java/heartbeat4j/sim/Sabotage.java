@@ -65,6 +65,8 @@ enum Sabotage {
     VOTE_IS_FREED_EARLY,
     /** A restarted voter casts a vote that its previous generation gave to another node. */
     VOTE_IS_FORGOTTEN_AT_RESTART,
+    /** A candidate counts the votes for its earlier request as votes for the present one. */
+    EARLIER_VOTES_COUNT,
     /** An owner's clock is so slow that it relies on votes that have gone to another node. */
     OWNER_IGNORES_LOST_MAJORITY,
     /** A node forgets its former member list when its ha.cf changes. */

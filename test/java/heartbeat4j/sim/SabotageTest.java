@@ -58,6 +58,7 @@ class SabotageTest {
                 "VOTE_IS_FREED_EARLY",
                 "WATCHDOG_IS_FED_WITHOUT_VOTES",
                 "VOTE_IS_FORGOTTEN_AT_RESTART",
+                "EARLIER_VOTES_COUNT",
                 "HEALTH_IS_NOT_TOLD",
                 "DEAF_NODE_SAYS_THAT_IT_HEARS",
                 "MOVES_ARE_NOT_COUNTED"
@@ -106,6 +107,20 @@ class SabotageTest {
         List<String> scenario = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
 
         assertThrows(Violation.class, () -> Scenario.play(scenario, sabotage));
+    }
+
+    /** Nothing runs twice in these scenarios, so only the trace validation can notice the fault. */
+    @ParameterizedTest
+    @CsvSource({
+        "EARLIER_VOTES_COUNT, vote-for-an-earlier-request, rule 2: bob wins",
+        "VOTE_IS_FORGOTTEN_AT_RESTART, voter-restarts-before-a-takeover, rule 6: carol votes"
+    })
+    void modelNamesTheBrokenRule(Sabotage sabotage, String name, String rule) throws IOException {
+        List<String> scenario = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));
+
+        String violation = Scenario.modelViolation(scenario, sabotage).orElse("no violation");
+
+        assertTrue(violation.startsWith("model, " + rule), violation);
     }
 
     /** These violate no invariant, but change the scenario's transcript. */

@@ -107,6 +107,11 @@ final class Scenario {
         return execute(lines, Sabotage.NONE).world().verifier().coverage();
     }
 
+    /** Plays the scenario with a broken rule, and returns the step that the model has rejected. */
+    static Optional<String> modelViolation(List<String> lines, Sabotage sabotage) {
+        return execute(lines, sabotage).world().verifier().model().sabotageViolation();
+    }
+
     private static Scenario execute(List<String> lines, Sabotage sabotage) {
         Scenario scenario = new Scenario(sabotage);
         for (String line : lines) {
