@@ -143,7 +143,8 @@ class HeartbeatTest {
         long pid = startDaemon();
         try (FakeDaemon fake = FakeDaemon.answering(paths.controlSocket(), ControlAnswer.Ok.of())) {
             assertEquals(0, run("-r"));
-            assertEquals(List.of(new ControlRequest.Reload()), fake.requests);
+            assertEquals(
+                    List.of(new ControlRequest.Ping(), new ControlRequest.Reload()), fake.requests);
         }
         assertTrue(
                 err.text()
@@ -175,7 +176,7 @@ class HeartbeatTest {
         try (FakeDaemon _ = FakeDaemon.hung(paths.controlSocket())) {
             assertEquals(ExitCode.HUNG.number(), run("-r"));
         }
-        assertTrue(err.text().contains("The reload may still succeed"), err.text());
+        assertTrue(err.text().contains("The reload is cancelled unless"), err.text());
         assertFalse(err.text().contains(ProductText.CONFIG_ERRORS.text()), err.text());
     }
 

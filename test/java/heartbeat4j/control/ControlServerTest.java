@@ -400,6 +400,20 @@ class ControlServerTest {
     }
 
     @Test
+    void sessionWaitsLongerThanTheClientOfASlowRequest() {
+        for (ControlRequest request :
+                List.of(
+                        new ControlRequest.Restart(30),
+                        new ControlRequest.Reload(),
+                        new ControlRequest.Fence("bob", true))) {
+            Duration wait = ControlLimits.DEFAULT.responseTimeout(request);
+
+            assertTrue(wait.compareTo(request.timeout()) > 0, request::toLine);
+            assertTrue(wait.compareTo(ControlLimits.DEFAULT.idleTimeout()) < 0, request::toLine);
+        }
+    }
+
+    @Test
     void clientTimesOutWhenTheDaemonHangs() {
         start(ControlLimits.DEFAULT, EVERYBODY, (_, _) -> {});
 

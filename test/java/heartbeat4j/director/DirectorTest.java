@@ -106,7 +106,7 @@ class DirectorTest {
                 WeightOverride override = new WeightOverride(weight, Moment.NEVER);
 
                 List<String> matched =
-                        director.setWeightOverride("192.0.2.11", Optional.of(override))
+                        director.setWeightOverride("192.0.2.11", Optional.of(override), () -> true)
                                 .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
 
                 assertEquals(List.of("192.0.2.11:80"), matched);

@@ -15,6 +15,10 @@ class PlannedRestartIT {
     /** A busy machine may take long to start a daemon, or stall for longer than a second. */
     private static final String LONG_TIMEOUTS = "initdead 120\ndeadtime 10";
 
+    /** Like a command that times out, but without the wait. */
+    private static final String SEND_AND_LEAVE =
+            "IO::Socket::UNIX->new('/run/heartbeat/control')->print(@ARGV) or die";
+
     private static String pid(LabHost host) {
         return host.command("heartbeat", "-s").line().replaceAll(".*\\[pid (\\d+).*", "$1");
     }
@@ -40,6 +44,8 @@ class PlannedRestartIT {
             eachNodeIsRestartedAndNothingMoves(cluster, watch);
             aFullStateDirectoryPreventsARestart(cluster, watch);
             aKilledDaemonThatIsStartedWithinItsLeaseMovesNothing(cluster, watch);
+            requestsOfACommandThatHasEndedAreNotCarriedOut(cluster, watch);
+            aRestartOutlastsASlowPeerAndASignal(cluster, watch);
             theNextDaemonKnowsThatItsPeerHasShutDown(cluster);
         }
     }
@@ -76,6 +82,53 @@ class PlannedRestartIT {
         }
         assertEquals(before, pid(host));
         assertNothingMoved(cluster, watch);
+    }
+
+    private static void requestsOfACommandThatHasEndedAreNotCarriedOut(
+            Cluster cluster, ArpWatch watch) {
+        LabHost host = cluster.primary;
+        String before = pid(host);
+        List<String> requests = List.of("standby all", "reload", "restart 30", "stop");
+        host.pause();
+        for (String request : requests) {
+            host.run("perl", "-MIO::Socket::UNIX", "-le", SEND_AND_LEAVE, request).mustSucceed();
+        }
+        host.resume();
+        for (String request : requests) {
+            awaitLog(cluster, 0, "Request \"%s\" was not carried out".formatted(request));
+        }
+
+        signalWaitingRestart(cluster, "KILL");
+        awaitLog(cluster, 0, "Restart refused: the command that requested it has ended");
+        cluster.secondary.resume();
+
+        assertEquals(before, pid(host));
+        assertNothingMoved(cluster, watch);
+    }
+
+    private static void aRestartOutlastsASlowPeerAndASignal(Cluster cluster, ArpWatch watch) {
+        int logged = cluster.primary.log("ha-log").length();
+
+        signalWaitingRestart(cluster, "TERM");
+        cluster.secondary.resume();
+
+        awaitLog(cluster, logged, "Starting heartbeat");
+        assertNothingMoved(cluster, watch);
+    }
+
+    /** Pauses the peer, and signals an "ha restart" that waits for its acknowledgement. */
+    private static void signalWaitingRestart(Cluster cluster, String signal) {
+        LabHost host = cluster.primary;
+        int logged = host.log("ha-log").length();
+        cluster.secondary.pause();
+        String command = "echo $$ >/var/log/restart.pid; exec $0 restart --within 90";
+        host.runInBackground("restart", "sh", "-c", command, host.program().command("ha"));
+        awaitLog(cluster, logged, "Announcing a restart");
+        host.run("kill", "-" + signal, host.log("restart.pid").strip()).mustSucceed();
+    }
+
+    private static void awaitLog(Cluster cluster, int from, String text) {
+        cluster.lab.await(text, () -> cluster.primary.log("ha-log").indexOf(text, from) >= 0);
     }
 
     private static void theNextDaemonKnowsThatItsPeerHasShutDown(Cluster cluster) {

@@ -60,6 +60,7 @@ final class Machine {
     private Moment generationBeganAt = Moment.LONG_AGO;
     private Moment announcedRestartEnd = Moment.LONG_AGO;
     private Consumer<Moment> whenExitedForRestart = _ -> {};
+    private RequestId lastRestart = new RequestId(Long.MAX_VALUE);
     private boolean frozen;
     private long frozenSince = Long.MIN_VALUE;
     private long frozenNanos;
@@ -402,6 +403,7 @@ final class Machine {
         daemon.ifPresent(
                 d -> {
                     RequestId number = new RequestId(++requests);
+                    lastRestart = number;
                     d.input(
                             () ->
                                     d.engine()
@@ -410,6 +412,11 @@ final class Machine {
                                                             e.requestRestart(
                                                                     moment(), number, seconds)));
                 });
+    }
+
+    /** Kills the command that has requested the last restart. */
+    void withdrawRestart() {
+        input(engine -> engine.withdrawRestart(moment(), lastRestart));
     }
 
     /** Replaces this machine's haresources; a running daemon reloads it. */

@@ -27,6 +27,10 @@ final class RestartChaos {
     private final Map<Integer, List<Request>> requests = new TreeMap<>();
     private final World world;
     private final Random random;
+
+    /** Decides which commands are killed while their restart waits for the peers. */
+    private final Random withdrawals;
+
     private final Consumer<Machine> starter;
     private final boolean enabled;
     private boolean healed;
@@ -39,6 +43,7 @@ final class RestartChaos {
     RestartChaos(World world, long seed, Consumer<Machine> starter) {
         this.world = world;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 4);
+        this.withdrawals = new Random(~seed * 0x9E3779B97F4A7C15L);
         this.starter = starter;
         this.enabled = random.nextInt(ONE_IN) == 0 || breaksRestarts(world.sabotage());
         world.machines()
@@ -87,6 +92,11 @@ final class RestartChaos {
                                     world.now(),
                                     AddressLease.worstCaseExpiryDelay(seconds).toNanos()));
             machine.restart(seconds);
+            if (withdrawals.nextInt(ONE_IN) == 0 && !breaksRestarts(world.sabotage())) {
+                long soon =
+                        (long) (world.timing().keepalive().toNanos() * withdrawals.nextDouble());
+                world.scheduler().schedule(soon, machine::withdrawRestart);
+            }
             scheduleRestart();
         }
     }

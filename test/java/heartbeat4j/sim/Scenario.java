@@ -266,6 +266,7 @@ final class Scenario {
             case "reload" -> reload(words);
             // restart NODE SECONDS: a planned restart that leaves resources running
             case "restart" -> machine(words[1]).restart(Integer.parseInt(words[2]));
+            case "withdraw-restart" -> machine(words[1]).withdrawRestart();
             case "shutdown" -> machine(words[1]).shutdown();
             case "standby" -> submit(words[1], new OperatorCommand.Standby(scope(words[2])));
             // move GROUP NODE on MACHINE: the operator's command is entered on MACHINE

@@ -44,6 +44,17 @@ final class DaemonStopper {
         return ExitCode.OK;
     }
 
+    /** Whether the process has exited by the deadline, a value of {@link System#nanoTime}. */
+    static boolean exitsBefore(long pid, long deadline) throws InterruptedException {
+        while (Daemon.isAlive(pid, Heartbeat.class.getName())) {
+            if (System.nanoTime() - deadline >= 0) {
+                return false;
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+        return true;
+    }
+
     private static void printWaitReason(long pid) {
         WaitReasons.queryStatus(
                         ControlClient.endpointAt(RuntimePaths.of(System.getenv()).controlSocket()))

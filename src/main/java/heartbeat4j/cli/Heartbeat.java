@@ -213,7 +213,10 @@ final class Heartbeat {
             case ControlResult.Hung hung -> {
                 RequestFailure timeout = RequestFailure.of(hung);
                 log.error(timeout.reason());
-                log.info("The reload may still succeed; see the log of heartbeat pid " + pid);
+                log.info(
+                        "The reload is cancelled unless it has already begun; see the log of"
+                                + " heartbeat pid "
+                                + pid);
                 yield timeout.code();
             }
             case ControlResult.Unanswered other ->

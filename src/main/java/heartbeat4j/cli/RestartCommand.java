@@ -6,9 +6,11 @@ import heartbeat4j.cli.common.OperatorRequest;
 import heartbeat4j.cli.common.RequestSender;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.daemon.Daemon;
 import heartbeat4j.daemon.config.LoadedFiles;
+import heartbeat4j.threads.Threads;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 
 /** {@code ha restart}: replaces the daemon process while its resources keep running. */
 @Command(
@@ -42,9 +45,6 @@ import java.util.concurrent.Callable;
             "12:the daemon did not respond within 30 s"
         })
 final class RestartCommand implements Callable<Integer> {
-    /** The daemon reports a refusal within half of this time. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     /** How often a refused restart of the unit is tried again, until systemd's stop timeout. */
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
@@ -115,11 +115,32 @@ final class RestartCommand implements Callable<Integer> {
             if (SystemdUnit.isMainProcess(pid.getAsLong())) {
                 return restartUnit();
             }
-            ExitCode stopCode = requestRestartAndAwaitExit(pid.getAsLong());
-            if (stopCode != ExitCode.OK) {
-                return stopCode;
-            }
+            return replaceDaemon(pid.getAsLong());
         }
+        return startDaemon();
+    }
+
+    /** A signal must not end this command between the exit of one daemon and the next start. */
+    private ExitCode replaceDaemon(long pid) throws InterruptedException {
+        CompletableFuture<Void> finished = new CompletableFuture<>();
+        // The JVM runs this hook on INT, TERM and HUP, and exits only when it has ended.
+        Runnable awaitFinish =
+                () -> {
+                    if (!finished.isDone()) {
+                        printError("finishing the restart first, so that a daemon runs afterwards");
+                    }
+                    finished.join();
+                };
+        Runtime.getRuntime().addShutdownHook(Threads.unstarted("finish restart", awaitFinish));
+        try {
+            ExitCode stopCode = requestRestartAndAwaitExit(pid);
+            return stopCode == ExitCode.OK ? startDaemon() : stopCode;
+        } finally {
+            finished.complete(null);
+        }
+    }
+
+    private ExitCode startDaemon() throws InterruptedException {
         Path home = Path.of(System.getProperty("heartbeat.home", "/usr"));
         return runStartCommand(List.of(home.resolve("bin/heartbeat").toString()));
     }
@@ -206,7 +227,7 @@ final class RestartCommand implements Callable<Integer> {
     }
 
     /** Ends the daemon, by a shutdown if necessary; empty if that would cause an outage. */
-    private Optional<ExitCode> stopForRestart(long pid) {
+    private Optional<ExitCode> stopForRestart(long pid) throws InterruptedException {
         RestartVerdict verdict = RestartVerdict.query(runtimePaths());
         if (verdict.obstacle().isEmpty()) {
             if (requestRestartAndAwaitExit(pid) == ExitCode.OK) {
@@ -237,12 +258,19 @@ final class RestartCommand implements Callable<Integer> {
     }
 
     /** Requests the restart and blocks until the daemon has exited. */
-    private ExitCode requestRestartAndAwaitExit(long pid) {
+    private ExitCode requestRestartAndAwaitExit(long pid) throws InterruptedException {
         ControlRequest request = new ControlRequest.Restart(withinSeconds);
+        long deadline = System.nanoTime() + request.timeout().toNanos();
+        ControlResult result = ControlClient.send(runtimePaths().controlSocket(), request);
+        // The answer may have been lost, and a daemon of 4.2.0 or earlier reports a timeout while
+        // its restart continues.
+        boolean undecided =
+                result instanceof ControlResult.Failed || result instanceof ControlResult.Hung;
+        if (undecided && DaemonStopper.exitsBefore(pid, deadline)) {
+            return ExitCode.OK;
+        }
         return RequestSender.handleResult(
-                ControlClient.send(runtimePaths().controlSocket(), request, TIMEOUT),
-                _ -> DaemonStopper.awaitExit(pid),
-                this::printError);
+                result, _ -> DaemonStopper.awaitExit(pid), this::printError);
     }
 
     private ExitCode runStartCommand(List<String> command) throws InterruptedException {

@@ -45,8 +45,14 @@ public final class ControlClient {
         return request -> send(socket, request);
     }
 
+    /** Waits for the request's own timeout; the daemon then no longer begins the request. */
     public static ControlResult send(Path socket, ControlRequest request) {
-        return send(socket, request, TIMEOUT.plus(request.deviceTimeout()));
+        // A reload may take long, but a hung daemon is reported as soon as by other commands.
+        if (request instanceof ControlRequest.Reload
+                && send(socket, new ControlRequest.Ping()) instanceof ControlResult.Hung hung) {
+            return hung;
+        }
+        return send(socket, request, request.timeout());
     }
 
     public static ControlResult send(Path socket, ControlRequest request, Duration timeout) {

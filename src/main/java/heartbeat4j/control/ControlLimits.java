@@ -2,6 +2,8 @@ package heartbeat4j.control;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.core.Durations;
+
 import java.time.Duration;
 
 /**
@@ -26,7 +28,7 @@ public record ControlLimits(
                     1024,
                     Duration.ofSeconds(10),
                     Duration.ofMinutes(1),
-                    Duration.ofSeconds(10));
+                    Durations.multiply(ControlClient.TIMEOUT, 2));
 
     public ControlLimits {
         check(clientsMax > 0, "%d clients", clientsMax);
@@ -39,6 +41,11 @@ public record ControlLimits(
                 firstRequestTimeout,
                 idleTimeout,
                 responseTimeout);
+    }
+
+    /** Exceeds the timeout of any request by as much as that of an ordinary one. */
+    Duration responseTimeout(ControlRequest request) {
+        return responseTimeout.plus(request.timeout()).minus(ControlClient.TIMEOUT);
     }
 
     /** The idle timeout of a client that has sent no request yet. */

@@ -3,17 +3,24 @@ package heartbeat4j.control;
 import static heartbeat4j.core.Invariants.check;
 
 import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
 import java.util.List;
 
 /** A request from a command to the daemon, sent as one line on the control socket. */
 public sealed interface ControlRequest {
-    /** How long the daemon may wait for a device before it answers; added to the usual limits. */
-    default Duration deviceTimeout() {
-        return Duration.ZERO;
+    /** How long a command waits for the answer. The daemon derives its own limits from this. */
+    default Duration timeout() {
+        return ControlClient.TIMEOUT;
+    }
+
+    /** The end of the timeout that is reserved for carrying out the request and answering it. */
+    default Duration completionTime() {
+        return Durations.divide(timeout(), 5);
     }
 
     /** Everything that {@code ha status} shows, as one line of JSON. */
@@ -35,7 +42,13 @@ public sealed interface ControlRequest {
     record Stop() implements ControlRequest {}
 
     /** Read the configuration again. */
-    record Reload() implements ControlRequest {}
+    record Reload() implements ControlRequest {
+        /** Reading the files may wait for a name server. */
+        @Override
+        public Duration timeout() {
+            return Duration.ofSeconds(30);
+        }
+    }
 
     /** Put the member list in ha.cf into force without the agreement of the other nodes. */
     record AcceptMembers() implements ControlRequest {}
@@ -60,8 +73,8 @@ public sealed interface ControlRequest {
         }
 
         @Override
-        public Duration deviceTimeout() {
-            return dryRun ? DRY_RUN_TIMEOUT : Duration.ZERO;
+        public Duration timeout() {
+            return ControlClient.TIMEOUT.plus(dryRun ? DRY_RUN_TIMEOUT : Duration.ZERO);
         }
     }
 
@@ -142,6 +155,16 @@ public sealed interface ControlRequest {
 
         public Restart {
             check(SECONDS_MIN <= seconds && seconds <= SECONDS_MAX, "%d seconds", seconds);
+        }
+
+        @Override
+        public Duration timeout() {
+            return Durations.multiply(Event.RestartRequested.TIMEOUT, 2);
+        }
+
+        @Override
+        public Duration completionTime() {
+            return Event.RestartRequested.TIMEOUT.plus(ControlClient.TIMEOUT);
         }
     }
 

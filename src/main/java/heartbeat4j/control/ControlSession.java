@@ -130,7 +130,7 @@ final class ControlSession implements ConnectionSlot {
                     responsePending = true;
                     answer.complete(response);
                 });
-        Duration timeout = limits.responseTimeout().plus(request.deviceTimeout());
+        Duration timeout = limits.responseTimeout(request);
         try {
             return access.redactForClient(
                     answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS), client);

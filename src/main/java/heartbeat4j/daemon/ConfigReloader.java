@@ -23,6 +23,7 @@ import heartbeat4j.threads.WorkerPool;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -50,15 +51,19 @@ final class ConfigReloader {
         this.uuid = uuid;
     }
 
-    /** Returns immediately, because reading the files may block on DNS. */
-    void reload(Consumer<ControlAnswer> reply) {
-        if (Threads.tryStart("reload", () -> readAndApply(reply)).isEmpty()) {
+    /**
+     * Returns immediately, because reading the files may block on DNS.
+     *
+     * @param mayBegin called when the files have been read; false cancels the reload
+     */
+    void reload(BooleanSupplier mayBegin, Consumer<ControlAnswer> reply) {
+        if (Threads.tryStart("reload", () -> readAndApply(mayBegin, reply)).isEmpty()) {
             reply.accept(refuse(NO_THREADS));
         }
     }
 
     /** Runs on a thread of its own, which also keeps the copy of the files off the event loop. */
-    private void readAndApply(Consumer<ControlAnswer> reply) {
+    private void readAndApply(BooleanSupplier mayBegin, Consumer<ControlAnswer> reply) {
         ConfigOnDisk disk = ConfigOnDisk.read(context);
         if (!disk.usableConfiguration().map(this::hasThreadsForLinks).orElse(true)) {
             context.eventLoop().post(_ -> reply.accept(refuse(NO_THREADS)));
@@ -68,7 +73,10 @@ final class ConfigReloader {
         context.eventLoop()
                 .post(
                         engine -> {
-                            answer.complete(applyOrRefuse(engine, disk));
+                            answer.complete(
+                                    mayBegin.getAsBoolean()
+                                            ? applyOrRefuse(engine, disk)
+                                            : new ControlAnswer.Refused("cancelled"));
                             reply.accept(answer.join());
                         });
         if (answer.join() instanceof ControlAnswer.Ok) {

@@ -11,7 +11,9 @@ import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.RequestId;
 import heartbeat4j.engine.Engine;
+import heartbeat4j.host.SocketHangup;
 import heartbeat4j.runtime.DaemonContext;
 
 import java.io.IOException;
@@ -19,10 +21,13 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Passes control socket requests to the event loop and returns the answers. */
 final class ControlDispatcher implements ControlHandler {
+    private static final Duration CLIENT_CHECK_INTERVAL = Duration.ofMillis(50);
+
     private final DaemonContext context;
     private final DaemonComponents components;
     private final RealEffects effects;
@@ -55,29 +60,34 @@ final class ControlDispatcher implements ControlHandler {
             // It changes nothing, so the history does not record it.
             handle(request, reply);
         } else {
-            handle(request, components.historyService().recordCommand(request, client, reply));
+            dispatch(
+                    request,
+                    () -> SocketHangup.isClosed(client),
+                    components.historyService().recordCommand(request, client, reply));
         }
     }
 
     @Override
     public void handle(ControlRequest request, Consumer<ControlAnswer> reply) {
+        dispatch(request, () -> false, reply);
+    }
+
+    /** Queries use the reply directly; every change goes through {@link PendingRequest}. */
+    private void dispatch(
+            ControlRequest request, BooleanSupplier clientGone, Consumer<ControlAnswer> reply) {
+        PendingRequest pending = new PendingRequest(request, context::now, clientGone, reply);
         switch (request) {
             case ControlRequest.Status _ -> requestStatus(reply);
             case ControlRequest.Standby standby ->
                     submitCommand(
-                            new Event.OperatorCommand.Standby(standby.scope().toHoldings()), reply);
+                            new Event.OperatorCommand.Standby(standby.scope().toHoldings()),
+                            pending);
             case ControlRequest.Takeover takeover ->
                     submitCommand(
-                            new Event.OperatorCommand.Takeover(takeover.scope().keyword()), reply);
-            case ControlRequest.Stop _ ->
-                    context.eventLoop()
-                            .post(
-                                    engine -> {
-                                        components.beginShutdown(
-                                                engine, "requested by an operator");
-                                        reply.accept(ControlAnswer.Ok.of("stopping"));
-                                    });
-            case ControlRequest.Restart(int seconds) -> requestRestart(seconds, reply);
+                            new Event.OperatorCommand.Takeover(takeover.scope().keyword()),
+                            pending);
+            case ControlRequest.Stop _ -> requestStop(pending);
+            case ControlRequest.Restart(int seconds) -> requestRestart(seconds, pending);
             case ControlRequest.RestartCheck _ -> checkRestart(reply);
             case ControlRequest.RemovalCheck _ ->
                     context.eventLoop().post(engine -> reply.accept(removalCheckAnswer(engine)));
@@ -85,13 +95,14 @@ final class ControlDispatcher implements ControlHandler {
             case ControlRequest.ScriptErrors _ ->
                     reply.accept(
                             new ControlAnswer.Ok(effects.resourceExecutor().failedScriptOutput()));
-            case ControlRequest.Reload _ -> reloadHandler.handle(reply);
+            case ControlRequest.Reload _ -> reloadHandler.handle(pending);
             case ControlRequest.AcceptMembers _ ->
-                    submitCommand(new Event.OperatorCommand.AcceptMembers(), reply);
+                    submitCommand(new Event.OperatorCommand.AcceptMembers(), pending);
             case ControlRequest.ConfirmFence(String node) ->
-                    submitCommand(new Event.OperatorCommand.ConfirmFence(NodeName.of(node)), reply);
+                    submitCommand(
+                            new Event.OperatorCommand.ConfirmFence(NodeName.of(node)), pending);
             case ControlRequest.Fence(String node, boolean dryRun) ->
-                    handleFenceRequest(NodeName.of(node), dryRun, reply);
+                    handleFenceRequest(NodeName.of(node), dryRun, pending);
             case ControlRequest.Move(String group, String node, long seconds, String reason) ->
                     submitCommand(
                             new Event.OperatorCommand.Move(
@@ -99,19 +110,21 @@ final class ControlDispatcher implements ControlHandler {
                                     NodeName.of(node),
                                     Duration.ofSeconds(seconds),
                                     reason),
-                            reply);
+                            pending);
             case ControlRequest.Clear(String group) ->
-                    submitCommand(new Event.OperatorCommand.Clear(new GroupName(group)), reply);
+                    submitCommand(new Event.OperatorCommand.Clear(new GroupName(group)), pending);
             case ControlRequest.Administer command ->
-                    submitCommand(toAdministerCommand(command), reply);
+                    submitCommand(toAdministerCommand(command), pending);
             case ControlRequest.Balancer _ -> components.director().replyWithStatus(reply);
             case ControlRequest.Weigh operatorCommand ->
-                    components.director().overrideWeight(operatorCommand, reply);
+                    components
+                            .director()
+                            .overrideWeight(operatorCommand, pending::tryBegin, pending::reply);
             case ControlRequest.Parameter(String name) ->
                     context.eventLoop().post(_ -> reply.accept(parameterAnswer(name)));
             case ControlRequest.History query ->
                     reply.accept(components.historyService().answerQuery(query, false));
-            case ControlRequest.Debug(int step) -> reply.accept(adjustDebugLevel(step));
+            case ControlRequest.Debug(int step) -> adjustDebugLevel(step, pending);
             case ControlRequest.Version _ -> reply.accept(ControlAnswer.Ok.of(Version.text()));
             case ControlRequest.Ping _ ->
                     context.eventLoop().post(_ -> reply.accept(ControlAnswer.Ok.of("pong")));
@@ -138,7 +151,7 @@ final class ControlDispatcher implements ControlHandler {
                 effects.wallSeconds());
     }
 
-    private void handleFenceRequest(NodeName node, boolean dryRun, Consumer<ControlAnswer> reply) {
+    private void handleFenceRequest(NodeName node, boolean dryRun, PendingRequest pending) {
         if (dryRun) {
             context.eventLoop()
                     .post(
@@ -150,37 +163,70 @@ final class ControlDispatcher implements ControlHandler {
                                                     node,
                                                     engine.explainFenceDecision(
                                                             context.now(), node),
-                                                    reply));
+                                                    pending::reply));
         } else {
-            submitCommand(new Event.OperatorCommand.Fence(node), reply);
+            submitCommand(new Event.OperatorCommand.Fence(node), pending);
         }
     }
 
-    private void submitCommand(
-            Event.OperatorCommand operatorCommand, Consumer<ControlAnswer> reply) {
-        context.eventLoop()
-                .post(
-                        engine ->
-                                engine.onOperatorCommand(
-                                        context.now(),
-                                        effects.registerReplyCallback(reply),
-                                        operatorCommand));
+    private void submitCommand(Event.OperatorCommand operatorCommand, PendingRequest pending) {
+        carryOut(
+                pending,
+                engine ->
+                        engine.onOperatorCommand(
+                                context.now(),
+                                effects.registerReplyCallback(pending::reply),
+                                operatorCommand));
     }
 
-    private void requestRestart(int seconds, Consumer<ControlAnswer> reply) {
+    /** Makes the change on the event loop, unless it is too late by then. */
+    private void carryOut(PendingRequest pending, Consumer<Engine> change) {
+        context.eventLoop()
+                .post(
+                        engine -> {
+                            if (pending.tryBegin()) {
+                                change.accept(engine);
+                            }
+                        });
+    }
+
+    private void requestStop(PendingRequest pending) {
+        carryOut(
+                pending,
+                engine -> {
+                    components.beginShutdown(engine, "requested by an operator");
+                    pending.reply(ControlAnswer.Ok.of("stopping"));
+                });
+    }
+
+    private void requestRestart(int seconds, PendingRequest pending) {
         Optional<String> obstacle =
                 RestartPrecheck.hostRefusalReason(context)
                         .or(() -> RestartPrecheck.configRefusalReason(context));
         if (obstacle.isPresent()) {
-            reply.accept(new ControlAnswer.Refused(obstacle.get()));
+            pending.reply(new ControlAnswer.Refused(obstacle.get()));
+            return;
+        }
+        carryOut(
+                pending,
+                engine -> {
+                    RequestId id = effects.registerReplyCallback(pending::reply);
+                    engine.requestRestart(context.now(), id, seconds);
+                    watchRestartClient(engine, id, pending);
+                });
+    }
+
+    /** While a restart waits for the peers, its client may end, and then starts no next daemon. */
+    private void watchRestartClient(Engine engine, RequestId id, PendingRequest pending) {
+        if (pending.isAnswered()) {
+            return;
+        }
+        if (pending.isClientGone()) {
+            engine.withdrawRestart(context.now(), id);
         } else {
             context.eventLoop()
-                    .post(
-                            e ->
-                                    e.requestRestart(
-                                            context.now(),
-                                            effects.registerReplyCallback(reply),
-                                            seconds));
+                    .schedule(
+                            CLIENT_CHECK_INTERVAL, later -> watchRestartClient(later, id, pending));
         }
     }
 
@@ -236,8 +282,10 @@ final class ControlDispatcher implements ControlHandler {
                 .orElseGet(() -> new ControlAnswer.Refused("parameter " + name + " is not set"));
     }
 
-    private ControlAnswer adjustDebugLevel(int step) {
-        int level = context.journal().setDebugLevel(context.journal().debugLevel() + step);
-        return ControlAnswer.Ok.of("debug now set to " + level);
+    private void adjustDebugLevel(int step, PendingRequest pending) {
+        if (pending.tryBegin()) {
+            int level = context.journal().setDebugLevel(context.journal().debugLevel() + step);
+            pending.reply(ControlAnswer.Ok.of("debug now set to " + level));
+        }
     }
 }

@@ -299,7 +299,7 @@ public final class Daemon {
                 () ->
                         context.eventLoop()
                                 .post(engine -> components.beginShutdown(engine, "signal TERM")));
-        process.installSignalHandler(Signals.Name.HUP, () -> reloader.reload(_ -> {}));
+        process.installSignalHandler(Signals.Name.HUP, () -> reloader.reload(() -> true, _ -> {}));
         process.installSignalHandler(Signals.Name.INT, () -> {});
         process.installSignalHandler(Signals.Name.USR1, () -> adjustDebugLevel(1));
         process.installSignalHandler(Signals.Name.USR2, () -> adjustDebugLevel(-1));

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Handles an operator's reload command, and logs it with the lines that Heartbeat uses. */
 final class ReloadCommandHandler {
@@ -33,16 +32,17 @@ final class ReloadCommandHandler {
         }
     }
 
-    void handle(Consumer<ControlAnswer> reply) {
+    void handle(PendingRequest pending) {
         long pid = ProcessHandle.current().pid();
         context.log(
                 Level.INFO, "Signalling heartbeat pid %d to reread config files".formatted(pid));
         reloader.reload(
+                pending::tryBegin,
                 answer -> {
                     if (answer instanceof ControlAnswer.Ok) {
                         logReloaded();
                     }
-                    reply.accept(answer);
+                    pending.reply(answer);
                 });
     }
 

@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -504,13 +505,17 @@ public final class Director implements AutoCloseable {
      *
      * @param server ADDRESS, or ADDRESS:PORT
      * @param override empty to restore the configured weight
+     * @param mayBegin called on the director thread; false cancels the change
      * @return the matching real servers
      */
     public CompletableFuture<List<String>> setWeightOverride(
-            String server, Optional<WeightOverride> override) {
+            String server, Optional<WeightOverride> override, BooleanSupplier mayBegin) {
         return submit(
                 List.of(),
                 () -> {
+                    if (!mayBegin.getAsBoolean()) {
+                        return List.of();
+                    }
                     List<Endpoint> matching =
                             realServerEndpoints().stream()
                                     .filter(

@@ -297,6 +297,10 @@ public final class Engine implements EventLoop.Driven {
         step(now, new Event.RestartRequested(request, seconds));
     }
 
+    public void withdrawRestart(Moment now, RequestId request) {
+        step(now, new Event.RestartWithdrawn(request));
+    }
+
     public RestartRules restartRules() {
         return node.restartRules();
     }

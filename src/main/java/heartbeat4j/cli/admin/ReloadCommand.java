@@ -23,7 +23,7 @@ import java.util.concurrent.Callable;
             " 0:the new configuration is in effect",
             " 1:invalid configuration (the old one stays in effect), or heartbeat is not running",
             " 2:invalid arguments",
-            "12:the daemon did not respond within 5 s; see the log for the result"
+            "12:the daemon did not respond within 5 s, or did not finish within 30 s"
         })
 public final class ReloadCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;

@@ -11,6 +11,7 @@ import heartbeat4j.control.status.StatusJson;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,8 +22,8 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
     private static final String INIT_SCRIPT = "/etc/init.d/heartbeat";
     private static final String UPDATE_RC = "/usr/sbin/update-rc.d";
 
-    /** A daemon that is too slow this many times in a row counts as hung. */
-    private static final int ATTEMPTS_MAX = 4;
+    /** A request is repeated until the daemon has not responded for this long. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(20);
 
     private enum InitSystem {
         SYSTEMD,
@@ -86,11 +87,17 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
     }
 
     private ControlResult send(ControlRequest request) {
-        ControlResult result = ControlClient.send(paths.controlSocket(), request);
-        for (int i = 1; i < ATTEMPTS_MAX && result instanceof ControlResult.Hung; i++) {
-            result = ControlClient.send(paths.controlSocket(), request);
+        Duration waited = Duration.ZERO;
+        while (true) {
+            ControlResult result = ControlClient.send(paths.controlSocket(), request);
+            if (!(result instanceof ControlResult.Hung hung)) {
+                return result;
+            }
+            waited = waited.plus(hung.waited());
+            if (waited.compareTo(WAIT_MAX) >= 0) {
+                return new ControlResult.Hung(waited);
+            }
         }
-        return result;
     }
 
     @Override

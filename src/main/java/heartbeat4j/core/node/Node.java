@@ -321,6 +321,7 @@ public final class Node implements ClusterView {
                 plannedRestart.begin(now, request, seconds);
                 heartbeatSender.makeDue(now);
             }
+            case Event.RestartWithdrawn(RequestId request) -> plannedRestart.withdraw(request);
             case Event.ScriptMessage(List<Message.Text> texts) ->
                     scriptMessages.onLocalMessage(now, texts);
             case Event.ClientsChanged(List<String> names) -> clients.setSignedOn(names);

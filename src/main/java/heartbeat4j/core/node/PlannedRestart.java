@@ -18,6 +18,7 @@ import heartbeat4j.core.ownership.RestartView;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.RequestId;
 
@@ -33,13 +34,10 @@ import java.util.OptionalInt;
  * none --asked--> announced --settled, and acknowledged by all--> left running
  *   ^                 |
  *   +-----refused-----+  when a peer does not acknowledge in time, this node stops,
- *                        or the restart would stop a group
+ *                        the restart would stop a group, or its command has ended
  * </pre>
  */
 final class PlannedRestart {
-    /** The restart is refused unless this node is settled and acknowledged within this time. */
-    static final Duration TIMEOUT = Duration.ofSeconds(15);
-
     private static final String ACCEPTED_REPLY = "its resources stay running";
 
     private final RestartView ownership;
@@ -58,7 +56,7 @@ final class PlannedRestart {
     private record Announced(
             RequestId request, Duration within, long firstBeat, boolean alone, Moment beganAt) {
         Moment deadline() {
-            return beganAt.plus(TIMEOUT);
+            return beganAt.plus(Event.RestartRequested.TIMEOUT);
         }
     }
 
@@ -122,15 +120,25 @@ final class PlannedRestart {
         Optional<Moment> acknowledgedAt = ackedAnnouncementSentAt(now, restart);
         Optional<String> refusal = refusalReason(now, restart, acknowledgedAt.isPresent());
         if (refusal.isPresent()) {
-            announced = Optional.empty();
-            selfFence.extendTimeoutForRestart(Duration.ZERO);
-            outbox.log(WARN, "Restart refused: " + refusal.get());
-            reply(restart.request(), CommandResult.refused(refusal.get()));
+            refuse(restart, refusal.get());
         } else if (acknowledgedAt.isPresent()
                 && ownership.isSettled()
                 && selfFence.isTimeoutEnoughForRestart()) {
             exitLeavingResourcesRunning(restart, acknowledgedAt.get());
         }
+    }
+
+    void withdraw(RequestId request) {
+        announced
+                .filter(restart -> restart.request().equals(request))
+                .ifPresent(restart -> refuse(restart, "the command that requested it has ended"));
+    }
+
+    private void refuse(Announced restart, String reason) {
+        announced = Optional.empty();
+        selfFence.extendTimeoutForRestart(Duration.ZERO);
+        outbox.log(WARN, "Restart refused: " + reason);
+        reply(restart.request(), CommandResult.refused(reason));
     }
 
     /** The send time of the newest announcing heartbeat that all peers have acknowledged. */
@@ -182,7 +190,7 @@ final class PlannedRestart {
         return Optional.of(
                 "after %s, %s"
                         .formatted(
-                                Formats.seconds(TIMEOUT),
+                                Formats.seconds(Event.RestartRequested.TIMEOUT),
                                 acknowledged
                                         ? "groups are still in transition"
                                         : "not all peers have acknowledged the restart"));

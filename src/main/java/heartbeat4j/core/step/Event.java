@@ -192,6 +192,9 @@ public sealed interface Event {
      * @param seconds the longest time that they wait
      */
     record RestartRequested(RequestId request, int seconds) implements Event {
+        /** It is refused unless this node is settled and acknowledged within this time. */
+        public static final Duration TIMEOUT = Duration.ofSeconds(15);
+
         public RestartRequested {
             check(
                     1 <= seconds && seconds <= AddressLease.SECONDS_MAX,
@@ -199,6 +202,9 @@ public sealed interface Event {
                     seconds);
         }
     }
+
+    /** The command that requested the restart has ended, so it will not start the next daemon. */
+    record RestartWithdrawn(RequestId request) implements Event {}
 
     /** An operator command. */
     sealed interface OperatorCommand {

@@ -51,6 +51,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -550,7 +551,8 @@ public final class DirectorManager implements AutoCloseable {
                 .completeOnTimeout(List.of(), OPERATION_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    public void overrideWeight(ControlRequest.Weigh request, Consumer<ControlAnswer> reply) {
+    public void overrideWeight(
+            ControlRequest.Weigh request, BooleanSupplier mayBegin, Consumer<ControlAnswer> reply) {
         Moment end =
                 request.seconds() == 0
                         ? Moment.NEVER
@@ -562,7 +564,7 @@ public final class DirectorManager implements AutoCloseable {
         queryAndReply(
                 reply,
                 director ->
-                        director.setWeightOverride(request.server(), wanted)
+                        director.setWeightOverride(request.server(), wanted, mayBegin)
                                 .thenApply(
                                         matchedServers ->
                                                 matchedServers.isEmpty()
