@@ -68,19 +68,27 @@ class WatchdogFeederTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0x8180, 0, WatchdogFed",
-        "0x8080, 0, lacks magic close",
-        "0x8080, 1, WatchdogFed",
-        "0x8580, 1, never resets the host"
+        "0x8180, iTCO_wdt, 0, reset, WatchdogFed",
+        "0x8080, iTCO_wdt, 0, reset, lacks magic close",
+        "0x8080, iTCO_wdt, 1, reset, WatchdogFed",
+        "0x8080, not the driver in sysfs, 1, reset, lacks magic close",
+        "0x8580, iTCO_wdt, 1, reset, never resets the host",
+        "0, IPMI, 0, power_cycle, WatchdogFed",
+        "0, IPMI, 0, none, action=reset"
     })
     void deviceIsAlwaysFedButArmedOnlyIfItResetsAfterACrash(
-            int flags, String nowayout, String expected) throws Exception {
+            int flags, String identity, String nowayout, String ipmiAction, String expected)
+            throws Exception {
         String device = directory.resolve("watchdog").toString();
         assertEquals(0, new ProcessBuilder("mkfifo", device).start().waitFor());
         Path sysfsEntry = Files.createDirectories(directory.resolve("dev/char/0:0"));
         Files.writeString(sysfsEntry.resolve("nowayout"), nowayout + "\n");
+        Files.writeString(sysfsEntry.resolve("identity"), "iTCO_wdt\n");
+        Path ipmi = Files.createDirectories(directory.resolve("module/ipmi_watchdog/parameters"));
+        Files.writeString(ipmi.resolve("action"), ipmiAction + "\n");
+        Watchdog.Driver driver = new Watchdog.Driver(flags, identity);
         try (RandomAccessFile pipe = new RandomAccessFile(device, "rw")) {
-            var opened = (Watchdog.Opened.Armed) Watchdog.open(device, _ -> flags, directory);
+            var opened = (Watchdog.Opened.Armed) Watchdog.open(device, _ -> driver, directory);
 
             String report =
                     new WatchdogFeeder(() -> new Moment(0), Optional.of(opened.watchdog()))

@@ -22,7 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.IntUnaryOperator;
+import java.util.function.IntFunction;
 
 /**
  * The kernel's watchdog device: once it is open, the host reboots unless it is fed in time. Used by
@@ -43,6 +43,11 @@ public final class Watchdog {
 
     /** The size of struct watchdog_info, which begins with the WDIOF flags. */
     private static final int INFO_INTS = 10;
+
+    private static final int IDENTITY_OFFSET = 2 * Integer.BYTES;
+
+    /** The identity of ipmi_watchdog, which implements magic close but reports no flags. */
+    private static final String IPMI = "IPMI";
 
     /** The device number of /dev/watchdog, which is a second name for watchdog0. */
     private static final String LEGACY_DEVICE = "10:130";
@@ -103,12 +108,15 @@ public final class Watchdog {
         record Unchanged(String reason) implements Limit {}
     }
 
+    /** What a driver reports about itself in struct watchdog_info. */
+    record Driver(int flags, String identity) {}
+
     public static Opened open(String device) {
-        return open(device, Watchdog::readSupportFlags, Path.of("/sys"));
+        return open(device, Watchdog::queryDriver, Path.of("/sys"));
     }
 
     /** As above, with the sources of the driver's properties, which tests replace. */
-    static Opened open(String device, IntUnaryOperator flagsOfDescriptor, Path sysfs) {
+    static Opened open(String device, IntFunction<Driver> driverOfDescriptor, Path sysfs) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment path = arena.allocateFrom(device);
             long descriptor =
@@ -119,53 +127,73 @@ public final class Watchdog {
                                                     errno,
                                                     path,
                                                     O_WRONLY | O_NONBLOCK | O_CLOEXEC));
-            int flags = flagsOfDescriptor.applyAsInt((int) descriptor);
+            Driver driver = driverOfDescriptor.apply((int) descriptor);
             return new Opened.Armed(
                     new Watchdog(
-                            device, (int) descriptor, findUnreliableReason(device, flags, sysfs)));
+                            device, (int) descriptor, findUnreliableReason(device, driver, sysfs)));
         } catch (NativeCallException e) {
             return new Opened.Failed(describeOpenFailure(e));
         }
     }
 
     /** This query does not restart the timer. */
-    private static int readSupportFlags(int descriptor) {
+    private static Driver queryDriver(int descriptor) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment info = arena.allocate(JAVA_INT, INFO_INTS);
+            // The extra zeros terminate an identity that fills its field.
+            MemorySegment info = arena.allocate(JAVA_INT, INFO_INTS + 1);
             NativeCalls.callChecked(
                     errno -> (int) IOCTL.invokeExact(errno, descriptor, WDIOC_GETSUPPORT, info));
-            return info.get(JAVA_INT, 0);
+            return new Driver(info.get(JAVA_INT, 0), info.getString(IDENTITY_OFFSET));
         } catch (NativeCallException e) {
             // ENOTTY means a named pipe that stands in for the device, or another kind of file,
             // which setTimeout() reports.
-            return e.errno() == NativeCallException.ENOTTY ? WDIOF_MAGICCLOSE : 0;
+            return new Driver(e.errno() == NativeCallException.ENOTTY ? WDIOF_MAGICCLOSE : 0, "");
         }
     }
 
-    private static Optional<String> findUnreliableReason(String device, int flags, Path sysfs) {
+    private static Optional<String> findUnreliableReason(String device, Driver driver, Path sysfs) {
+        if (driver.identity().equals(IPMI)) {
+            return readAttribute(sysfs.resolve("module/ipmi_watchdog/parameters/action"))
+                            .equals("none")
+                    ? Optional.of(
+                            device + " never resets the host; load ipmi_watchdog with action=reset")
+                    : Optional.empty();
+        }
         String fix = "; use another device, for example softdog";
-        if ((flags & WDIOF_ALARMONLY) != 0) {
+        if ((driver.flags() & WDIOF_ALARMONLY) != 0) {
             return Optional.of(device + " only raises an alarm and never resets the host" + fix);
         }
-        if ((flags & WDIOF_MAGICCLOSE) == 0 && !hasNowayout(device, sysfs)) {
+        if ((driver.flags() & WDIOF_MAGICCLOSE) == 0 && !hasNowayout(device, driver, sysfs)) {
             return Optional.of(device + " lacks magic close, so a daemon crash disarms it" + fix);
         }
         return Optional.empty();
     }
 
     /** With nowayout, closing never stops the timer. */
-    private static boolean hasNowayout(String device, Path sysfs) {
+    private static boolean hasNowayout(String device, Driver driver, Path sysfs) {
         try {
             long rdev = (long) Files.getAttribute(Path.of(device), "unix:rdev");
             // Watchdogs have minor numbers below 256.
             String number = (rdev >> 8) + ":" + (rdev & 0xff);
-            String entry =
-                    number.equals(LEGACY_DEVICE)
-                            ? "class/watchdog/watchdog0"
-                            : "dev/char/" + number;
-            return Files.readString(sysfs.resolve(entry, "nowayout")).strip().equals("1");
+            Path entry =
+                    sysfs.resolve(
+                            number.equals(LEGACY_DEVICE)
+                                    ? "class/watchdog/watchdog0"
+                                    : "dev/char/" + number);
+            // If a driver outside the watchdog core has /dev/watchdog, watchdog0 is another device.
+            return readAttribute(entry.resolve("identity")).equals(driver.identity().strip())
+                    && readAttribute(entry.resolve("nowayout")).equals("1");
         } catch (IOException _) {
             return false;
+        }
+    }
+
+    /** Empty if sysfs does not have it. */
+    private static String readAttribute(Path file) {
+        try {
+            return Files.readString(file).strip();
+        } catch (IOException _) {
+            return "";
         }
     }
 
