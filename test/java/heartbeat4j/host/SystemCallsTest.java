@@ -24,10 +24,12 @@ import java.nio.channels.DatagramChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 class SystemCallsTest {
@@ -82,10 +84,32 @@ class SystemCallsTest {
     }
 
     @Test
-    void outOfRangeRealtimePriorityReturnsAFailure() {
-        var failed = assertInstanceOf(Outcome.Failed.class, Libc.setRealtimePriority(1000));
+    void refusedRealtimePriorityIsAFailureAndFallsBackToTheLowestNiceValue() throws Exception {
+        String lowest = niceValueOfNewThreadAfter(Libc::prioritizeCurrentThread);
+        List<Outcome> outcomes = new ArrayList<>();
 
+        String nice = niceValueOfNewThreadAfter(() -> outcomes.add(Libc.setRealtimePriority(1000)));
+
+        var failed = assertInstanceOf(Outcome.Failed.class, outcomes.getFirst());
         assertTrue(failed.reason().startsWith("cannot set realtime priority 1000: "));
+        assertEquals(lowest, nice);
+    }
+
+    private static String niceValueOfNewThreadAfter(Runnable change) throws Exception {
+        FutureTask<String> stat =
+                new FutureTask<>(
+                        () -> {
+                            change.run();
+                            return Files.readString(Path.of("/proc/thread-self/stat"));
+                        });
+        Thread.ofPlatform().start(stat);
+        return stat.get().replaceAll(".*\\) ", "").split(" ")[16];
+    }
+
+    @Test
+    void cgroupOfTheCpuControllerIsNamedWithBothVersions() {
+        assertEquals("/a", CpuCgroup.of(List.of("0::/c", "5:cpuset:/b", "4:cpu,cpuacct:/a")));
+        assertEquals("/c", CpuCgroup.of(List.of("5:cpuset:/b", "0::/c")));
     }
 
     @Test

@@ -36,6 +36,7 @@ import heartbeat4j.threads.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -318,11 +319,13 @@ public final class Daemon {
             return;
         }
         int priority = context.realtimePriority().getAsInt();
+        // A set, because the collector's thread is refused for the same reason as this one.
         for (Outcome outcome :
-                List.of(
-                        Libc.setRealtimePriority(priority),
-                        Libc.prioritizeOtherThreads(priority),
-                        Libc.lockMemory())) {
+                new LinkedHashSet<>(
+                        List.of(
+                                Libc.setRealtimePriority(priority),
+                                Libc.prioritizeOtherThreads(priority),
+                                Libc.lockMemory()))) {
             if (outcome instanceof Outcome.Failed(String reason)) {
                 process.log(WARN, reason);
             }

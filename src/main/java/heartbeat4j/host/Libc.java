@@ -120,7 +120,10 @@ public final class Libc {
         }
     }
 
-    /** Gives the calling thread a realtime round-robin priority, 1 to 99. */
+    /**
+     * Gives the calling thread a realtime round-robin priority, 1 to 99. If the kernel refuses
+     * that, the thread gets the lowest nice value instead, and the result is still a failure.
+     */
     public static Outcome setRealtimePriority(int priority) {
         return setRealtimePriority(CALLING_THREAD, priority);
     }
@@ -135,8 +138,10 @@ public final class Libc {
      * CPU time only for threads without a realtime priority.
      *
      * @param priority the realtime priority of the collector thread
+     * @return the last failure; the other threads get their priority regardless
      */
     public static Outcome prioritizeOtherThreads(int priority) {
+        Outcome result = new Outcome.Done();
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
             for (Path thread : threads) {
                 int id = Integer.parseInt("" + thread.getFileName());
@@ -146,11 +151,11 @@ public final class Libc {
                                     ? setRealtimePriority(id, priority)
                                     : setMinimumNiceValue(id);
                     if (outcome instanceof Outcome.Failed && Files.exists(thread)) {
-                        return outcome;
+                        result = outcome;
                     }
                 }
             }
-            return new Outcome.Done();
+            return result;
         } catch (IOException | DirectoryIteratorException e) {
             return new Outcome.Failed("cannot list the threads of this process: " + e);
         }
@@ -186,7 +191,20 @@ public final class Libc {
             setScheduler(thread, SCHED_ROUND_ROBIN, priority);
             return new Outcome.Done();
         } catch (NativeCallException e) {
-            return failureWithRemedy("set realtime priority " + priority, "LimitRTPRIO=99", e);
+            String operation = "set realtime priority " + priority;
+            if (setMinimumNiceValue(thread) instanceof Outcome.Failed) {
+                return failureWithRemedy(operation, "LimitRTPRIO=99", e);
+            }
+            // The process may raise priorities, so the refusal comes from CONFIG_RT_GROUP_SCHED.
+            String fix =
+                    e.errno() == NativeCallException.EPERM
+                            ? "; give the cgroup %s a realtime budget (cpu.rt_runtime_us),"
+                                            .formatted(CpuCgroup.ofThisProcess())
+                                    + " or start heartbeat in the root cgroup"
+                            : "";
+            return new Outcome.Failed(
+                    "cannot %s: %s; using nice %d instead%s"
+                            .formatted(operation, e.getMessage(), NICE_MIN, fix));
         }
     }
 
