@@ -56,8 +56,15 @@ class InheritanceIT {
             noThreadOfTheDaemonWaitsForBusyPrograms(cluster, cluster.primary);
             scriptsInheritNothingOfTheDaemonsStart(cluster, cluster.primary);
             onlyTheDaemonIsProtectedFromTheOomKiller(cluster, cluster.secondary);
+            theRunFilesAreReadableDespiteTheUmask(cluster.primary);
             cluster.lab.hosts().forEach(InheritanceIT::theDaemonIsFoundByHeartbeatsName);
         }
+    }
+
+    private static void theRunFilesAreReadableDespiteTheUmask(LabHost host) {
+        assertEquals(
+                "644\n755\n",
+                host.run("stat", "-c", "%a", "/run/heartbeat.pid", "/run/heartbeat/groups").text());
     }
 
     private static void theDaemonIsFoundByHeartbeatsName(LabHost host) {
