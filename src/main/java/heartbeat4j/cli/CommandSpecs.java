@@ -48,7 +48,7 @@ public final class CommandSpecs {
              3 | with -s: not running
              4 | permission to read the configuration was denied
              6 | invalid configuration; all errors are logged
-             12 | with -r: the daemon did not respond within 5 s, or did not finish within 30 s
+             12 | with -r: no response within 5 s, or no result within 30 s
              69 | under systemd: a daemon started outside systemd is already running
              70 | internal error
             """;
