@@ -41,6 +41,7 @@ class SystemdResourcesIT {
         try (Cluster cluster =
                 Cluster.withSystemd(
                         "off", "monitor app interval=500ms", "monitor agent interval=700ms")) {
+            new UnitJobs(cluster.lab, cluster.primary).check();
             cluster.lab.hosts().forEach(SystemdResourcesIT::install);
             aUnitIsStoppedOnlyWhenItsMembersAre(cluster.secondary);
             new UnitResults(cluster.lab, cluster.secondary).check();

@@ -4,12 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Checks the results that the adapter reports for units of a real systemd, without a daemon. */
 final class UnitResults {
     private static final int STOPPED = 3;
     private static final int FAILED = 150;
-    private static final String SCRIPT =
+    static final String SCRIPT =
             Program.HOME.toAbsolutePath() + "/share/heartbeat/systemd-resource";
 
     /** One unit per line: its name, then its lines, separated by "|". */
@@ -29,8 +30,16 @@ final class UnitResults {
             once.service|[Service]|Type=oneshot|ExecStart=/bin/true
             api@.socket|[Socket]|ListenStream=/run/api.socket
             api@.service|DAEMON
+            shop.target|[Unit]|Wants=bound.service indirect.service spare.service shared.service
+            bound.service|SLOW|[Unit]|BindsTo=shop.target
+            indirect.service|SLOW|[Unit]|Requires=bound.service
+            spare.service|SLOW|[Unit]|StopWhenUnneeded=yes
+            shared.service|DAEMON|[Unit]|StopWhenUnneeded=yes
+            other.target|[Unit]|Wants=shared.service
+            client.service|DAEMON|ExecStop=/bin/false|[Unit]|Requires=other.target
             """
                     .replace("ONESHOT", "[Service]|Type=oneshot|RemainAfterExit=yes|ExecStart=true")
+                    .replace("SLOW", "DAEMON|ExecStop=/bin/sleep 0.5")
                     .replace("DAEMON", "[Service]|ExecStart=/bin/sleep infinity");
 
     private final Lab lab;
@@ -41,11 +50,15 @@ final class UnitResults {
         this.host = host;
     }
 
-    void check() {
-        for (String line : UNITS.lines().toList()) {
+    static void writeUnits(LabHost host, String units) {
+        for (String line : units.lines().toList()) {
             String[] parts = line.split("\\|", 2);
             SystemdResourcesIT.writeUnit(host, parts[0], parts[1].replace('|', '\n') + "\n");
         }
+    }
+
+    void check() {
+        writeUnits(host, UNITS);
         aUnitThatDoesNotRunHasNotStarted();
         aFailedStopLastsUntilItIsReset();
         aMembersFailedStopBlocksButItsCrashDoesNot();
@@ -53,6 +66,7 @@ final class UnitResults {
         ordinaryStopsSucceedAlthoughSystemdCallsThemFailed();
         aSocketAndItsServiceStopTogether();
         anInitScriptDoesNotHideAFailedStop();
+        aStopIncludesAllThatSystemdStopsWithTheUnit();
     }
 
     private void aUnitThatDoesNotRunHasNotStarted() {
@@ -138,6 +152,23 @@ final class UnitResults {
         assertEquals(FAILED, initScript("status"));
         systemctl("reset-failed", "part");
         assertEquals(STOPPED, initScript("status"));
+    }
+
+    private void aStopIncludesAllThatSystemdStopsWithTheUnit() {
+        systemctl("start", "shop.target");
+        systemctl("start", "client");
+
+        expect(0, "shop.target", "stop");
+        assertEquals(
+                List.of("inactive", "inactive", "inactive", "active"),
+                Stream.of("bound", "indirect", "spare", "shared").map(this::state).toList());
+        expect(STOPPED, "shop.target", "status");
+
+        String message = expect(1, "other.target", "stop");
+        assertTrue(message.contains("systemctl reset-failed 'client.service'"), message);
+        expect(FAILED, "other.target", "status");
+        systemctl("reset-failed", "client");
+        expect(0, "other.target", "stop");
     }
 
     private int initScript(String action) {
