@@ -114,7 +114,7 @@ class ArchitectureTest {
                                 cli.common cli.remote
             cli.agent           core.* diagnostics config.* control.* daemon.config host.* \
                                 cli.common cli.remote
-            cli.cluster         core.* diagnostics config.* control.* cli.*
+            cli.cluster         core.* diagnostics config.* control.* host cli.*
             cli                 control.* daemon.* runtime cli.*
             """;
 

@@ -3,6 +3,7 @@ package heartbeat4j.daemon;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.core.Notice;
 import heartbeat4j.daemon.config.HostName;
+import heartbeat4j.host.ByteText;
 import heartbeat4j.host.JournalStream;
 import heartbeat4j.host.NativeSyslog;
 import heartbeat4j.host.SyslogFacility;
@@ -15,7 +16,6 @@ import heartbeat4j.runtime.DaemonOptions;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
 
@@ -46,8 +46,8 @@ public final class LogSetup {
         return new Journal(
                 new JournalSettings(
                         identity(DAEMON),
-                        logging.logfile().map(Path::of),
-                        logging.debugfile().map(Path::of),
+                        logging.logfile().map(ByteText::toPath),
+                        logging.debugfile().map(ByteText::toPath),
                         syslog,
                         syslog.isEmpty() || !JournalStream.duplicatesSyslog(),
                         Math.max(logging.debug(), options.debug())),
@@ -64,7 +64,7 @@ public final class LogSetup {
         return new Journal(
                 new JournalSettings(
                         identity,
-                        logging.logfile().map(file -> Path.of(file + "-observe")),
+                        logging.logfile().map(file -> ByteText.toPath(file + "-observe")),
                         Optional.empty(),
                         openSyslog(logging, OBSERVER),
                         true,

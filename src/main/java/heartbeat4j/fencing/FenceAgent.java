@@ -10,6 +10,7 @@ import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
+import heartbeat4j.host.ByteText;
 import heartbeat4j.host.Libc;
 
 import java.nio.file.Path;
@@ -216,7 +217,7 @@ final class FenceAgent {
         String error =
                 ScriptText.mark(agentApiFor(request).extractError(ScriptText.reveal(output)));
         return FenceScript.toResult(
-                Path.of(request.call().agent()),
+                ByteText.toPath(request.call().agent()),
                 new ScriptResult(result.exitCode(), result.timedOut(), "", error));
     }
 

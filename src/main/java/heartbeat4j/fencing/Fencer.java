@@ -21,6 +21,7 @@ import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
 import heartbeat4j.fencing.DeviceTestResults.Source;
+import heartbeat4j.host.ByteText;
 import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.threads.Threads;
@@ -98,7 +99,7 @@ public final class Fencer implements AutoCloseable {
 
     private static StonithCommand.Device toStonithDevice(FenceMethod.Stonith stonith) {
         return new StonithCommand.Device(
-                stonith.type(), stonith.file().map(Path::of), stonith.parameters());
+                stonith.type(), stonith.file().map(ByteText::toPath), stonith.parameters());
     }
 
     private Optional<FenceAgent.Request> agentRequest(
@@ -133,7 +134,7 @@ public final class Fencer implements AutoCloseable {
             case FenceMethod.Command fenceCommand ->
                     script.fence(
                             action.attempt(),
-                            Path.of(fenceCommand.path()),
+                            ByteText.toPath(fenceCommand.path()),
                             action.node(),
                             action.reason(),
                             context.scriptEnvironment().forResources(),
@@ -279,7 +280,7 @@ public final class Fencer implements AutoCloseable {
                             limit,
                             done);
             case FenceMethod.Command fenceCommand ->
-                    done.accept(FenceScript.checkPermissions(Path.of(fenceCommand.path())));
+                    done.accept(FenceScript.checkPermissions(ByteText.toPath(fenceCommand.path())));
             case FenceMethod.Agents agents ->
                     agentRequest(agents, node, limit)
                             .ifPresentOrElse(

@@ -7,6 +7,7 @@ import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
 import heartbeat4j.threads.Threads;
+import heartbeat4j.host.ByteText;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,7 +135,7 @@ public final class StonithCommand {
 
     private static List<String> arguments(Device device, Path parameters, List<String> operation) {
         List<String> arguments =
-                new ArrayList<>(List.of("-t", device.type(), "-F", parameters.toString()));
+                new ArrayList<>(List.of("-t", device.type(), "-F", ByteText.of(parameters)));
         arguments.addAll(operation);
         return arguments;
     }

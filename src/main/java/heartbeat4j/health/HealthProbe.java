@@ -3,6 +3,7 @@ package heartbeat4j.health;
 import heartbeat4j.config.model.Probe;
 import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.host.ByteText;
 import heartbeat4j.host.process.OperatorCommands;
 import heartbeat4j.host.process.OperatorCommands.Command;
 import heartbeat4j.host.process.ProgramCount;
@@ -73,7 +74,7 @@ interface HealthProbe {
 
     /** Reads a file; healthy if it is missing, empty or contains 0. */
     static HealthProbe forTrackedFile(Probe.File probe) {
-        Path file = Path.of(probe.path());
+        Path file = ByteText.toPath(probe.path());
         return () -> {
             if (Files.exists(file) && !Files.isRegularFile(file)) {
                 // Reading a pipe would wait for a writer.

@@ -36,6 +36,11 @@ public final class ByteText {
         return name.startsWith("/") ? path : path.subpath(0, path.getNameCount());
     }
 
+    /** As {@link Path#resolve(String)}, for a name as in {@link #toPath}. */
+    public static Path resolve(Path directory, String name) {
+        return directory.resolve(toPath(name));
+    }
+
     /** The inverse of {@link #toPath}. */
     public static String of(Path path) {
         if (isAscii(path.toString())) {

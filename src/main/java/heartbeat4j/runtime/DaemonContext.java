@@ -7,6 +7,7 @@ import heartbeat4j.core.Notice;
 import heartbeat4j.engine.Engine;
 import heartbeat4j.engine.EventLoop;
 import heartbeat4j.host.BootClock;
+import heartbeat4j.host.ByteText;
 import heartbeat4j.host.Libc;
 import heartbeat4j.host.address.AddressResource;
 import heartbeat4j.host.address.AddressScripts;
@@ -198,8 +199,8 @@ public final class DaemonContext {
                 options.paths().configuration(),
                 Path.of("/usr/libexec/heartbeat"),
                 options.paths().state(),
-                logging.logfile().map(Path::of),
-                logging.debugfile().map(Path::of),
+                logging.logfile().map(ByteText::toPath),
+                logging.debugfile().map(ByteText::toPath),
                 logging.facility(),
                 logging.useLogd().orElse(false),
                 journal.debugLevel());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.host.ByteText;
 import heartbeat4j.host.DurableFile;
 
 import java.io.IOException;
@@ -40,11 +41,11 @@ public final class FileStore {
     }
 
     NodeFile read(String name) {
-        Path path = directory.resolve(name);
+        Path path = ByteText.resolve(directory, name);
         try {
             if (isResourceScript(name) && Files.isSymbolicLink(path)) {
                 Path target = path.resolveSibling(Files.readSymbolicLink(path)).normalize();
-                return new NodeFile(NodeFile.Kind.LINK, target.toString(), "", "", "");
+                return new NodeFile(NodeFile.Kind.LINK, ByteText.of(target), "", "", "");
             }
             PosixFileAttributes attributes = Files.readAttributes(path, PosixFileAttributes.class);
             if (!attributes.isRegularFile() || attributes.size() > BYTES_MAX) {
@@ -76,7 +77,7 @@ public final class FileStore {
             for (String name :
                     files.keySet().stream().sorted(Comparator.comparing(LAST::indexOf)).toList()) {
                 NodeFile file = files.get(name);
-                current = directory.resolve(name);
+                current = ByteText.resolve(directory, name);
                 if (file.exists() && !isResourceScript(name) && Files.isSymbolicLink(current)) {
                     current = current.toRealPath();
                 }
@@ -101,7 +102,7 @@ public final class FileStore {
     }
 
     private static Path temporary(Path target) {
-        return target.resolveSibling("." + target.getFileName() + ".ha-new");
+        return target.resolveSibling(ByteText.toPath("." + ByteText.of(target.getFileName()) + ".ha-new"));
     }
 
     /** Creates the file and its directories. No other user can read it before it has its mode. */
@@ -110,7 +111,7 @@ public final class FileStore {
         Files.deleteIfExists(path);
         switch (file.kind()) {
             case MISSING -> {}
-            case LINK -> Files.createSymbolicLink(path, Path.of(file.text()));
+            case LINK -> Files.createSymbolicLink(path, ByteText.toPath(file.text()));
             case REGULAR -> {
                 Files.createFile(
                         path,
@@ -145,7 +146,7 @@ public final class FileStore {
 
     List<NodeDirectory> directoriesAbove(String name, List<NodeDirectory> templates) {
         List<NodeDirectory> found = new ArrayList<>();
-        Path path = directory.resolve(name);
+        Path path = ByteText.resolve(directory, name);
         try {
             for (; !Files.exists(path); path = path.getParent()) {
                 templateFor(path, templates).ifPresent(found::add);
@@ -156,8 +157,7 @@ public final class FileStore {
                 if (attributes.isDirectory()) {
                     found.add(
                             new NodeDirectory(
-                                    (path.startsWith(root) ? root.relativize(path) : path)
-                                            .toString(),
+                                    ByteText.of(path.startsWith(root) ? root.relativize(path) : path),
                                     PosixFilePermissions.toString(attributes.permissions()),
                                     attributes.owner().getName(),
                                     attributes.group().getName()));
@@ -171,12 +171,12 @@ public final class FileStore {
 
     private Optional<NodeDirectory> templateFor(Path path, List<NodeDirectory> templates) {
         return templates.stream()
-                .filter(it -> directory.resolve(it.name()).equals(path))
+                .filter(it -> ByteText.resolve(directory, it.name()).equals(path))
                 .findFirst();
     }
 
     void createDirectoriesAbove(String name, List<NodeDirectory> templates) {
-        Path parent = directory.resolve(name).getParent();
+        Path parent = ByteText.resolve(directory, name).getParent();
         try {
             createLike(parent, templates);
         } catch (IOException e) {

@@ -8,6 +8,7 @@ import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.config.LoadedFiles;
+import heartbeat4j.host.ByteText;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -127,19 +128,24 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
     private boolean isConfiguredBy(Group group, String name) {
         return group.resources().stream()
                 .flatMap(it -> NamedFiles.parameterFile(directory, it).stream())
-                .anyMatch(directory.resolve(name)::equals);
+                .anyMatch(ByteText.resolve(directory, name)::equals);
     }
 
     @Override
     public boolean wasEditedByHand(String name) {
         long installed = workspace.resolve(INSTALLED).toFile().lastModified();
-        return installed > 0 && directory.resolve(name).toFile().lastModified() > installed;
+        try {
+            Path file = ByteText.resolve(directory, name);
+            return installed > 0 && Files.getLastModifiedTime(file).toMillis() > installed;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     @Override
     public List<String> configuredFiles() {
         return Stream.of(ConfigFiles.HA_CF, ConfigFiles.HARESOURCES, ConfigFiles.AUTHKEYS)
-                .filter(name -> store.read(name).exists() && !isSample(directory.resolve(name)))
+                .filter(name -> store.read(name).exists() && !isSample(ByteText.resolve(directory, name)))
                 .toList();
     }
 
@@ -160,11 +166,11 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
     public Validation validate(Map<String, NodeFile> files) {
         Path stage = workspace.resolve("staged");
         Map<Path, NodeFile> changed = new LinkedHashMap<>();
-        changedOf(files).forEach((name, file) -> changed.put(directory.resolve(name), file));
+        changedOf(files).forEach((name, file) -> changed.put(ByteText.resolve(directory, name), file));
         UnaryOperator<Path> staged =
                 path ->
                         isReplacedOrCreated(path.normalize(), changed.keySet())
-                                ? Path.of(stage.toString(), path.normalize().toString())
+                                ? below(stage, ByteText.of(path.normalize()))
                                 : path;
         deleteTree(stage);
         try {
@@ -173,6 +179,11 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
         } finally {
             deleteTree(stage);
         }
+    }
+
+    /** Also for an absolute name. */
+    private static Path below(Path directory, String name) {
+        return ByteText.toPath(ByteText.of(directory) + "/" + name);
     }
 
     private static boolean isReplacedOrCreated(Path path, Set<Path> changed) {
@@ -185,7 +196,7 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
             FileStore.write(
                     staged.apply(path),
                     file.kind() == NodeFile.Kind.LINK
-                            ? file.withText(staged.apply(Path.of(file.text())).toString())
+                            ? file.withText(ByteText.of(staged.apply(ByteText.toPath(file.text()))))
                             : file);
         } catch (IOException e) {
             throw FileStore.failure("write", staged.apply(path), e);
@@ -238,7 +249,7 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
             }
             String time = Instant.now().toString();
             for (var file : files.entrySet()) {
-                FileStore.write(Path.of(backups.toString(), time, file.getKey()), file.getValue());
+                FileStore.write(below(backups.resolve(time), file.getKey()), file.getValue());
             }
         } catch (IOException e) {
             throw FileStore.failure("write", backups, e);
@@ -292,7 +303,7 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
         deleteTree(preview);
         hasPreview = true;
         Map<Path, NodeFile> replaced = new LinkedHashMap<>();
-        changedOf(files).forEach((name, file) -> replaced.put(directory.resolve(name), file));
+        changedOf(files).forEach((name, file) -> replaced.put(ByteText.resolve(directory, name), file));
         try {
             mirror(directory, preview, replaced);
         } catch (IOException e) {
@@ -314,11 +325,15 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
             Files.createSymbolicLink(copy, original);
             return;
         }
-        Set<String> entries = new TreeSet<>();
-        Stream.ofNullable(original.toFile().list()).flatMap(Stream::of).forEach(entries::add);
-        below.forEach(it -> entries.add(original.relativize(it).getName(0).toString()));
+        Set<Path> entries = new TreeSet<>();
+        if (Files.isDirectory(original)) {
+            try (Stream<Path> files = Files.list(original)) {
+                files.map(Path::getFileName).forEach(entries::add);
+            }
+        }
+        below.forEach(it -> entries.add(original.relativize(it).getName(0)));
         Files.createDirectory(copy);
-        for (String entry : entries) {
+        for (Path entry : entries) {
             mirror(original.resolve(entry), copy.resolve(entry), replaced);
         }
     }

@@ -1,14 +1,11 @@
 package heartbeat4j.cli.agent;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.daemon.config.DirectorFiles;
+import heartbeat4j.host.ByteText;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -53,7 +50,7 @@ final class NamedFiles {
         List<Resource> resources = groups.stream().flatMap(it -> it.resources().stream()).toList();
         resources.stream()
                 .filter(it -> it.script().equals("Filesystem") && it.arguments().size() > 1)
-                .forEach(it -> files.mountPoints.add(Path.of(it.arguments().get(1))));
+                .forEach(it -> files.mountPoints.add(ByteText.toPath(it.arguments().get(1))));
         resources.stream().map(Resource::script).distinct().forEach(files::addResourceScript);
         resources.forEach(files::addArguments);
         Stream.of(COMMAND_LINE, MONITOR_COMMAND)
@@ -66,10 +63,10 @@ final class NamedFiles {
         String name = "resource.d/" + script;
         NodeFile file = store.read(name);
         switch (file.kind()) {
-            case MISSING -> addScript(Path.of("/etc/init.d", script));
+            case MISSING -> addScript(ByteText.toPath("/etc/init.d/" + script));
             case LINK -> {
                 names.add(name);
-                addScript(Path.of(file.text()));
+                addScript(ByteText.toPath(file.text()));
             }
             case REGULAR -> {
                 names.add(name);
@@ -90,7 +87,7 @@ final class NamedFiles {
         } else if (resource.script().equals("floatip")) {
             name = Optional.of(arguments.isEmpty() ? "floatip.conf" : arguments.getFirst());
         }
-        return name.map(it -> directory.resolve(it).normalize());
+        return name.map(it -> ByteText.resolve(directory, it).normalize());
     }
 
     private void addArguments(Resource resource) {
@@ -103,24 +100,21 @@ final class NamedFiles {
             pathsIn(file, SETTING).forEach(this::addScript);
         } else if (resource.script().equals("OCF") && arguments.size() >= 2) {
             String type = arguments.get(arguments.size() - 2);
-            addScript(
-                    Path.of(
-                            "/usr/lib/ocf/resource.d",
-                            arguments.size() > 2 ? arguments.getFirst() : "heartbeat",
-                            type));
+            String provider = arguments.size() > 2 ? arguments.getFirst() : "heartbeat";
+            addScript(ByteText.toPath("/usr/lib/ocf/resource.d/" + provider + "/" + type));
         } else if (resource.script().equals("floatip")) {
             pathsIn(parameters.orElseThrow(), TOKEN_FILE).forEach(this::add);
         } else {
             arguments.stream()
                     .filter(it -> it.startsWith("/"))
-                    .map(Path::of)
+                    .map(ByteText::toPath)
                     .forEach(this::addScript);
         }
     }
 
     /** Quoted text may be one path with spaces, or a whole command, so both readings are listed. */
     private Stream<Path> pathsIn(Path file, Pattern lines) {
-        String text = new String(store.read(file.toString()).text().getBytes(ISO_8859_1), UTF_8);
+        String text = store.read(ByteText.of(file)).text();
         return lines.matcher(text)
                 .results()
                 .map(it -> it.group(1))
@@ -132,8 +126,9 @@ final class NamedFiles {
                                                 .matcher(line)
                                                 .results()
                                                 .map(MatchResult::group)))
-                .filter(it -> it.startsWith("/") && new File(it).isFile())
-                .map(Path::of);
+                .filter(it -> it.startsWith("/") && it.indexOf('\0') < 0)
+                .map(ByteText::toPath)
+                .filter(Files::isRegularFile);
     }
 
     private void addScript(Path named) {
@@ -175,7 +170,7 @@ final class NamedFiles {
         Path path = named.normalize();
         if (Files.isRegularFile(path)
                 && mountPoints.stream().noneMatch(realPath(path)::startsWith)) {
-            names.add((path.startsWith(directory) ? directory.relativize(path) : path).toString());
+            names.add(ByteText.of(path.startsWith(directory) ? directory.relativize(path) : path));
         }
     }
 

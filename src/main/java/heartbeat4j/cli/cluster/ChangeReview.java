@@ -5,6 +5,7 @@ import heartbeat4j.cli.cluster.HaCfText.Line;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.host.ByteText;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -184,7 +185,7 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
     }
 
     private boolean isFenceScript(String name, HaCfText file) {
-        String path = Path.of(source().files.directory()).resolve(name).toString();
+        String path = ByteText.of(ByteText.resolve(Path.of(source().files.directory()), name));
         return file.select(it -> it.is("fence_command", "fence_agent")).stream()
                 .anyMatch(it -> it.text().contains(path));
     }

@@ -5,6 +5,7 @@ import heartbeat4j.cli.agent.NodeFile;
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.host.ByteText;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -105,7 +106,7 @@ final class ConfigSource {
                                                         + " ha.cf there")
                                                 .formatted(peer.name, it)));
         for (String name : peer.changedFiles()) {
-            String path = Path.of(directory).resolve(name).toString();
+            String path = ByteText.of(ByteText.resolve(Path.of(directory), name));
             if (peer.present.get(name).exists()
                     && !file.select(
                                     it ->

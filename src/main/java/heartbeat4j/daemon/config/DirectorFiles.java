@@ -14,6 +14,7 @@ import heartbeat4j.director.config.ServiceCache;
 import heartbeat4j.director.model.DataPlaneKind;
 import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.nft.Firewall;
+import heartbeat4j.host.ByteText;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,7 +67,7 @@ public final class DirectorFiles {
         /** Whether the file was skipped, because the calling user may not read it. */
         public boolean isUnreadable() {
             return problems.contains(
-                    ReadableConfig.unreadableFileWarning(file.getFileName().toString()));
+                    ReadableConfig.unreadableFileWarning(ByteText.of(file.getFileName())));
         }
     }
 
@@ -121,8 +122,8 @@ public final class DirectorFiles {
     private static Path locate(Path directory, Resource resource, UnaryOperator<Path> staged) {
         String name =
                 resource.arguments().isEmpty() ? DEFAULT_NAME : resource.arguments().getFirst();
-        Path direct = staged.apply(directory.resolve(name));
-        Path inConfDirectory = staged.apply(directory.resolve("conf").resolve(name));
+        Path direct = staged.apply(ByteText.resolve(directory, name));
+        Path inConfDirectory = staged.apply(ByteText.resolve(directory.resolve("conf"), name));
         return !Files.exists(direct) && Files.exists(inConfDirectory) ? inConfDirectory : direct;
     }
 
@@ -149,13 +150,13 @@ public final class DirectorFiles {
             boolean used,
             boolean builtIn,
             boolean live) {
-        String name = file.getFileName().toString();
+        String name = ByteText.of(file.getFileName());
         DirectorFile.Read read;
         try {
             read = parse(file, new ServiceCache(), cluster);
         } catch (IOException e) {
             Problem problem =
-                    LocalHostFacts.needsRootToRead(file.toString())
+                    LocalHostFacts.needsRootToRead(ByteText.of(file))
                             ? ReadableConfig.unreadableFileWarning(name)
                             : readFailureProblem(name, e);
             return new Verdict(file, used, false, List.of(problem), List.of());

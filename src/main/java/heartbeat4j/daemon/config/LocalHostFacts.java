@@ -4,6 +4,7 @@ import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.Capability;
 import heartbeat4j.config.model.HostAddress;
 import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.host.ByteText;
 import heartbeat4j.host.UnixUser;
 import heartbeat4j.host.address.AddressScripts;
 import heartbeat4j.host.address.NetworkSnapshot;
@@ -154,7 +155,7 @@ public final class LocalHostFacts implements HostFacts {
     public FileKind fileKind(String name) {
         Path path;
         try {
-            path = staged.apply(Path.of(name));
+            path = staged.apply(ByteText.toPath(name));
         } catch (java.nio.file.InvalidPathException _) {
             return FileKind.MISSING;
         }
@@ -187,7 +188,7 @@ public final class LocalHostFacts implements HostFacts {
     /** Whether this process does not run as root and has no permission to read the file. */
     static boolean needsRootToRead(String name) {
         try {
-            Path path = Path.of(name);
+            Path path = ByteText.toPath(name);
             path.getFileSystem().provider().checkAccess(path, AccessMode.READ);
             return false;
         } catch (AccessDeniedException _) {
@@ -200,7 +201,7 @@ public final class LocalHostFacts implements HostFacts {
     @Override
     public Optional<Entry> directoryEntry(String name) {
         try {
-            return entry(staged.apply(Path.of(name)), LinkOption.NOFOLLOW_LINKS);
+            return entry(staged.apply(ByteText.toPath(name)), LinkOption.NOFOLLOW_LINKS);
         } catch (java.nio.file.InvalidPathException _) {
             return Optional.empty();
         }
@@ -218,7 +219,7 @@ public final class LocalHostFacts implements HostFacts {
                             (int) all.get("gid"),
                             all.get("group").toString(),
                             Files.isSymbolicLink(path)
-                                    ? Files.readSymbolicLink(path).toString()
+                                    ? ByteText.of(Files.readSymbolicLink(path))
                                     : ""));
         } catch (IOException _) {
             return Optional.empty();
@@ -265,14 +266,13 @@ public final class LocalHostFacts implements HostFacts {
     @Override
     public Optional<String> resourceScriptPath(String name) {
         return List.of(directory.resolve("resource.d"), INIT_D).stream()
-                .map(scripts -> scripts + "/" + name)
+                .map(scripts -> ByteText.of(scripts) + "/" + name)
                 .filter(path -> fileKind(path) == FileKind.EXECUTABLE)
                 .findFirst()
                 .map(
                         path ->
-                                AddressScripts.installed()
-                                        .bundledIfSuperseded(Path.of(path))
-                                        .toString());
+                                AddressScripts.installed().bundledIfSuperseded(ByteText.toPath(path)))
+                .map(ByteText::of);
     }
 
     @Override
@@ -335,7 +335,7 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public String configDirectory() {
-        return directory.toAbsolutePath().normalize().toString();
+        return ByteText.of(directory.toAbsolutePath().normalize());
     }
 
     @Override
@@ -371,8 +371,8 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public List<String> filesIn(String name) {
-        try (Stream<Path> files = Files.list(Path.of(name))) {
-            return files.map(Path::toString).sorted().toList();
+        try (Stream<Path> files = Files.list(ByteText.toPath(name))) {
+            return files.map(ByteText::of).sorted().toList();
         } catch (IOException | UncheckedIOException _) {
             return List.of();
         }
@@ -380,7 +380,7 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public Optional<String> readText(String path) {
-        return readFileIfReadable(staged.apply(Path.of(path)));
+        return readFileIfReadable(staged.apply(ByteText.toPath(path)));
     }
 
     private static Optional<String> readFileIfReadable(Path path) {

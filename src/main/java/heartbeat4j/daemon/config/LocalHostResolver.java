@@ -4,6 +4,7 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.director.config.HostResolver;
+import heartbeat4j.host.ByteText;
 
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -65,7 +66,7 @@ final class LocalHostResolver implements HostResolver {
 
     @Override
     public boolean fileExists(String file) {
-        return Files.exists(Path.of(file));
+        return Files.exists(ByteText.toPath(file));
     }
 
     @Override

@@ -5,6 +5,7 @@ import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.Severity;
+import heartbeat4j.host.ByteText;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +32,7 @@ public record ReadableConfig(
         Path haresources = directory.resolve(ConfigFiles.HARESOURCES);
         List<Path> hidden =
                 Stream.of(haCf, authkeys, haresources)
-                        .filter(file -> host.isPathInaccessible(file.toString()))
+                        .filter(file -> host.isPathInaccessible(ByteText.of(file)))
                         .toList();
         boolean keysKnown = !hidden.contains(authkeys);
         if (hidden.contains(haCf) || hidden.contains(haresources)) {

@@ -28,6 +28,7 @@ import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.ServiceAddress;
 import heartbeat4j.director.runtime.DirectorContext;
 import heartbeat4j.engine.Engine;
+import heartbeat4j.host.ByteText;
 import heartbeat4j.host.address.ScriptLocator;
 import heartbeat4j.host.process.OperatorCommands;
 import heartbeat4j.runtime.DaemonContext;
@@ -295,7 +296,7 @@ public final class DirectorManager implements AutoCloseable {
     private void startOrReconfigureDirector(List<Path> adopted) {
         if (!files.isEmpty()) {
             Map<String, DirectorFile> all = new LinkedHashMap<>();
-            files.forEach((file, read) -> all.put(file.toString(), read));
+            files.forEach((file, read) -> all.put(ByteText.of(file), read));
             running.ifPresentOrElse(
                     it -> it.reconfigure(all),
                     () -> running = Optional.of(newDirector(all, adopted)));
@@ -363,7 +364,7 @@ public final class DirectorManager implements AutoCloseable {
 
     /** Reloads a file whose modification time has changed ({@code autoreload}). */
     private void reloadIfModified(String name) {
-        Path file = Path.of(name);
+        Path file = ByteText.toPath(name);
         Optional<FileTime> modified = modifiedTime(file);
         if (modified.isPresent() && !modified.equals(readAt.get(file))) {
             readAt.put(file, modified);
@@ -392,7 +393,7 @@ public final class DirectorManager implements AutoCloseable {
                         .flatMap(
                                 file ->
                                         groupsByFile
-                                                .getOrDefault(Path.of(file), List.of())
+                                                .getOrDefault(ByteText.toPath(file), List.of())
                                                 .stream())
                         .distinct()
                         .toList();
@@ -461,7 +462,7 @@ public final class DirectorManager implements AutoCloseable {
 
     private void executeVerb(Verb verb, Path file, Consumer<ScriptResult> callback) {
         Optional<Director> director = running;
-        String name = file.toString();
+        String name = ByteText.of(file);
         CompletableFuture<ScriptResult> answer =
                 switch (verb) {
                     case START ->

@@ -4,6 +4,7 @@ import heartbeat4j.config.host.SystemdUnits;
 import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.Verb;
+import heartbeat4j.host.ByteText;
 import heartbeat4j.runtime.DaemonContext;
 
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ final class ResourceAdapters {
         if (!underSystemd || !command.script().startsWith(DaemonContext.INIT_D)) {
             return command;
         }
-        List<String> arguments = new ArrayList<>(List.of("--init", command.script().toString()));
+        List<String> arguments = new ArrayList<>(List.of("--init", ByteText.of(command.script())));
         arguments.addAll(command.arguments());
         return bundledCommand(SYSTEMD, arguments).orElse(command);
     }

@@ -1,5 +1,7 @@
 package heartbeat4j.host.address;
 
+import heartbeat4j.host.ByteText;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +37,7 @@ public final class ScriptLocator {
     }
 
     public Located locate(String name) {
-        List<Path> candidates = directories.stream().map(d -> d.resolve(name)).toList();
+        List<Path> candidates = directories.stream().map(d -> ByteText.resolve(d, name)).toList();
         return candidates.stream()
                 .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
                 .findFirst()

@@ -100,7 +100,7 @@ public final class HookRunner {
         if (name.isEmpty() || name.startsWith(".") || name.contains("/") || name.contains("\0")) {
             return new Answer.NoHandler();
         }
-        Path script = directory.resolve(ByteText.toPath(name));
+        Path script = ByteText.resolve(directory, name);
         if (!Files.exists(script)) {
             return new Answer.NoHandler();
         }

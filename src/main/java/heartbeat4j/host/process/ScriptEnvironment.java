@@ -1,5 +1,7 @@
 package heartbeat4j.host.process;
 
+import heartbeat4j.host.ByteText;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -120,8 +122,8 @@ public record ScriptEnvironment(
         fixed.put("HA_FIFO", stateDirectory.resolve("fifo").toString());
         fixed.put("HA_DOCDIR", "/usr/share/doc/heartbeat");
         fixed.put("HA_DATEFMT", "%Y/%m/%d_%T\t");
-        fixed.put("HA_LOGFILE", logFile.map(Path::toString).orElse(""));
-        fixed.put("HA_DEBUGLOG", debugLog.map(Path::toString).orElse(""));
+        fixed.put("HA_LOGFILE", logFile.map(ByteText::of).orElse(""));
+        fixed.put("HA_DEBUGLOG", debugLog.map(ByteText::of).orElse(""));
         logFacility.ifPresent(name -> fixed.put("HA_LOGFACILITY", name));
         fixed.put("HA_LOGD", logDaemon ? "yes" : "no");
         fixed.put("HA_debug", Integer.toString(debug));
