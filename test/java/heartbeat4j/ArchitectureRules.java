@@ -133,6 +133,19 @@ final class ArchitectureRules {
                 .because("some releases of Java 25 leave a virtual thread blocked forever");
     }
 
+    /** ProcessLauncher passes its call of commons-exec to HelperProcess. */
+    static ArchRule processesHaveOneOwner() {
+        return noClasses()
+                .that()
+                .haveNameNotMatching(".*[.]host[.](HelperProcess|process[.]ProcessLauncher)")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("java[.]lang[.]ProcessBuilder.*|org[.]apache[.]commons[.]exec.*")
+                .orShould()
+                .accessTargetWhere(members(Runtime.class, "exec"))
+                .because("HelperProcess handles shortages, timeouts and the size of the output");
+    }
+
     /** The class Durations has replacements for these methods. */
     static ArchRule noSlowDurationArithmetic() {
         return noClasses()

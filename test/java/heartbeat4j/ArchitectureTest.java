@@ -73,16 +73,16 @@ class ArchitectureTest {
             control             core.*
             control.status      core.*
             control.plan        core.* config.model
-            control.clientapi   core.* wire control.*
+            control.clientapi   core.* wire control.* host
             director.model      core diagnostics
             director.runtime    core director.model
-            director.probe      core director.model director.runtime
+            director.probe      core director.model director.runtime host
             director.health     core director.model director.runtime
             director.dataplane  core director.model director.runtime
-            director.nft        core director.model director.runtime director.dataplane
-            director.ipvs       core director.model director.runtime director.dataplane
+            director.nft        core director.model director.runtime director.dataplane host
+            director.ipvs       core director.model director.runtime director.dataplane host
             director.config     core diagnostics director.model director.nft director.ipvs
-            director            core diagnostics director.*
+            director            core diagnostics director.* host
             migrate.syntax      core.* diagnostics config.*
             migrate.keepalived  core.* diagnostics config.* migrate.*
             migrate             core.* diagnostics config.* director.model director.config \
@@ -108,14 +108,14 @@ class ArchitectureTest {
                                 migrate.* cli.common
             cli.plan            core.* diagnostics config.* control.* daemon.config cli.common
             cli.decode          core.message auth wire
-            cli.demo
-            cli.remote          config.model control daemon.config
+            cli.demo            host
+            cli.remote          config.model control daemon.config host
             cli.report          core.* config.* control host director.config daemon.config \
                                 cli.common cli.remote
             cli.agent           core.* diagnostics config.* control.* daemon.config host.* \
                                 cli.common cli.remote
             cli.cluster         core.* diagnostics config.* control.* host cli.*
-            cli                 control.* daemon.* runtime cli.*
+            cli                 control.* daemon.* runtime cli.* host
             """;
 
     /**
@@ -178,6 +178,11 @@ class ArchitectureTest {
     @Test
     void productStartsNoVirtualThread() {
         ArchitectureRules.noVirtualThreads().check(product);
+    }
+
+    @Test
+    void onlyHelperProcessCreatesProcesses() {
+        ArchitectureRules.processesHaveOneOwner().check(product);
     }
 
     @Test

@@ -1,11 +1,12 @@
 package heartbeat4j.cli;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import heartbeat4j.host.HelperProcess;
+
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Queries systemd about a unit. ExecStop cannot distinguish a restart from a stop by itself, but
@@ -15,9 +16,7 @@ final class SystemdUnit {
     static final String NAME = "heartbeat.service";
 
     /** After this timeout, systemd is assumed not to manage this host. */
-    private static final int TIMEOUT_SECONDS = 5;
-
-    private static final int OUTPUT_BYTES_MAX = 1 << 16;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private SystemdUnit() {}
 
@@ -53,35 +52,8 @@ final class SystemdUnit {
 
     /** Returns the output of systemctl; empty if it fails or times out. */
     private static Optional<String> runSystemctl(String... arguments) {
-        ProcessBuilder builder = new ProcessBuilder("systemctl");
-        builder.command().addAll(List.of(arguments));
-        builder.environment().put("LC_ALL", "C");
-        builder.redirectError(ProcessBuilder.Redirect.DISCARD);
-        try {
-            Process process = builder.start();
-            Thread.ofPlatform().daemon().start(() -> killOnTimeout(process));
-            try (InputStream output = process.getInputStream()) {
-                byte[] text = output.readNBytes(OUTPUT_BYTES_MAX);
-                return process.waitFor() == 0
-                        ? Optional.of(new String(text, StandardCharsets.UTF_8))
-                        : Optional.empty();
-            }
-        } catch (IOException _) {
-            return Optional.empty();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        }
-    }
-
-    /** Kills the process after the timeout, which also unblocks the reader of its output. */
-    private static void killOnTimeout(Process process) {
-        try {
-            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        return HelperProcess.of(Stream.concat(Stream.of("systemctl"), Stream.of(arguments)).toList())
+                .withEnvironment(Map.of("LC_ALL", "C"))
+                .query(TIMEOUT);
     }
 }

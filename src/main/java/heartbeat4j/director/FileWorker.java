@@ -6,6 +6,7 @@ import heartbeat4j.director.model.RealServer;
 import heartbeat4j.director.model.VirtualService;
 import heartbeat4j.director.runtime.DirectorContext;
 import heartbeat4j.director.runtime.SerialWorker;
+import heartbeat4j.host.ByteText;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,7 +64,7 @@ final class FileWorker implements AutoCloseable {
                     }
                     Optional<String> directory = file.maintenanceDir();
                     directory.ifPresent(
-                            it -> inMaintenance.addAll(serversInMaintenance(Path.of(it), file)));
+                            it -> inMaintenance.addAll(serversInMaintenance(ByteText.toPath(it), file)));
                 });
         return inMaintenance;
     }

@@ -2,6 +2,7 @@ package heartbeat4j.director;
 
 import heartbeat4j.director.model.AlertSettings;
 import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.host.HelperProcess;
 
 import org.apache.commons.net.DefaultSocketFactory;
 import org.apache.commons.net.smtp.SMTPClient;
@@ -11,17 +12,12 @@ import org.apache.commons.net.smtp.SimpleSMTPHeader;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.Writer;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Sends email over SMTP or through the local sendmail program. */
 final class Mailer {
@@ -152,45 +148,13 @@ final class Mailer {
         if (!Files.isExecutable(sendmail)) {
             throw new IOException(sendmail + " is missing or not executable");
         }
-        Process process =
-                new ProcessBuilder(sendmail.toString(), "-t", "-i")
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-        // A write to a full pipe has no timeout, so another thread does it.
-        FutureTask<Void> input = new FutureTask<>(() -> writeToSendmail(process, mail));
-        Thread.ofPlatform().daemon().name("mail-input").start(input);
-        try {
-            awaitSendmail(process, input);
-        } catch (TimeoutException e) {
-            throw new IOException(sendmail + " timed out after " + timeout.toSeconds() + " s", e);
-        } catch (ExecutionException e) {
-            throw new IOException(sendmail + " did not read the whole message", e);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for " + sendmail);
-        } finally {
-            // Process.destroy() also closes standard input, which waits for a blocked write.
-            process.toHandle().destroyForcibly();
+        HelperProcess.Result result =
+                HelperProcess.of(sendmail.toString(), "-t", "-i")
+                        .withInput(mail.replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8))
+                        .withoutOutput()
+.run(timeout);
+        if (!result.succeeded()) {
+            throw new IOException(sendmail + " failed with exit code " + result.exitCode());
         }
-    }
-
-    private static Void writeToSendmail(Process process, String mail) throws IOException {
-        try (Writer in = process.outputWriter(StandardCharsets.UTF_8)) {
-            in.write(mail.replace("\r\n", "\n"));
-        }
-        return null;
-    }
-
-    private void awaitSendmail(Process process, FutureTask<Void> input)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        if (!process.waitFor(timeout)) {
-            throw new TimeoutException();
-        }
-        if (process.exitValue() != 0) {
-            throw new IOException(sendmail + " failed with exit code " + process.exitValue());
-        }
-        input.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 }

@@ -44,15 +44,6 @@ public final class HelperProcess {
         }
     }
 
-    /** The program was killed at its timeout. */
-    public static final class TimedOutException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        private TimedOutException(String program, Duration timeout) {
-            super(program + " timed out after " + timeout.toSeconds() + " s");
-        }
-    }
-
     /** Creates a process with the JDK or with commons-exec. */
     public interface Launch {
         Process start() throws IOException;
@@ -88,13 +79,23 @@ public final class HelperProcess {
         return this;
     }
 
+    /** Connects both output streams to /dev/null, which the program's children may keep using. */
+    public HelperProcess withoutOutput() {
+        builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        return this;
+    }
+
     /** Makes {@link #run} pass on the lines of the output instead of keeping them. */
     public HelperProcess forEachLine(Consumer<String> consumer) {
         lineConsumer = Optional.of(consumer);
         return this;
     }
 
-    /** Runs the program until it exits, and kills it at the timeout or on an interrupt. */
+    /**
+     * Runs the program until it exits.
+     *
+     * @throws IOException if it cannot be run, or was killed at the timeout or on an interrupt
+     */
     public Result run(Duration timeout) throws IOException {
         Process process = start();
         return awaitResult(process, process.getInputStream(), timeout);
@@ -159,14 +160,16 @@ public final class HelperProcess {
     private Result awaitResult(Process process, InputStream output, Duration timeout)
             throws IOException {
         long start = System.nanoTime();
-        String program = builder.command().getFirst();
+        String program = builder.command().getFirst().replaceFirst(".*/", "");
         StringBuilder text = new StringBuilder();
         StringBuilder errors = new StringBuilder();
         try {
             sendInput(process);
-            for (boolean exited = false, busy = false; !exited || busy; ) {
+            boolean exited = false;
+            boolean busy = false;
+            while (!exited || busy) {
                 if (!exited && System.nanoTime() - start >= timeout.toNanos()) {
-                    throw new TimedOutException(program, timeout);
+                    throw new IOException(program + " timed out after " + timeout.toSeconds() + " s");
                 }
                 exited = process.waitFor(busy ? Duration.ZERO : POLL);
                 busy = readAvailable(output, text, lineConsumer);

@@ -1,17 +1,16 @@
 package heartbeat4j.host;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** The numeric user and group IDs of a user, which the JDK exposes only as names. */
 public record UnixUser(int userId, Set<Integer> groupIds) {
     /** An unresponsive directory server must not block the start of a node. */
-    private static final int SECONDS_MAX = 5;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final String ID_COMMAND = "id -u -- \"$1\" && id -G -- \"$1\"";
 
@@ -24,25 +23,8 @@ public record UnixUser(int userId, Set<Integer> groupIds) {
         if (name.equals("root")) {
             return Optional.of(new UnixUser(0, Set.of(0)));
         }
-        try {
-            Process process =
-                    new ProcessBuilder("/bin/sh", "-c", ID_COMMAND, "sh", name)
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-            if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-                return Optional.empty();
-            }
-            byte[] output = process.getInputStream().readAllBytes();
-            return process.exitValue() == 0
-                    ? Optional.of(parse(new String(output, StandardCharsets.US_ASCII)))
-                    : Optional.empty();
-        } catch (IOException _) {
-            return Optional.empty();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        }
+        List<String> command = List.of("/bin/sh", "-c", ID_COMMAND, "sh", name);
+        return HelperProcess.of(ByteText.toCommand(command)).query(TIMEOUT).map(UnixUser::parse);
     }
 
     private static UnixUser parse(String numbers) {

@@ -54,7 +54,7 @@ class LinuxIpvsTest {
     void hangingIpvsadmTimesOut() throws IOException {
         LinuxIpvs kernel = withIpvsadm("exec sleep 600", Duration.ofSeconds(1));
 
-        assertEquals("ipvsadm did not finish in 1 s", failure(kernel));
+        assertEquals("ipvsadm timed out after 1 s", failure(kernel));
     }
 
     @Test

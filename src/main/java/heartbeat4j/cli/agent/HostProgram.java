@@ -1,11 +1,10 @@
 package heartbeat4j.cli.agent;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.host.ByteText;
+import heartbeat4j.host.HelperProcess;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,46 +50,24 @@ final class HostProgram {
     }
 
     private static Optional<String> failureOf(String... command) {
-        ScriptResult result =
-                execute(new ProcessBuilder(command).redirectErrorStream(true), RUN_MAX);
-        return result.succeeded() ? Optional.empty() : Optional.of(result.output().strip());
+        try {
+            HelperProcess.Result result = HelperProcess.of(command).runLeavingDaemons(RUN_MAX);
+            return result.succeeded() ? Optional.empty() : Optional.of(result.text().strip());
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Runs a program that only reports a state, with these additional variables. */
     static ScriptResult query(Map<String, String> environment, List<String> command) {
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
-        builder.environment().putAll(environment);
-        return execute(builder, QUERY_MAX);
-    }
-
-    private static ScriptResult execute(ProcessBuilder builder, Duration timeMax) {
         try {
-            // A file, because a started daemon could keep a pipe open.
-            Path output = Files.createTempFile("ha", ".out");
-            try {
-                Process process =
-                        builder.redirectInput(new File("/dev/null"))
-                                .redirectOutput(output.toFile())
-                                .start();
-                if (!process.waitFor(timeMax)) {
-                    process.destroy();
-                    return new ScriptResult(1, true, "timed out", "");
-                }
-                return new ScriptResult(
-                        process.exitValue(),
-                        false,
-                        new String(Files.readAllBytes(output), UTF_8),
-                        "");
-            } finally {
-                Files.delete(output);
-            }
+            HelperProcess.Result result =
+                    HelperProcess.of(ByteText.toCommand(command))
+                            .withEnvironment(environment)
+                            .run(QUERY_MAX);
+            return new ScriptResult(result.exitCode(), false, result.text(), "");
         } catch (IOException e) {
-            return new ScriptResult(
-                    ScriptResult.NOT_EXECUTED, false, String.valueOf(e.getMessage()), "");
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return new ScriptResult(ScriptResult.NOT_EXECUTED, false, "interrupted", "");
+            return ScriptResult.notRun(String.valueOf(e.getMessage()));
         }
     }
 }

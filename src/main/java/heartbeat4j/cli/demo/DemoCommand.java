@@ -1,5 +1,8 @@
 package heartbeat4j.cli.demo;
 
+import heartbeat4j.host.HelperProcess;
+import heartbeat4j.threads.Threads;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -13,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -83,7 +87,7 @@ public final class DemoCommand implements Callable<Integer> {
         Path root = Files.createTempDirectory(Path.of(parent), "heartbeat-demo-");
         DemoHosts hosts = new DemoHosts(program, root);
         // Also clean up after Ctrl-C.
-        Thread cleaner = new Thread(hosts::close, "demo cleaner");
+        Thread cleaner = Threads.unstarted("demo cleaner", hosts::close);
         Runtime.getRuntime().addShutdownHook(cleaner);
         // Without a terminal, the console is null or not a terminal, depending on the JDK.
         boolean terminal =
@@ -120,11 +124,11 @@ public final class DemoCommand implements Callable<Integer> {
         }
         List<String> command = new ArrayList<>(List.of("unshare", "-Ur", self.command().get()));
         command.addAll(Arrays.asList(self.arguments().get()));
-        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        builder.environment()
-                .put(INSIDE_NAMESPACE_VARIABLE, System.getProperty("user.name", "user"));
+        String user = System.getProperty("user.name", "user");
         try {
-            return builder.start().waitFor();
+            return HelperProcess.of(command)
+                    .withEnvironment(Map.of(INSIDE_NAMESPACE_VARIABLE, user))
+                    .runInteractively();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return FAILED;

@@ -1,10 +1,13 @@
 package heartbeat4j.cli.demo;
 
+import heartbeat4j.host.HelperProcess;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +17,8 @@ final class DemoHosts implements AutoCloseable {
     static final String LAB = "demo";
     static final String VIP = "198.51.100.100";
     static final List<String> NAMES = List.of("primary", "secondary");
+
+    private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(5);
 
     private final DemoProgram program;
     private final Path root;
@@ -64,32 +69,23 @@ final class DemoHosts implements AutoCloseable {
 
     /** Runs a hosts.sh command. On failure, its output becomes the exception's message. */
     void runHostsScript(String... arguments) throws IOException {
-        Path output = Files.createTempFile("heartbeat-demo-", ".out");
-        try {
-            // Use a file, because background processes would keep a pipe open.
-            Process process = hostsScriptBuilder(arguments).redirectOutput(output.toFile()).start();
-            if (process.waitFor() != 0) {
-                throw new IOException(Files.readString(output).strip());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        } finally {
-            Files.delete(output);
+        HelperProcess.Result result = hostsScript(arguments).runLeavingDaemons(SCRIPT_TIMEOUT);
+        if (!result.succeeded()) {
+            throw new IOException(result.text().strip());
         }
     }
 
     /** Starts a long-running command. The caller reads its output; {@link #close} ends it. */
     Process startInBackground(String... arguments) throws IOException {
-        return hostsScriptBuilder(arguments).start();
+        Process process = hostsScript(arguments).start();
+        process.getOutputStream().close();
+        return process;
     }
 
-    private ProcessBuilder hostsScriptBuilder(String... arguments) {
+    private HelperProcess hostsScript(String... arguments) {
         List<String> command = new ArrayList<>(List.of("bash", script.toString()));
         command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().putAll(environment());
-        return builder.redirectErrorStream(true).redirectInput(Path.of("/dev/null").toFile());
+        return HelperProcess.of(command).withEnvironment(environment()).withErrorsInOutput();
     }
 
     /** When hosts.sh cut the power, in microseconds since the epoch. */

@@ -1,9 +1,11 @@
 package heartbeat4j.cli.demo;
 
+import heartbeat4j.host.HelperProcess;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,21 +78,11 @@ final class DemoPrerequisites {
                         "--fork",
                         "--mount-proc",
                         "true");
-        Process process =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectInput(Path.of("/dev/null").toFile())
-                        .start();
-        String output =
-                new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        try {
-            return process.waitFor() == 0
-                    ? Optional.empty()
-                    : Optional.of(explainNamespaceFailure(output));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.of("interrupted");
-        }
+        HelperProcess.Result result =
+                HelperProcess.of(command).withErrorsInOutput().run(Duration.ofMinutes(1));
+        return result.succeeded()
+                ? Optional.empty()
+                : Optional.of(explainNamespaceFailure(result.text().strip()));
     }
 
     private static String explainNamespaceFailure(String output) {

@@ -2,6 +2,9 @@ package heartbeat4j.cli.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartbeat4j.host.HelperProcess;
+import heartbeat4j.threads.Threads;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,7 +43,7 @@ final class ProcessTransport {
         this.node = node;
         this.process = process;
         channel = new LineChannel(process.getInputStream(), process.getOutputStream());
-        errorReader = Thread.ofPlatform().daemon().start(this::readErrors);
+        errorReader = Threads.start("ssh errors", this::readErrors);
     }
 
     /** Runs the command, which must start {@code ha serve} on the node. */
@@ -48,7 +51,7 @@ final class ProcessTransport {
             String node, List<String> command, Function<FailedLogin, NodeException> diagnosis) {
         ProcessTransport transport;
         try {
-            transport = new ProcessTransport(node, new ProcessBuilder(command).start());
+            transport = new ProcessTransport(node, HelperProcess.of(command).start());
         } catch (IOException _) {
             throw new NodeException(
                     "%s: cannot run %s on this host; install it"
@@ -124,7 +127,7 @@ final class ProcessTransport {
         channel.close();
         try {
             if (process.waitFor(EXIT_MAX)) {
-                errorReader.join(EXIT_MAX);
+                Threads.join(errorReader, EXIT_MAX);
                 return process.exitValue();
             }
         } catch (InterruptedException _) {

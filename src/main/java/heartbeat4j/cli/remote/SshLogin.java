@@ -1,9 +1,8 @@
 package heartbeat4j.cli.remote;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import heartbeat4j.host.HelperProcess;
 
-import java.io.File;
-import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +43,9 @@ record SshLogin(
                     "-oServerAliveCountMax=6",
                     "-oClearAllForwardings=yes",
                     "-oRemoteCommand=none");
+
+    /** The configuration of ssh can make it resolve names and run commands. */
+    private static final Duration SETTINGS_TIMEOUT = Duration.ofSeconds(30);
 
     Session open() {
         return ProcessTransport.open(node, command("--", node, REMOTE_COMMAND), this::diagnose);
@@ -116,20 +118,10 @@ record SshLogin(
 
     /** The settings that ssh would use, as lines of a keyword and a value; it does not connect. */
     private List<String> settingsFor(String name) {
-        try {
-            Process process =
-                    new ProcessBuilder(command("-G", "--", name))
-                            .redirectInput(new File("/dev/null"))
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-            try (var reader = process.inputReader(UTF_8)) {
-                return reader.readAllLines().stream()
-                        .filter(it -> !it.startsWith("host "))
-                        .toList();
-            }
-        } catch (IOException _) {
-            return List.of();
-        }
+        return HelperProcess.of(command("-G", "--", name)).query(SETTINGS_TIMEOUT).stream()
+                .flatMap(String::lines)
+                .filter(it -> !it.startsWith("host "))
+                .toList();
     }
 
     private static Optional<String> valueOf(String keyword, List<String> settings) {

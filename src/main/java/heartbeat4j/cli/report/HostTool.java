@@ -1,25 +1,23 @@
 package heartbeat4j.cli.report;
 
+import heartbeat4j.host.HelperProcess;
+
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** A running program of this host, such as journalctl, whose output is being read. */
 final class HostTool implements AutoCloseable {
     /** The program is killed after this time, which ends its output. */
-    private static final int SECONDS_MAX = 45;
+    private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
     private final String name;
     private final Process process;
 
     HostTool(List<String> command) throws IOException {
         name = command.getFirst();
-        process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        CompletableFuture.delayedExecutor(SECONDS_MAX, TimeUnit.SECONDS)
-                .execute(process.toHandle()::destroyForcibly);
+        process = HelperProcess.of(command).withErrorsInOutput().start(TIMEOUT);
     }
 
     InputStream output() {

@@ -4,6 +4,8 @@ import heartbeat4j.control.IoErrorText;
 import heartbeat4j.control.LineBuffer;
 import heartbeat4j.control.OpenResult;
 import heartbeat4j.core.message.Message;
+import heartbeat4j.host.HelperProcess;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,6 +33,8 @@ public final class Fifo implements AutoCloseable {
     private static final int CHUNKS_MAX = 4; // Then the pipe fills and writers wait.
     private static final int FILE_TYPE = 0170000;
     private static final int FILE_TYPE_FIFO = 0010000;
+
+    private static final Duration MKFIFO_TIMEOUT = Duration.ofSeconds(10);
 
     /** An unterminated message is accepted after this idle time, as in Heartbeat. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
@@ -68,8 +72,8 @@ public final class Fifo implements AutoCloseable {
                             StandardOpenOption.WRITE,
                             LinkOption.NOFOLLOW_LINKS);
             Fifo fifo = new Fifo(pipe, messages, errors);
-            Thread.ofPlatform().daemon().name("fifo reader").start(fifo::readPipe);
-            Thread.ofPlatform().daemon().name("fifo parser").start(fifo::parseMessages);
+            Threads.start("fifo reader", fifo::readPipe);
+            Threads.start("fifo parser", Threads.restarting(fifo::parseMessages));
             return new OpenResult.Ready<>(fifo);
         } catch (IOException | UnsupportedOperationException e) {
             return new OpenResult.Failed<>("cannot open fifo " + path + ": " + IoErrorText.of(e));
@@ -97,20 +101,10 @@ public final class Fifo implements AutoCloseable {
     }
 
     private static void runMkfifo(Path path) throws IOException {
-        Process mkfifo =
-                new ProcessBuilder("mkfifo", "-m", "600", path.toString())
-                        .redirectErrorStream(true)
-                        .start();
-        try {
-            mkfifo.getOutputStream().close();
-            String output =
-                    new String(mkfifo.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (mkfifo.waitFor() != 0) {
-                throw new IOException("mkfifo failed: " + output.strip());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while mkfifo ran", e);
+        HelperProcess.Result result =
+                HelperProcess.of("mkfifo", "-m", "600", path.toString()).run(MKFIFO_TIMEOUT);
+        if (!result.succeeded()) {
+            throw new IOException("mkfifo failed: " + result.errors().strip());
         }
     }
 

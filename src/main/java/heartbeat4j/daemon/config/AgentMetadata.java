@@ -1,13 +1,13 @@
 package heartbeat4j.daemon.config;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.AgentInterface.Parameter;
+import heartbeat4j.host.ByteText;
+import heartbeat4j.host.HelperProcess;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,9 +26,6 @@ public final class AgentMetadata {
     /** An agent that takes longer is killed, and its parameters are not checked. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** Further output of a validation is ignored. */
-    private static final int OUTPUT_BYTES_MAX = 65_536;
-
     private AgentMetadata() {}
 
     /** Runs the agent with these arguments; empty if it does not print valid metadata. */
@@ -36,16 +33,14 @@ public final class AgentMetadata {
         List<String> command = new ArrayList<>(List.of(agent));
         command.addAll(arguments);
         try {
-            Path output = Files.createTempFile("heartbeat-metadata", ".xml");
-            try {
-                return runWithOutputToFile(command, output) ? readFile(output) : Optional.empty();
-            } finally {
-                Files.delete(output);
-            }
-        } catch (IOException _) {
-            return Optional.empty();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+            HelperProcess.Result result =
+                    HelperProcess.of(ByteText.toCommand(command))
+                            .withEnvironment(Map.of("OCF_ROOT", "/usr/lib/ocf"))
+                            .run(TIMEOUT);
+            return result.succeeded()
+                    ? Optional.of(parse(new ByteArrayInputStream(ByteText.toBytes(result.output()))))
+                    : Optional.empty();
+        } catch (IOException | XMLStreamException _) {
             return Optional.empty();
         }
     }
@@ -62,54 +57,14 @@ public final class AgentMetadata {
     /** Runs a fence agent with this input, and returns its output if it fails. */
     static Optional<String> runForFailureOutput(String agent, String input) {
         try {
-            Path output = Files.createTempFile("heartbeat-validation", ".txt");
-            try (InputStream text = Files.newInputStream(output)) {
-                return runAndDetectFailure(agent, input, output)
-                        ? Optional.of(new String(text.readNBytes(OUTPUT_BYTES_MAX), ISO_8859_1))
-                        : Optional.empty();
-            } finally {
-                Files.delete(output);
-            }
+            HelperProcess.Result result =
+                    HelperProcess.of(ByteText.toCommand(List.of(agent)))
+                            .withInput(ByteText.toBytes(input))
+                            .withErrorsInOutput()
+                            .run(TIMEOUT);
+            return result.succeeded() ? Optional.empty() : Optional.of(result.output());
         } catch (IOException _) {
             return Optional.empty();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        }
-    }
-
-    private static boolean runAndDetectFailure(String agent, String input, Path output)
-            throws IOException, InterruptedException {
-        Process process =
-                new ProcessBuilder(agent)
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile())
-                        .start();
-        try (OutputStream options = process.getOutputStream()) {
-            options.write(input.getBytes(ISO_8859_1));
-        } catch (IOException _) {
-            // The agent has exited without reading; its exit code still counts.
-        }
-        try {
-            return process.waitFor(TIMEOUT) && process.exitValue() != 0;
-        } finally {
-            process.destroyForcibly();
-        }
-    }
-
-    private static boolean runWithOutputToFile(List<String> command, Path output)
-            throws IOException, InterruptedException {
-        ProcessBuilder builder =
-                new ProcessBuilder(command)
-                        .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectOutput(output.toFile())
-                        .redirectError(ProcessBuilder.Redirect.DISCARD);
-        builder.environment().put("OCF_ROOT", "/usr/lib/ocf");
-        Process process = builder.start();
-        try {
-            return process.waitFor(TIMEOUT) && process.exitValue() == 0;
-        } finally {
-            process.destroyForcibly();
         }
     }
 

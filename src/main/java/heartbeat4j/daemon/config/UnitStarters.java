@@ -1,8 +1,8 @@
 package heartbeat4j.daemon.config;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import heartbeat4j.host.HelperProcess;
+
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,39 +11,17 @@ final class UnitStarters {
     private static final String PROPERTIES = "WantedBy,RequiredBy,BoundBy,UpheldBy,TriggeredBy";
 
     /** A query that takes longer is killed and has no result. */
-    private static final String TIMEOUT = "10s";
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private UnitStarters() {}
 
     /** Empty if systemd does not answer. */
     static Optional<List<String>> query(String unit) {
-        ProcessBuilder builder =
-                new ProcessBuilder(
-                                "timeout",
-                                TIMEOUT,
-                                "systemctl",
-                                "show",
-                                "--value",
-                                "-p",
-                                PROPERTIES,
-                                "--",
-                                unit)
-                        .redirectError(ProcessBuilder.Redirect.DISCARD);
-        try {
-            Process process = builder.start();
-            try (InputStream output = process.getInputStream()) {
-                String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);
+        return HelperProcess.of("systemctl", "show", "--value", "-p", PROPERTIES, "--", unit)
+                .query(TIMEOUT)
                 // In a chroot, systemctl succeeds without printing even an empty line.
-                return process.waitFor() == 0 && !text.isEmpty()
-                        ? Optional.of(parseUnitNames(text))
-                        : Optional.empty();
-            }
-        } catch (IOException _) {
-            return Optional.empty();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        }
+                .filter(text -> !text.isEmpty())
+                .map(UnitStarters::parseUnitNames);
     }
 
     /** systemctl quotes a name that contains a backslash. */

@@ -1,9 +1,10 @@
 package heartbeat4j.director.ipvs;
 
+import heartbeat4j.host.ByteText;
+import heartbeat4j.host.HelperProcess;
+
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.io.Writer;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
@@ -14,11 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
@@ -121,42 +119,22 @@ public final class LinuxIpvs implements IpvsKernel {
             throws IOException {
         List<String> command = new ArrayList<>(List.of(locateProgram(program)));
         command.addAll(arguments);
-        Process process = new ProcessBuilder(command).start();
-        long deadline = System.nanoTime() + timeout.toNanos();
-        try {
-            List<String> errors = new ArrayList<>();
-            List<FutureTask<Void>> pipes =
-                    List.of(
-                            startPipeThread(() -> writeInput(process, input)),
-                            startPipeThread(() -> readLines(process.inputReader(), output)),
-                            startPipeThread(
-                                    () ->
-                                            readLines(
-                                                    process.errorReader(),
-                                                    line -> addErrorLine(errors, line))));
-            for (FutureTask<Void> pipe : pipes) {
-                pipe.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-            }
-            if (!process.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                throw new TimeoutException();
-            }
-            if (!errors.isEmpty() || process.exitValue() != 0) {
-                String cause =
-                        errors.isEmpty()
-                                ? "exit code " + process.exitValue()
-                                : String.join("; ", errors);
-                throw new IOException(program + ": " + cause);
-            }
-        } catch (TimeoutException e) {
-            throw new IOException(program + " did not finish in " + timeout.toSeconds() + " s", e);
-        } catch (ExecutionException e) {
-            throw new IOException("unreadable output of " + program + ": " + e.getCause(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for " + program, e);
-        } finally {
-            // Process.destroyForcibly would also close the input, and wait for a blocked writer.
-            process.toHandle().destroyForcibly();
+        String lines = input.stream().map(line -> line + "\n").collect(Collectors.joining());
+        HelperProcess.Result result =
+                HelperProcess.of(command)
+                        .withInput(ByteText.toBytes(lines))
+                        .forEachLine(output)
+                        .run(timeout);
+        String errors =
+                result.errors()
+                        .lines()
+                        .filter(line -> !line.isBlank())
+                        .distinct()
+                        .limit(ERROR_LINES_MAX)
+                        .collect(Collectors.joining("; "));
+        if (!errors.isEmpty() || !result.succeeded()) {
+            String cause = errors.isEmpty() ? "exit code " + result.exitCode() : errors;
+            throw new IOException(program + ": " + cause);
         }
     }
 
@@ -167,35 +145,5 @@ public final class LinuxIpvs implements IpvsKernel {
                 .findFirst()
                 .orElseThrow(() -> new IOException(program + " is not installed"))
                 .toString();
-    }
-
-    private static FutureTask<Void> startPipeThread(Runnable work) {
-        FutureTask<Void> task = new FutureTask<>(work, null);
-        Thread.ofPlatform().daemon().name("ipvsadm").start(task);
-        return task;
-    }
-
-    private static void writeInput(Process process, List<String> lines) {
-        try (Writer input = process.outputWriter()) {
-            for (String line : lines) {
-                input.write(line + "\n");
-            }
-        } catch (IOException _) {
-            // The program ended early; its error output says why.
-        }
-    }
-
-    private static void readLines(BufferedReader reader, Consumer<String> lines) {
-        try (reader) {
-            reader.lines().forEach(lines);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void addErrorLine(List<String> errors, String line) {
-        if (errors.size() < ERROR_LINES_MAX && !line.isBlank() && !errors.contains(line)) {
-            errors.add(line);
-        }
     }
 }

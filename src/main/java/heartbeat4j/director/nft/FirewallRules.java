@@ -1,9 +1,8 @@
 package heartbeat4j.director.nft;
 
-import java.io.BufferedReader;
+import heartbeat4j.host.HelperProcess;
+
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -205,22 +204,14 @@ final class FirewallRules {
 
     /** Empty if the command cannot be run, or its output is too long to draw conclusions from. */
     private static List<String> readCommandOutput(Predicate<String> wanted, String... command) {
-        try {
-            Process process =
-                    new ProcessBuilder(command)
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-            var _ =
-                    process.onExit()
-                            .completeOnTimeout(
-                                    process, COMMAND_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                            .thenAccept(it -> it.toHandle().destroyForcibly());
-            try (BufferedReader out = process.inputReader(StandardCharsets.ISO_8859_1)) {
-                List<String> lines = out.lines().filter(wanted).limit(LINES_MAX + 1L).toList();
-                return lines.size() > LINES_MAX ? List.of() : lines;
-            }
-        } catch (IOException | UncheckedIOException _) {
-            return List.of();
-        }
+        List<String> lines = new ArrayList<>();
+        Consumer<String> keep =
+                line -> {
+                    if (lines.size() <= LINES_MAX && wanted.test(line)) {
+                        lines.add(line);
+                    }
+                };
+        boolean ran = HelperProcess.of(command).forEachLine(keep).query(COMMAND_TIMEOUT).isPresent();
+        return ran && lines.size() <= LINES_MAX ? lines : List.of();
     }
 }

@@ -1,5 +1,8 @@
 package heartbeat4j.director.nft;
 
+import heartbeat4j.host.HelperProcess;
+import heartbeat4j.threads.Threads;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -89,9 +92,9 @@ public final class NftProcess implements AutoCloseable {
     }
 
     private NftSession startSession() throws IOException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = HelperProcess.of(command).withErrorsInOutput().start();
         BlockingQueue<String> out = new LinkedBlockingQueue<>();
-        Thread.ofPlatform().daemon().name("nft").start(() -> readOutputLines(process, out));
+        Threads.start("nft", () -> readOutputLines(process, out));
         return new NftSession(process, process.outputWriter(StandardCharsets.UTF_8), out);
     }
 

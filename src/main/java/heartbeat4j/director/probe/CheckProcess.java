@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.ServerCheck;
 import heartbeat4j.director.runtime.SerialWorker;
+import heartbeat4j.host.HelperProcess;
+import heartbeat4j.threads.Threads;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,17 +53,11 @@ final class CheckProcess {
     private volatile boolean active;
 
     CheckProcess(List<String> command, Listener listener) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(command);
         // Otherwise glibc reserves memory for eight arenas per CPU.
-        builder.environment().put("MALLOC_ARENA_MAX", "2");
-        process = builder.start();
+        process = HelperProcess.of(command).withEnvironment(Map.of("MALLOC_ARENA_MAX", "2")).start();
         requests = new DataOutputStream(process.getOutputStream());
-        errorReader =
-                Thread.ofPlatform().daemon().name("check-errors").start(this::readStandardError);
-        Thread.ofPlatform()
-                .daemon()
-                .name("check-answers")
-                .start(() -> readResultsUntilExit(listener));
+        errorReader = Threads.start("check-errors", this::readStandardError);
+        Threads.start("check-answers", () -> readResultsUntilExit(listener));
     }
 
     /**
@@ -140,8 +137,7 @@ final class CheckProcess {
 
     void kill(String reason) {
         killReason = reason;
-        // Process.destroyForcibly would also close the pipes, and wait for a blocked writer.
-        process.toHandle().destroyForcibly();
+        HelperProcess.kill(process);
     }
 
     private void readResultsUntilExit(Listener listener) {
@@ -168,7 +164,7 @@ final class CheckProcess {
                 kill("closed its output without exiting");
             }
             int code = process.waitFor();
-            var _ = errorReader.join(EXIT_MAX);
+            Threads.join(errorReader, EXIT_MAX);
             listener.onExit(exitReason(code), code == OUT_OF_MEMORY);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
