@@ -52,7 +52,8 @@ final class SystemdUnit {
 
     /** Returns the output of systemctl; empty if it fails or times out. */
     private static Optional<String> runSystemctl(String... arguments) {
-        return HelperProcess.of(Stream.concat(Stream.of("systemctl"), Stream.of(arguments)).toList())
+        return HelperProcess.of(
+                        Stream.concat(Stream.of("systemctl"), Stream.of(arguments)).toList())
                 .withEnvironment(Map.of("LC_ALL", "C"))
                 .query(TIMEOUT);
     }

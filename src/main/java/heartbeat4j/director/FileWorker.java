@@ -64,7 +64,9 @@ final class FileWorker implements AutoCloseable {
                     }
                     Optional<String> directory = file.maintenanceDir();
                     directory.ifPresent(
-                            it -> inMaintenance.addAll(serversInMaintenance(ByteText.toPath(it), file)));
+                            it ->
+                                    inMaintenance.addAll(
+                                            serversInMaintenance(ByteText.toPath(it), file)));
                 });
         return inMaintenance;
     }

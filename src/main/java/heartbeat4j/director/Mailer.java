@@ -152,7 +152,7 @@ final class Mailer {
                 HelperProcess.of(sendmail.toString(), "-t", "-i")
                         .withInput(mail.replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8))
                         .withoutOutput()
-.run(timeout);
+                        .run(timeout);
         if (!result.succeeded()) {
             throw new IOException(sendmail + " failed with exit code " + result.exitCode());
         }

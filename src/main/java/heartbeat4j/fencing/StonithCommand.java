@@ -6,8 +6,8 @@ import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
-import heartbeat4j.threads.Threads;
 import heartbeat4j.host.ByteText;
+import heartbeat4j.threads.Threads;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -169,7 +169,8 @@ public final class HelperProcess {
             boolean busy = false;
             while (!exited || busy) {
                 if (!exited && System.nanoTime() - start >= timeout.toNanos()) {
-                    throw new IOException(program + " timed out after " + timeout.toSeconds() + " s");
+                    throw new IOException(
+                            program + " timed out after " + timeout.toSeconds() + " s");
                 }
                 exited = process.waitFor(busy ? Duration.ZERO : POLL);
                 busy = readAvailable(output, text, lineConsumer);

@@ -102,7 +102,8 @@ public final class FileStore {
     }
 
     private static Path temporary(Path target) {
-        return target.resolveSibling(ByteText.toPath("." + ByteText.of(target.getFileName()) + ".ha-new"));
+        return target.resolveSibling(
+                ByteText.toPath("." + ByteText.of(target.getFileName()) + ".ha-new"));
     }
 
     /** Creates the file and its directories. No other user can read it before it has its mode. */
@@ -157,7 +158,8 @@ public final class FileStore {
                 if (attributes.isDirectory()) {
                     found.add(
                             new NodeDirectory(
-                                    ByteText.of(path.startsWith(root) ? root.relativize(path) : path),
+                                    ByteText.of(
+                                            path.startsWith(root) ? root.relativize(path) : path),
                                     PosixFilePermissions.toString(attributes.permissions()),
                                     attributes.owner().getName(),
                                     attributes.group().getName()));

@@ -145,7 +145,10 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
     @Override
     public List<String> configuredFiles() {
         return Stream.of(ConfigFiles.HA_CF, ConfigFiles.HARESOURCES, ConfigFiles.AUTHKEYS)
-                .filter(name -> store.read(name).exists() && !isSample(ByteText.resolve(directory, name)))
+                .filter(
+                        name ->
+                                store.read(name).exists()
+                                        && !isSample(ByteText.resolve(directory, name)))
                 .toList();
     }
 
@@ -166,7 +169,8 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
     public Validation validate(Map<String, NodeFile> files) {
         Path stage = workspace.resolve("staged");
         Map<Path, NodeFile> changed = new LinkedHashMap<>();
-        changedOf(files).forEach((name, file) -> changed.put(ByteText.resolve(directory, name), file));
+        changedOf(files)
+                .forEach((name, file) -> changed.put(ByteText.resolve(directory, name), file));
         UnaryOperator<Path> staged =
                 path ->
                         isReplacedOrCreated(path.normalize(), changed.keySet())
@@ -303,7 +307,8 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
         deleteTree(preview);
         hasPreview = true;
         Map<Path, NodeFile> replaced = new LinkedHashMap<>();
-        changedOf(files).forEach((name, file) -> replaced.put(ByteText.resolve(directory, name), file));
+        changedOf(files)
+                .forEach((name, file) -> replaced.put(ByteText.resolve(directory, name), file));
         try {
             mirror(directory, preview, replaced);
         } catch (IOException e) {

@@ -38,7 +38,8 @@ public final class AgentMetadata {
                             .withEnvironment(Map.of("OCF_ROOT", "/usr/lib/ocf"))
                             .run(TIMEOUT);
             return result.succeeded()
-                    ? Optional.of(parse(new ByteArrayInputStream(ByteText.toBytes(result.output()))))
+                    ? Optional.of(
+                            parse(new ByteArrayInputStream(ByteText.toBytes(result.output()))))
                     : Optional.empty();
         } catch (IOException | XMLStreamException _) {
             return Optional.empty();

@@ -269,9 +269,7 @@ public final class LocalHostFacts implements HostFacts {
                 .map(scripts -> ByteText.of(scripts) + "/" + name)
                 .filter(path -> fileKind(path) == FileKind.EXECUTABLE)
                 .findFirst()
-                .map(
-                        path ->
-                                AddressScripts.installed().bundledIfSuperseded(ByteText.toPath(path)))
+                .map(path -> AddressScripts.installed().bundledIfSuperseded(ByteText.toPath(path)))
                 .map(ByteText::of);
     }
 

@@ -211,7 +211,8 @@ final class FirewallRules {
                         lines.add(line);
                     }
                 };
-        boolean ran = HelperProcess.of(command).forEachLine(keep).query(COMMAND_TIMEOUT).isPresent();
+        boolean ran =
+                HelperProcess.of(command).forEachLine(keep).query(COMMAND_TIMEOUT).isPresent();
         return ran && lines.size() <= LINES_MAX ? lines : List.of();
     }
 }

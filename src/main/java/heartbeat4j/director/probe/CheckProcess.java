@@ -54,7 +54,8 @@ final class CheckProcess {
 
     CheckProcess(List<String> command, Listener listener) throws IOException {
         // Otherwise glibc reserves memory for eight arenas per CPU.
-        process = HelperProcess.of(command).withEnvironment(Map.of("MALLOC_ARENA_MAX", "2")).start();
+        process =
+                HelperProcess.of(command).withEnvironment(Map.of("MALLOC_ARENA_MAX", "2")).start();
         requests = new DataOutputStream(process.getOutputStream());
         errorReader = Threads.start("check-errors", this::readStandardError);
         Threads.start("check-answers", () -> readResultsUntilExit(listener));
