@@ -10,6 +10,7 @@ import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.daemon.Daemon;
 import heartbeat4j.daemon.config.LoadedFiles;
+import heartbeat4j.host.HelperProcess;
 import heartbeat4j.threads.Threads;
 
 import picocli.CommandLine.Command;
@@ -275,7 +276,7 @@ final class RestartCommand implements Callable<Integer> {
 
     private ExitCode runStartCommand(List<String> command) throws InterruptedException {
         try {
-            int code = new ProcessBuilder(command).inheritIO().start().waitFor();
+            int code = HelperProcess.of(command).runInteractively();
             return code == 0 ? ExitCode.OK : ExitCode.FAILURE;
         } catch (IOException e) {
             printError("cannot start the daemon again: " + e.getMessage());
