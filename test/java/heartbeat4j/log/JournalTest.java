@@ -219,6 +219,15 @@ class JournalTest {
     }
 
     @Test
+    void configurationTextInUtf8IsNotEncodedTwice() throws IOException {
+        try (Journal journal = journal(logfile(), debugfile(), 0)) {
+            journal.write(notice(Level.ERROR, "/srv/b\u00c3\u00bcro"));
+        }
+
+        assertEquals(List.of(STAMP + "ERROR: /srv/b\u00fcro"), Files.readAllLines(logfile()));
+    }
+
+    @Test
     void peersCannotForgeLines() throws IOException {
         try (Journal journal = journal(logfile(), debugfile(), 0)) {
             journal.write(notice(Level.ERROR, "bad name x\nNov 03 heartbeat: \u001b[2J"));

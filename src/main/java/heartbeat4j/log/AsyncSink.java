@@ -1,6 +1,7 @@
 package heartbeat4j.log;
 
 import heartbeat4j.core.Notice.Level;
+import heartbeat4j.threads.Threads;
 
 import java.time.Duration;
 import java.time.InstantSource;
@@ -56,8 +57,8 @@ final class AsyncSink {
         this.sink = sink;
         this.clock = clock;
         this.onFailure = onFailure;
-        writer = Thread.ofPlatform().daemon().name("log").unstarted(this::runWriteLoop);
-        writer.start();
+        writer = Threads.unstarted("log", Threads.restarting(this::runWriteLoop));
+        Threads.start(writer);
     }
 
     /** Queues a line without blocking. */
@@ -101,7 +102,7 @@ final class AsyncSink {
 
     /** Waits for the destination to close, at most for the limit. */
     void awaitClosed(Duration limit) throws InterruptedException {
-        writer.join(limit);
+        Threads.join(writer, limit);
     }
 
     private void runWriteLoop() {
@@ -131,9 +132,8 @@ final class AsyncSink {
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-        } finally {
-            sink.close();
         }
+        sink.close();
     }
 
     private List<Entry> nextBatch() throws InterruptedException {

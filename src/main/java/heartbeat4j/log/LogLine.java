@@ -1,5 +1,8 @@
 package heartbeat4j.log;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import heartbeat4j.core.Notice.Level;
 import heartbeat4j.core.ScriptText;
 
@@ -36,7 +39,13 @@ record LogLine(Instant when, Level level, String text, String kind) {
                 text.length() > TEXT_CHARS_MAX
                         ? text.substring(0, TEXT_CHARS_MAX) + " [cut off]"
                         : text;
-        return escapeControls(ScriptText.concealArguments(bounded));
+        return escapeControls(decodeUtf8(ScriptText.concealArguments(bounded)));
+    }
+
+    /** In text from the configuration, each character stands for one byte. */
+    private static String decodeUtf8(String text) {
+        String decoded = new String(text.getBytes(ISO_8859_1), UTF_8);
+        return new String(decoded.getBytes(UTF_8), ISO_8859_1).equals(text) ? decoded : text;
     }
 
     private static String escapeControls(String text) {

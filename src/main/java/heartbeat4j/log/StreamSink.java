@@ -1,5 +1,7 @@
 package heartbeat4j.log;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +23,9 @@ final class StreamSink implements Sink {
 
     @Override
     public Optional<LogLine> write(List<LogLine> lines) {
-        lines.forEach(line -> stream.println(line.formatForFile(identity)));
+        // As in the files; the stream's own charset is ASCII under LC_ALL=C.
+        lines.forEach(
+                line -> stream.writeBytes((line.formatForFile(identity) + "\n").getBytes(UTF_8)));
         stream.flush();
         return Optional.empty();
     }
