@@ -14,6 +14,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,7 +68,65 @@ class ReloadTest {
         ReloadCluster hosts = startPair("alice 192.0.2.1 a b c d");
         reloadAll(hosts, "alice 192.0.2.1 c");
         assertEquals(
-                List.of("alice stop d", "alice stop b", "alice stop a"), hosts.drainScriptCalls());
+                List.of(
+                        "alice stop d",
+                        "alice stop c",
+                        "alice stop b",
+                        "alice stop a",
+                        "alice start c"),
+                hosts.drainScriptCalls());
+    }
+
+    /** A call with a minus is a stop on alice, and one with a plus a start. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    a disk::rw db 192.0.2.1 | a disk::ro db 192.0.2.1 \
+                        | -192.0.2.1 -db -disk::rw +disk::ro +db +192.0.2.1
+                    disk::rw db         | disk::ro db            | -db -disk::rw +disk::ro +db
+                    disk::rw            | disk::ro               | -disk::rw +disk::ro
+                    disk db             | nfs db                 | -db -disk +nfs +db
+                    disk db app         | db app                 | -app -db -disk +db +app
+                    a disk db           | a; db                  | -db -disk +db
+                    disk db; web        | web db                 | -db -disk +db
+                    a disk; web         | a web                  | -disk
+                    disk db log         | a disk db              | -log +a
+                    a db                | a LVM::data db         | -db +LVM::data +db
+                    a MailTo::ann db    | a MailTo::ben db       | -MailTo::ann +MailTo::ben
+                    disk cache db       | cache disk db          | ''
+                    disk db             | disk; db               | ''
+                    """)
+    void resourcesToTheRightOfAStoppingOneRestart(String before, String after, String calls) {
+        ReloadCluster hosts = startPair(linesOfAlice(before));
+
+        reloadAll(hosts, linesOfAlice(after));
+
+        assertEquals(
+                calls,
+                String.join(" ", hosts.drainScriptCalls())
+                        .replace("alice stop ", "-")
+                        .replace("alice start ", "+"));
+    }
+
+    private static String[] linesOfAlice(String lines) {
+        return ("alice " + lines.replace("; ", ";alice ")).split(";");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alice a db;bob mail disk", "alice db;bob mail;bob a disk"})
+    void diskThatGoesToThePeerStopsAfterTheServiceThatStays(String lines) {
+        ReloadCluster hosts = startPair("alice a disk db", "bob mail");
+
+        reloadAll(hosts, lines.split(";"));
+
+        assertEquals(
+                List.of("alice stop db", "alice stop disk", "alice start db"),
+                hosts.drainScriptCalls().stream()
+                        .filter(call -> call.matches("alice .* (db|disk)"))
+                        .toList());
+        assertEquals("bob", hosts.resourceLocations().get("disk::"));
     }
 
     @Test
@@ -164,9 +223,9 @@ class ReloadTest {
     }
 
     @Test
-    void restartWithChangedHaresourcesAppliesOnlyTheDifference() {
-        ReloadCluster hosts = startPair("alice 192.0.2.1 a 192.0.2.2", "bob mail");
-        String[] lines = {"alice 192.0.2.2 b", "bob mail"};
+    void restartWithChangedHaresourcesActsLikeAReload() {
+        ReloadCluster hosts = startPair("alice 192.0.2.1 192.0.2.2 disk a db", "bob mail");
+        String[] lines = {"alice 192.0.2.2 disk b db", "bob mail"};
         hosts.host("alice").write(lines);
         hosts.host("bob").write(lines);
         hosts.host("alice").restart();
@@ -174,7 +233,12 @@ class ReloadTest {
         hosts.host("bob").restart();
         hosts.run(20);
         assertEquals(
-                List.of("alice stop a", "alice stop 192.0.2.1", "alice start b"),
+                List.of(
+                        "alice stop 192.0.2.1",
+                        "alice stop db",
+                        "alice stop a",
+                        "alice start b",
+                        "alice start db"),
                 hosts.drainScriptCalls());
     }
 

@@ -48,6 +48,11 @@ class PlannerTest {
                     new Group(
                             new GroupName("disk::" + i), nodes.get((i + shift) % size), resources));
         }
+        return policy(nodes, lines, failback, tiebreaker);
+    }
+
+    private static Policy policy(
+            List<NodeName> nodes, List<Group> lines, Failback failback, Tiebreaker tiebreaker) {
         Policy usual = DefaultPolicy.POLICY;
         return new Policy(
                 N0,
@@ -98,6 +103,25 @@ class PlannerTest {
 
     private static Plan plan(ClusterSnapshot snapshot, Change change) throws NoPlanException {
         return Planner.plan(snapshot, change, () -> false);
+    }
+
+    @Test
+    void reloadListsTheRestartOfTheResourcesToTheRightOfAChangedOne() throws NoPlanException {
+        Policy before = policy(3, 1, 0);
+        Group line = before.groups().getFirst();
+        Resource disk = line.resources().getFirst();
+        Resource db = line.resources().getLast();
+        Resource changed = Resource.parse("disk::0::noatime");
+        Group renamed = new Group(new GroupName(changed.text()), N0, List.of(changed, db));
+        Policy after = policy(before.nodes(), List.of(renamed), Failback.ON, Tiebreaker.NONE);
+
+        Plan plan = plan(snapshot(before, Group::preferredNode), new Change.Reload(after));
+
+        assertEquals(
+                List.of(
+                        new Plan.Scripts(N0, Verb.STOP, line.name(), List.of(db, disk)),
+                        new Plan.Scripts(N0, Verb.START, renamed.name(), List.of(changed, db))),
+                plan.steps());
     }
 
     @Test

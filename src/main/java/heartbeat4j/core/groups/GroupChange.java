@@ -9,6 +9,8 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Applies a haresources change to one group, including resources that move between groups. */
 final class GroupChange {
@@ -61,8 +63,25 @@ final class GroupChange {
                 line.beginAddingResources(now, scripts.resourceStates().unknownNeverSeenRunning());
         if (!line.current().resources().equals(before)) {
             syncMonitorsWithLine();
+            if (!line.current().resources().stream()
+                    .filter(before::contains)
+                    .toList()
+                    .equals(before)) {
+                // The next daemon must stop the resources in their new order too.
+                outbox.add(new Action.GroupHeld(line.current()));
+            }
         }
         return needsStart;
+    }
+
+    /** Whether the resources to the right of this member must stop before it does. */
+    boolean isDependency(Resource member) {
+        return line.isDependency(member);
+    }
+
+    /** Sets the member that the reload stops together with those to its right, if any. */
+    void setDeparting(Optional<Resource> member) {
+        line.setDeparting(member);
     }
 
     /** Whether a resource may be running here; before the first probe, the marker decides. */
@@ -95,14 +114,18 @@ final class GroupChange {
                 stopped, stuck, "none of its running resources remains in its haresources line");
     }
 
-    /** Adopts a running resource from another group. */
-    void adoptFromOtherGroup(Resource resource, GroupChange from, List<Resource> configured) {
+    /**
+     * Adopts a running resource from another group.
+     *
+     * @param follows selects the members that belong to its right
+     */
+    void adoptFromOtherGroup(Resource resource, GroupChange from, Predicate<Resource> follows) {
         boolean onlyResource = !runState.mayBeRunning();
         scripts.resourceStates().assumeActive(resource);
         if (onlyResource) {
             line.adoptAsOnlyResource(resource, from.line.current().order());
         } else {
-            line.adoptResource(resource, configured);
+            line.adoptResource(resource, follows);
         }
         boolean started =
                 from.runState.areAllResourcesStarted() && !from.line.isUnstarted(resource);
@@ -118,13 +141,13 @@ final class GroupChange {
     /** Adopts a resource of the line that an operator has started, so that a stop includes it. */
     void adoptManuallyStarted(Resource resource, List<Resource> configured) {
         scripts.resourceStates().assumeActive(resource);
-        line.adoptResource(resource, configured);
+        line.adoptResource(resource, GroupLine.toTheRightOf(resource, configured));
         runState.setAllResourcesStarted(false);
         recordGroupHeld();
     }
 
     private void removeResources(List<Resource> gone, List<Resource> stuck, String reasonIfEmpty) {
-        if (line.removeResources(gone, stuck)) {
+        if (line.removeResources(gone, stuck, scripts.resourceStates()::isPossiblyActive)) {
             recordGroupHeld();
         } else {
             runState.transitionTo(GroupState.STOPPED, reasonIfEmpty);

@@ -71,6 +71,17 @@ record GroupInspection(
                                 .isPresent());
     }
 
+    /** Whether the resource may be active in this group, and so may one to its right. */
+    boolean mayBeActiveWithUsers(Resource resource) {
+        List<Resource> members =
+                line.current().resources().stream()
+                        .dropWhile(it -> !it.isSameAs(resource))
+                        .toList();
+        return !members.isEmpty()
+                && mayBeActive(members.getFirst())
+                && members.stream().skip(1).anyMatch(this::mayBeActive);
+    }
+
     /**
      * Compares what runs with what should run.
      *

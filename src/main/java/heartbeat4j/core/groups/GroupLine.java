@@ -5,20 +5,24 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.AddressArgument;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * The current and the wanted haresources line of one group. The current line lists the resources
- * that may run here, as written when they were started. Resources in both lines are not touched.
+ * that may run here, as written when they were started. A resource in both lines keeps running,
+ * unless a service or disk to its left has to stop, or storage is inserted to its left.
  *
  * <pre>
- * here:   a b c      surplus: b, stopped first     missing: d, started then
+ * here:   a b c      stopped first: c, b      started then: d, c
  * wanted: a d c      here from then on: a d c
  * </pre>
  */
@@ -30,6 +34,12 @@ final class GroupLine {
 
     /** Members of {@link #current} whose start failed or was held back while the rest runs on. */
     private final Set<Resource> unstarted = new LinkedHashSet<>();
+
+    /** Members that a reload has added and that have not run yet, so nothing depends on them. */
+    private final Set<Resource> inserted = new LinkedHashSet<>();
+
+    /** A member that stops, with those to its right, even if the wanted line names it. */
+    private Optional<Resource> departing = Optional.empty();
 
     /** Running resources may have lost an address, and with it their routes. */
     private boolean addressRemoved;
@@ -68,7 +78,12 @@ final class GroupLine {
         current = line;
         added = List.of();
         unstarted.clear();
+        inserted.clear();
         updateChangedFlag();
+    }
+
+    void setDeparting(Optional<Resource> resource) {
+        departing = resource;
     }
 
     private void recordWanted(Group line) {
@@ -98,14 +113,13 @@ final class GroupLine {
     /** Whether a stop or start is pending, not counting retries after a failure. */
     boolean hasPendingChange() {
         return changed
-                && ((stopNotBefore.equals(Moment.LONG_AGO) && !removedResourceIndexes().isEmpty())
-                        || (startNotBefore.equals(Moment.LONG_AGO)
-                                && !missingResources().isEmpty()));
+                && ((stopNotBefore.equals(Moment.LONG_AGO) && !surplusIndexes().isEmpty())
+                        || (startNotBefore.equals(Moment.LONG_AGO) && hasResourcesToAdd()));
     }
 
     /** The indexes of the resources to stop now, right to left. */
     List<Integer> indexesToStop(Moment now) {
-        return changed && now.hasReached(stopNotBefore) ? removedResourceIndexes() : List.of();
+        return changed && now.hasReached(stopNotBefore) ? surplusIndexes() : List.of();
     }
 
     void retryStopAt(Moment from) {
@@ -148,12 +162,26 @@ final class GroupLine {
         return unstarted.contains(resource);
     }
 
+    /** The resource was started or found running. */
+    void markStarted(int index) {
+        inserted.remove(current.resources().get(index));
+    }
+
+    /** Whether the members to the right of this one must stop before it does. */
+    boolean isDependency(Resource member) {
+        return ResourceIdentity.isDependency(member) && !inserted.contains(member);
+    }
+
     /** When a failed change is to be retried. */
     Moment wakeAt() {
-        Moment stop = changed && !removedResourceIndexes().isEmpty() ? stopNotBefore : Moment.NEVER;
-        return changed && !missingResources().isEmpty()
-                ? Moment.earlier(stop, startNotBefore)
-                : stop;
+        return changed && hasResourcesToAdd()
+                ? Moment.earlier(nextStopAt(), startNotBefore)
+                : nextStopAt();
+    }
+
+    /** When {@link #indexesToStop} has something to return. */
+    Moment nextStopAt() {
+        return changed && !surplusIndexes().isEmpty() ? stopNotBefore : Moment.NEVER;
     }
 
     /** The indexes from the last resource down to the given one. */
@@ -169,11 +197,39 @@ final class GroupLine {
                 .toList();
     }
 
-    /** The indexes of the resources that the wanted line no longer has, right to left. */
-    private List<Integer> removedResourceIndexes() {
+    /**
+     * The indexes of the resources that must stop before the wanted line applies, right to left.
+     */
+    private List<Integer> surplusIndexes() {
+        int kept = keptLength();
         return indexesDownTo(0).stream()
-                .filter(i -> !contains(wanted, current.resources().get(i)))
+                .filter(i -> i >= kept || !contains(wanted, current.resources().get(i)))
                 .toList();
+    }
+
+    /** The number of members to the left of the first service or disk that has to stop. */
+    private int keptLength() {
+        return (int) current.resources().stream().takeWhile(it -> !stopsWithItsUsers(it)).count();
+    }
+
+    private boolean stopsWithItsUsers(Resource member) {
+        return isDependency(member)
+                && (!contains(wanted, member)
+                        || departing.equals(Optional.of(member))
+                        || lacksStorage(member));
+    }
+
+    /** A file system that is mounted under a running service would hide that service's files. */
+    private boolean lacksStorage(Resource member) {
+        return wanted.resources().stream()
+                .takeWhile(it -> !it.isSameAs(member))
+                .filter(it -> !contains(current, it))
+                .anyMatch(it -> ResourceIdentity.of(it).kind() == ResourceIdentity.Kind.STORAGE);
+    }
+
+    /** Nothing is added while a service or disk has yet to stop, or has failed to. */
+    private boolean hasResourcesToAdd() {
+        return !missingResources().isEmpty() && keptLength() == current.resources().size();
     }
 
     private List<Resource> missingResources() {
@@ -189,7 +245,9 @@ final class GroupLine {
      * @param unproven members that may never have been started: nothing is added on top of them
      */
     boolean beginAddingResources(Moment now, List<Resource> unproven) {
-        if (!changed || !now.hasReached(startNotBefore)) {
+        if (!changed
+                || !now.hasReached(startNotBefore)
+                || keptLength() < current.resources().size()) {
             return false;
         }
         List<Resource> missing = missingResources();
@@ -198,6 +256,7 @@ final class GroupLine {
                         ? missing
                         : Stream.concat(missing.stream(), unproven.stream()).toList();
         unstarted.removeAll(added);
+        missing.stream().filter(it -> !contains(current, it)).forEach(inserted::add);
         List<Resource> next = new ArrayList<>();
         for (Resource resource : wanted.resources()) {
             next.add(
@@ -251,12 +310,38 @@ final class GroupLine {
         return AddressArgument.of(resource).isPresent();
     }
 
-    /** The indexes of the added resources, from the given one leftwards. */
-    List<Integer> addedIndexesDownFrom(int index) {
-        return IntStream.rangeClosed(0, index)
-                .map(i -> index - i)
-                .filter(i -> added.contains(current.resources().get(i)))
-                .boxed()
+    /** Whether members may run on top of the one at that index. */
+    boolean hasUsers(int index) {
+        return isDependency(current.resources().get(index)) && !usersOf(index).isEmpty();
+    }
+
+    private List<Resource> usersOf(int index) {
+        return current.resources().stream()
+                .skip(index + 1L)
+                .filter(it -> !inserted.contains(it))
+                .toList();
+    }
+
+    /**
+     * Prepares to undo an addition whose last start has failed. A service or disk that has started
+     * keeps running, and so does everything to its left.
+     *
+     * @param last the highest index of the failed batch
+     * @return the indexes to stop, right to left
+     */
+    List<Integer> abandonAddition(int last) {
+        List<Resource> members = current.resources();
+        int first = last;
+        while (first > 0 && !ResourceIdentity.isDependency(members.get(first - 1))) {
+            first--;
+        }
+        added = members.stream().skip(first).filter(added::contains).toList();
+        if (ResourceIdentity.isDependency(members.get(last))) {
+            // Its stop may harm these, so the next addition checks them.
+            unstarted.addAll(usersOf(last));
+        }
+        return indexesDownTo(first).stream()
+                .filter(i -> i <= last && added.contains(members.get(i)))
                 .toList();
     }
 
@@ -266,13 +351,21 @@ final class GroupLine {
      *
      * @param stuck the resources that failed to stop
      */
-    boolean removeResources(List<Resource> gone, List<Resource> stuck) {
+    boolean removeResources(
+            List<Resource> gone, List<Resource> stuck, Predicate<Resource> mayBeActive) {
         List<Resource> rest = new ArrayList<>(current.resources());
         rest.removeAll(gone);
         addressRemoved |= gone.stream().anyMatch(GroupLine::isAddress);
-        rest.removeIf(resource -> added.contains(resource) && !stuck.contains(resource));
+        rest.removeIf(
+                it ->
+                        added.contains(it)
+                                && inserted.contains(it)
+                                && !stuck.contains(it)
+                                && !mayBeActive.test(it));
         unstarted.addAll(added);
+        unstarted.addAll(stuck);
         unstarted.retainAll(rest);
+        inserted.retainAll(rest);
         added = List.of();
         current = rest.isEmpty() ? wanted : new Group(current.name(), current.order(), rest);
         updateChangedFlag();
@@ -283,20 +376,21 @@ final class GroupLine {
      * Adopts a running resource as a further member. It goes to the left of the members that depend
      * on it, because the group may be stopped before it adopts its wanted line.
      *
-     * @param configured the group's resources in haresources
+     * @param follows selects the members that belong to its right
      */
-    void adoptResource(Resource resource, List<Resource> configured) {
+    void adoptResource(Resource resource, Predicate<Resource> follows) {
         List<Resource> all = new ArrayList<>(current.resources());
         if (all.stream().noneMatch(resource::isSameAs)) {
-            List<Resource> dependents =
-                    configured.stream().dropWhile(it -> !it.isSameAs(resource)).toList();
-            long index =
-                    all.stream()
-                            .takeWhile(it -> dependents.stream().noneMatch(it::isSameAs))
-                            .count();
-            all.add((int) index, resource);
+            all.add((int) all.stream().takeWhile(follows.negate()).count(), resource);
         }
+        inserted.removeIf(resource::isSameAs);
         applyAdoptedResources(all, current.order());
+    }
+
+    /** Selects the resources that the line has to the right of this one. */
+    static Predicate<Resource> toTheRightOf(Resource resource, List<Resource> line) {
+        List<Resource> right = line.stream().dropWhile(it -> !it.isSameAs(resource)).toList();
+        return member -> right.stream().anyMatch(member::isSameAs);
     }
 
     /** Adopts a running resource from another line, with that line's nodes. */

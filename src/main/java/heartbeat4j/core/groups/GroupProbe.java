@@ -23,6 +23,7 @@ final class GroupProbe {
     private final Map<Resource, ResourceStatus> results = new LinkedHashMap<>();
     private Optional<Predicate<Resource>> requested = Optional.empty();
     private final List<Resource> doubtful = new ArrayList<>();
+    private final List<Resource> skipped = new ArrayList<>();
     private List<Resource> configured = List.of();
     private Consumer<Resource> adopt = _ -> {};
     private boolean begun;
@@ -72,6 +73,7 @@ final class GroupProbe {
         inconclusive = false;
         results.clear();
         doubtful.clear();
+        skipped.clear();
         return runNextStatus(withConfiguredResources(line), 0, timeout);
     }
 
@@ -120,12 +122,18 @@ final class GroupProbe {
                 scripts.run(line, Work.SURVEY, index, timeout);
                 return true;
             }
+            skipped.add(line.resources().get(index));
         }
         return false;
     }
 
     private static boolean isOfKind(Resource resource, ResourceIdentity.Kind kind) {
         return ResourceIdentity.of(resource).kind() == kind;
+    }
+
+    /** Whether the resource was left out, because it is stateless or another group has it. */
+    boolean hasSkipped(Resource resource) {
+        return skipped.contains(resource);
     }
 
     /** Whether a status call explicitly reported a running resource. */

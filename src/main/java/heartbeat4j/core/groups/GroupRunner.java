@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  *                        |                                           |
  *                        +--a start failed--> STOPPING --> FAILED    +--still runs--> BLOCKED
  * RUNNING --a monitored resource died--> STOPPING, down to that one --> RUNNING --> STARTING
- * RUNNING --its line has changed--> STOPPING what was taken out --> STARTING what was added
+ * RUNNING --its line has changed--> STOPPING down to what was taken out --> STARTING the rest
  * STARTING, RUNNING --ownership lost--> the running call is aborted --> STOPPING
  * STOPPED --probed after maintenance, found--> RUNNING --probed, all gone--> STOPPING
  * FAILED, BLOCKED: retried after RETRY, and at once when the target state changes
@@ -98,6 +98,17 @@ public final class GroupRunner {
      * the rest of this group runs.
      */
     private boolean firstShared;
+
+    /** This node owns the group, so the stops of a reload proceed even while starts must wait. */
+    private boolean mayStopSurplus;
+
+    /**
+     * Its first resource, or the one that it replaces, has run in another group since the reload.
+     */
+    private boolean initialProbeMisleads;
+
+    /** A stop has left a resource running; cleared by the next stop that completes. */
+    private boolean stopFailed;
 
     GroupRunner(
             Group group,
@@ -248,6 +259,21 @@ public final class GroupRunner {
         target = next;
     }
 
+    /** Other groups, here or on a peer, may be waiting for the resources that this one gives up. */
+    void setMayStopSurplus(boolean allowed) {
+        mayStopSurplus = allowed;
+    }
+
+    /** Whether a new target state would make it retry a failed start or stop. */
+    boolean waitsForRetry() {
+        return runState.is(GroupState.FAILED) || runState.is(GroupState.BLOCKED);
+    }
+
+    /** Whether neither maintenance nor a failed stop postpones the stops of a reload. */
+    boolean stopsPromptly() {
+        return target != TargetState.UNMANAGED && !stopFailed;
+    }
+
     /** Checks once whether all of a group that the previous generation left here still runs. */
     void recheckIfLeftRunning() {
         boolean needsCheck =
@@ -277,8 +303,17 @@ public final class GroupRunner {
         change.setWantedLine(changed, monitors);
     }
 
+    /** Keeps the timeouts of resources that come from that group only to be stopped here. */
+    void inheritTimeouts(GroupRunner from, Group configured) {
+        limits = limits.withRemovedResourceTimeouts(from.limits, from.group(), configured);
+    }
+
     void setLineTruncated(boolean heldBack) {
         truncated = heldBack;
+    }
+
+    void distrustInitialProbe() {
+        initialProbeMisleads = true;
     }
 
     void setFirstResourceShared(boolean shared) {
@@ -366,6 +401,8 @@ public final class GroupRunner {
                     withdrawAddresses();
                 } else if (target == TargetState.UNMANAGED) {
                     withdrawn.pollIndexToRestore().ifPresent(this::restoreAddress);
+                } else if (mayStopSurplus) {
+                    stopSurplusResources(now);
                 }
             }
             case STOPPING -> stops.retryIfDue(now);
@@ -419,7 +456,9 @@ public final class GroupRunner {
     /** The cluster did not start the group here, but an operator may have. */
     private void onProbedWhileStopped() {
         if (probe.hasFoundRunning()) {
-            group().resources().forEach(scripts.resourceStates()::assumeActive);
+            group().resources().stream()
+                    .filter(it -> !probe.hasSkipped(it))
+                    .forEach(scripts.resourceStates()::assumeActive);
             runState.setAllResourcesStarted(false);
             runState.transitionTo(GroupState.RUNNING, "it was found running after maintenance");
         } else if (probe.isInconclusive()) {
@@ -450,11 +489,10 @@ public final class GroupRunner {
     }
 
     private void reconcileRunningGroup(Moment now) {
-        List<Integer> surplus = line.indexesToStop(now);
-        if (!surplus.isEmpty()) {
-            beginStopSequence(
-                    GroupStops.Kind.PART, GroupState.RUNNING, surplus, LINE_CHANGED_REASON);
-        } else if (!runState.areAllResourcesStarted() || resourceLost) {
+        if (stopSurplusResources(now)) {
+            return;
+        }
+        if (!runState.areAllResourcesStarted() || resourceLost) {
             line.finishAddingResources();
             beginStarting(
                     resourceLost ? runState.reason() : "its first resource was found running");
@@ -463,6 +501,16 @@ public final class GroupRunner {
         } else {
             runMonitors(now);
         }
+    }
+
+    /** Returns whether a stop was due. */
+    private boolean stopSurplusResources(Moment now) {
+        List<Integer> surplus = line.indexesToStop(now);
+        if (!surplus.isEmpty()) {
+            beginStopSequence(
+                    GroupStops.Kind.PART, GroupState.RUNNING, surplus, LINE_CHANGED_REASON);
+        }
+        return !surplus.isEmpty();
     }
 
     /** Removes the addresses; they are restored like lost ones when the isolation ends. */
@@ -494,10 +542,25 @@ public final class GroupRunner {
         }
     }
 
-    /** Restarts from that index on; resources to its left, such as the address, keep running. */
     private void restartFrom(int index, String reason) {
+        runState.logRestart(group().resources().get(index), reason);
+        restartFrom(index);
+    }
+
+    /** Restarts a member that has failed in another group; see {@link SharedRestarts}. */
+    void restartIfIdle(Resource shared) {
+        if (runState.is(GroupState.RUNNING) && isWanted() && !isScriptRunning()) {
+            outbox.logDecision(
+                    WARN,
+                    "Restarting %s in group %s".formatted(shared, group().name()),
+                    "it has failed in another group that uses it");
+            restartFrom(group().resources().indexOf(shared));
+        }
+    }
+
+    /** Restarts from that index on; resources to its left, such as the address, keep running. */
+    private void restartFrom(int index) {
         Resource failedResource = group().resources().get(index);
-        runState.logRestart(failedResource, reason);
         GroupState nextState = index == 0 ? GroupState.STOPPED : GroupState.RUNNING;
         beginStopSequence(
                 GroupStops.Kind.RESTART,
@@ -595,6 +658,10 @@ public final class GroupRunner {
      * daemon decides.
      */
     private void onInitialProbe() {
+        if (initialProbeMisleads) {
+            runState.applyInitialProbe(leftRunning, /* running= */ false);
+            return;
+        }
         ScriptResult result = singleResult().getValue();
         boolean running = StatusText.reportsRunning(result);
         boolean failed = scripts.lastStatusAt(0) == ResourceStatus.FAILED && !result.isSetupError();
@@ -695,13 +762,23 @@ public final class GroupRunner {
         }
     }
 
-    /** An error in a changed line must not stop running resources: only additions are undone. */
+    /** An error in a changed line must not stop running resources: only the addition is undone. */
     private void rollBackFailedStart(Moment now, String reason) {
         if (line.isAddingResources() && established) {
             runState.setAllResourcesStarted(!resourceLost);
             line.retryStartAt(now.plus(RETRY));
-            List<Integer> indexes = line.addedIndexesDownFrom(scripts.lastBatchResults().lastKey());
-            beginStopSequence(GroupStops.Kind.PART, GroupState.RUNNING, indexes, reason);
+            int last = scripts.lastBatchResults().lastKey();
+            if (line.hasUsers(last)) {
+                // It ran before this addition, and cannot stop under the resources to its right.
+                line.postponeAddingResources();
+                runState.transitionTo(GroupState.RUNNING, reason);
+            } else {
+                beginStopSequence(
+                        GroupStops.Kind.PART,
+                        GroupState.RUNNING,
+                        line.abandonAddition(last),
+                        reason);
+            }
         } else {
             beginStoppingGroup(GroupState.FAILED, reason);
         }
@@ -711,11 +788,13 @@ public final class GroupRunner {
         switch (progress) {
             case IN_PROGRESS -> {}
             case BLOCKED -> {
+                stopFailed = true;
                 runState.transitionTo(
                         GroupState.BLOCKED, stops.currentResource() + " failed to stop");
                 runState.scheduleRetry(now.plus(stopRetryDelay(List.of(stops.currentResource()))));
             }
             case DONE -> {
+                stopFailed = !stops.stuckResources().isEmpty();
                 if (stops.kind() == GroupStops.Kind.PART) {
                     onPartialStopEnded(now);
                 } else {
@@ -757,6 +836,9 @@ public final class GroupRunner {
         boolean wanted = runState.is(GroupState.RUNNING) && target == TargetState.WANTED;
         Moment changeAt =
                 wanted ? Moment.earlier(line.wakeAt(), rechecks.wakeAt(group())) : Moment.NEVER;
+        if (mayStopSurplus && runState.is(GroupState.RUNNING)) {
+            changeAt = Moment.earlier(changeAt, line.nextStopAt());
+        }
         // There is no retry while the target state is undecided.
         Moment retryAt =
                 target == TargetState.WANTED || target == TargetState.UNWANTED

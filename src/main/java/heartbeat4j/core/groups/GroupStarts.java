@@ -134,6 +134,7 @@ final class GroupStarts {
 
     /** Continues after a batch that was started or found running. */
     Progress continueWithNextBatch() {
+        scripts.lastBatchResults().keySet().forEach(line::markStarted);
         int index =
                 recheckRequested
                         ? 0

@@ -9,6 +9,7 @@ import heartbeat4j.core.groups.GroupScripts.Work;
 import heartbeat4j.core.policy.ScriptLimits;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
 import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
@@ -30,14 +31,14 @@ final class GroupStops {
         WHOLE,
         /** A resource has failed or is unusable for now; the resources will be started again. */
         RESTART,
-        /** The resources were removed from the line, or could not be added to it. */
+        /** The resources leave the line, for good or until they are added again. */
         PART
     }
 
     /** The progress of the stop sequence. */
     enum Progress {
         IN_PROGRESS,
-        /** All resources have stopped; in a partial stop, some may have failed to. */
+        /** All resources have stopped, or a partial stop has ended with some that failed to. */
         DONE,
         /** A resource still runs, so those to its left are not stopped. */
         BLOCKED
@@ -172,6 +173,12 @@ final class GroupStops {
     }
 
     private Progress continueWithNextBatch() {
+        if (!stuck.isEmpty()
+                && remaining.stream()
+                        .map(this::resourceAt)
+                        .anyMatch(ResourceIdentity::isDependency)) {
+            remaining.clear();
+        }
         if (remaining.isEmpty()) {
             return Progress.DONE;
         }

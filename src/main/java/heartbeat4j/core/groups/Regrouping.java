@@ -25,8 +25,9 @@ import java.util.stream.Stream;
 /**
  * Reconciles the running resources with haresources after a reload, or a restart with a changed
  * file. A resource that has changed lines moves to its new group and keeps running; one that no
- * line names stays in its old group, which stops it. A resource that a peer may run under a
- * different file is not started, nor are those to its right.
+ * line names is stopped. If that is a service or disk, the resources to its right stay with it,
+ * stop first, and then start in their new groups. A resource that a peer may run under a different
+ * file is not started, nor are those to its right.
  */
 final class Regrouping {
     private static final String REASSIGNED = "haresources now assigns the group to another node";
@@ -42,6 +43,12 @@ final class Regrouping {
     private final Set<GroupName> receiving = new TreeSet<>();
     private final Set<GroupName> barred = new TreeSet<>();
     private final Set<String> leavingResources = new TreeSet<>();
+
+    /** By line, the resource that has to stop in another group before the line starts anything. */
+    private final Map<GroupName, Resource> predecessors = new TreeMap<>();
+
+    /** By script, a stopping resource that no line names. A new one may replace it. */
+    private final Map<String, Resource> replaced = new TreeMap<>();
 
     /** A resource that a reload has assigned to another line, and the group that still has it. */
     private record PendingMove(GroupName from, Resource resource) {}
@@ -179,6 +186,19 @@ final class Regrouping {
         return receiving.contains(group);
     }
 
+    /** Whether the resource, or another form of it, is active in a group that has to give it up. */
+    boolean isLeaving(Resource resource) {
+        return !leavingResources.isEmpty()
+                && leavingResources.contains(ResourceIdentity.of(resource).name());
+    }
+
+    /** Whether another group is running the scripts that stop a resource of this line. */
+    boolean awaitsRunningStop(GroupName group) {
+        return pendingMoves.getOrDefault(group, List.of()).stream()
+                .map(move -> runners.get(move.from()))
+                .anyMatch(from -> from != null && !from.groupChange().isIdle());
+    }
+
     /** The runner in which a resource is still active that a reload has assigned to that group. */
     Optional<GroupRunner> formerRunnerOf(GroupName group) {
         for (PendingMove move : pendingMoves.getOrDefault(group, List.of())) {
@@ -218,7 +238,7 @@ final class Regrouping {
         receiving.clear();
         for (GroupRunner from : List.copyOf(runners.values())) {
             boolean blocked = from.state() == GroupState.BLOCKED;
-            if (from.groupChange().mayHoldResources() && !blocked && !moveResources(from)) {
+            if (hasLeavingResources(from) && !blocked && !moveResources(from)) {
                 moving.add(from.group().name());
             }
         }
@@ -233,27 +253,48 @@ final class Regrouping {
         }
     }
 
-    /** Moves resources to their new groups; returns false while one has to wait. */
+    /**
+     * Moves resources to their new groups; returns false while one has to wait. A resource that has
+     * to stop goes where the nearest service or disk to its left goes, so that one group stops
+     * both.
+     */
     private boolean moveResources(GroupRunner from) {
+        GroupName present = from.group().name();
+        List<Resource> members = from.group().resources();
+        int kept = keptLength(from);
+        GroupName groupOfDependency = present;
         boolean done = true;
         List<Resource> moved = new ArrayList<>();
-        for (Resource resource : from.group().resources()) {
-            GroupName target = destinationGroupOf(from.group().name(), resource);
-            if (target.equals(from.group().name())) {
+        for (int i = 0; i < members.size(); i++) {
+            Resource resource = members.get(i);
+            Optional<GroupName> destination = destinationOf(present, resource);
+            // A removed line releases a shared resource in order, and the other line keeps it.
+            boolean released =
+                    kept < members.size()
+                            && !lines.containsKey(present)
+                            && from.groupChange().isDependency(resource)
+                            && destination.filter(it -> holds(it, resource)).isPresent();
+            boolean stops = i >= kept || destination.isEmpty() || released;
+            GroupName target = stops ? groupOfDependency : destination.get();
+            if (!stops && from.groupChange().isDependency(resource)) {
+                groupOfDependency = target;
+            }
+            if (target.equals(present)) {
                 continue;
             }
             GroupRunner to = runners.get(target);
-            if (from.groupChange().isIdle() && to.groupChange().isIdle()) {
-                to.groupChange()
-                        .adoptFromOtherGroup(
-                                resource, from.groupChange(), configuredResources(target));
-                shared.addUser(resource, target);
-                markOwnershipUnconfirmed(target);
-                moved.add(resource);
-            } else {
+            if (!from.groupChange().isIdle() || !to.groupChange().isIdle()) {
                 receiving.add(target);
                 done = false;
+                continue;
             }
+            if (stops) {
+                to.inheritTimeouts(from, lines.get(target));
+                adopt(resource, from, to, _ -> false);
+            } else {
+                adoptWithSharedDependencies(members.subList(0, i + 1), from, to);
+            }
+            moved.add(resource);
         }
         if (!moved.isEmpty()) {
             from.groupChange().removeMovedResources(moved);
@@ -261,11 +302,97 @@ final class Regrouping {
         return done;
     }
 
-    /** The group whose line names the resource; the current group if it does, or if none does. */
-    private GroupName destinationGroupOf(GroupName present, Resource resource) {
-        Group line = lines.get(present);
-        boolean stays = line != null && GroupLine.contains(line, resource);
-        return stays ? present : groupByResource.getOrDefault(resource.key(), present);
+    /**
+     * Adopts the last of these resources. A service or disk to its left that the new line shares
+     * with another one becomes a member of both groups.
+     */
+    private void adoptWithSharedDependencies(
+            List<Resource> resources, GroupRunner from, GroupRunner to) {
+        Group line = lines.get(to.group().name());
+        Predicate<Resource> leaves =
+                it -> !GroupLine.contains(line, it) && ResourceIdentity.isDependency(it);
+        for (Resource resource : resources) {
+            if (resource.equals(resources.getLast())
+                    || (!holds(line.name(), resource)
+                            && GroupLine.contains(line, resource)
+                            && from.groupChange().isDependency(resource))) {
+                adopt(
+                        resource,
+                        from,
+                        to,
+                        GroupLine.toTheRightOf(resource, line.resources()).or(leaves));
+            }
+        }
+    }
+
+    private void adopt(
+            Resource resource, GroupRunner from, GroupRunner to, Predicate<Resource> follows) {
+        to.groupChange().adoptFromOtherGroup(resource, from.groupChange(), follows);
+        shared.addUser(resource, to.group().name());
+        markOwnershipUnconfirmed(to.group().name());
+    }
+
+    /** Whether the group may run a resource that its line no longer names. */
+    private boolean hasLeavingResources(GroupRunner runner) {
+        return runner.groupChange().mayHoldResources()
+                && !runner.group().resources().stream()
+                        .allMatch(it -> isInLine(runner.group().name(), it));
+    }
+
+    private boolean holds(GroupName group, Resource resource) {
+        GroupRunner runner = runners.get(group);
+        return runner.groupChange().mayHoldResources()
+                && GroupLine.contains(runner.group(), resource);
+    }
+
+    private boolean isInLine(GroupName group, Resource resource) {
+        return lines.containsKey(group) && GroupLine.contains(lines.get(group), resource);
+    }
+
+    /**
+     * The number of members to the left of the first service or disk that stops here: no line names
+     * it, or it goes to another node without the resources to its right.
+     */
+    private int keptLength(GroupRunner runner) {
+        GroupName present = runner.group().name();
+        List<Resource> members = runner.group().resources();
+        for (int i = 0; i < members.size(); i++) {
+            if (!runner.groupChange().isDependency(members.get(i))) {
+                continue;
+            }
+            Optional<GroupName> destination = destinationOf(present, members.get(i));
+            if (destination.isEmpty()) {
+                return i;
+            }
+            if (isOnAnotherNode(destination.get(), runner)
+                    && members.stream()
+                            .skip(i + 1L)
+                            .flatMap(it -> destinationOf(present, it).stream())
+                            .anyMatch(it -> !it.equals(destination.get()))) {
+                return i;
+            }
+        }
+        return members.size();
+    }
+
+    /** Whether a resource that goes from that runner to this line is about to leave this node. */
+    private boolean isOnAnotherNode(GroupName line, GroupRunner from) {
+        GroupRunner to = runners.get(line);
+        GroupRunner holder = to.groupChange().mayHoldResources() ? to : from;
+        NodeName preferred = lines.get(line).preferredNode();
+        boolean reassigned =
+                !preferred.equals(holder.group().preferredNode())
+                        && !preferred.equals(policy.self());
+        return reassigned
+                || (to.state() == GroupState.STOPPED
+                        && !to.isWanted()
+                        && consistency.mayBeRunningOnPeer(line));
+    }
+
+    /** The group whose line names the resource; the present group if it does. */
+    private Optional<GroupName> destinationOf(GroupName present, Resource resource) {
+        return Optional.ofNullable(
+                isInLine(present, resource) ? present : groupByResource.get(resource.key()));
     }
 
     private void applyLineToRunner(GroupRunner runner, Group line) {
@@ -273,9 +400,7 @@ final class Regrouping {
         List<Resource> allowed = new ArrayList<>();
         Optional<String> reason = Optional.empty();
         for (Resource resource : enabledResources(line)) {
-            boolean runsHere =
-                    runner.groupChange().mayHoldResources()
-                            && GroupLine.contains(runner.group(), resource);
+            boolean runsHere = holds(line.name(), resource);
             if (runsHere
                     && (runner.groupChange().isCompleteOrNotRunning()
                             || startObstacle(line.name(), resource).isEmpty())) {
@@ -286,7 +411,11 @@ final class Regrouping {
                 barred.add(line.name());
                 unfinished = true;
             } else if (reason.isEmpty()) {
-                reason = stays ? Optional.of(REASSIGNED) : startObstacle(line.name(), resource);
+                reason =
+                        stays
+                                ? Optional.of(REASSIGNED)
+                                : startObstacle(line.name(), resource)
+                                        .or(() -> pendingStop(line.name(), resource));
                 if (reason.isEmpty()) {
                     allowed.add(resource);
                 }
@@ -308,6 +437,10 @@ final class Regrouping {
         }
         Group wanted =
                 new Group(line.name(), order, allowed.isEmpty() ? enabledResources(line) : allowed);
+        Resource first = line.resources().getFirst();
+        if (isLeaving(first) || pendingStop(line.name(), first).isPresent()) {
+            runner.distrustInitialProbe();
+        }
         runner.setLineTruncated(reason.isPresent());
         runner.applyReloadedLine(
                 wanted, policy.limits(), monitors.getOrDefault(line.name(), List.of()));
@@ -336,8 +469,7 @@ final class Regrouping {
     }
 
     private Optional<String> startObstacle(GroupName group, Resource resource) {
-        if (!leavingResources.isEmpty()
-                && leavingResources.contains(ResourceIdentity.of(resource).name())) {
+        if (isLeaving(resource)) {
             return Optional.of(resource + " must first be stopped in its previous group");
         }
         boolean waits = heldBack.containsKey(group) && consistency.mayBeRunningOnPeer(group);
@@ -347,19 +479,44 @@ final class Regrouping {
                 .map(reason -> "%s is not started: %s".formatted(resource, reason));
     }
 
+    /** A service or disk starts after the one that it may replace has stopped. */
+    private Optional<String> pendingStop(GroupName group, Resource resource) {
+        return Optional.ofNullable(
+                        predecessors.getOrDefault(group, replaced.get(resource.script())))
+                .filter(_ -> ResourceIdentity.isDependency(resource))
+                .map(it -> "%s is not started: %s must stop first".formatted(resource, it));
+    }
+
     /** Finds the running resources that must stop because their line no longer names them. */
     private void updateLeavingResources() {
         leavingResources.clear();
         pendingMoves.clear();
+        predecessors.clear();
+        replaced.clear();
         for (GroupRunner runner : runners.values()) {
-            GroupName name = runner.group().name();
-            if (runner.groupChange().mayHoldResources()) {
+            runner.groupChange().setDeparting(Optional.empty());
+            if (hasLeavingResources(runner)) {
+                GroupName name = runner.group().name();
                 runner.group().resources().stream()
-                        .filter(
-                                each ->
-                                        !lines.containsKey(name)
-                                                || !GroupLine.contains(lines.get(name), each))
+                        .filter(each -> !isInLine(name, each))
                         .forEach(each -> recordLeavingResource(name, each));
+                recordStoppingResources(runner);
+            }
+        }
+    }
+
+    private void recordStoppingResources(GroupRunner runner) {
+        GroupName name = runner.group().name();
+        List<Resource> members = runner.group().resources();
+        List<Resource> stopping = members.subList(keptLength(runner), members.size());
+        runner.groupChange().setDeparting(stopping.stream().findFirst());
+        for (Resource resource : stopping) {
+            Optional<GroupName> destination = destinationOf(name, resource);
+            destination
+                    .filter(it -> !it.equals(name))
+                    .ifPresent(it -> predecessors.put(it, stopping.getFirst()));
+            if (destination.isEmpty() && runner.stopsPromptly()) {
+                replaced.put(resource.script(), resource);
             }
         }
     }

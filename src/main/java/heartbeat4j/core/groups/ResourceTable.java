@@ -12,6 +12,7 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.status.Status.GroupState;
 import heartbeat4j.core.step.Action;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -38,6 +40,7 @@ public final class ResourceTable {
     private final TreeSet<GroupName> contestedRemovedGroups = new TreeSet<>();
     private final Outbox outbox;
     private final SharedResources shared;
+    private final SharedRestarts sharedRestarts = new SharedRestarts(runners);
     private final StrayChecks strayChecks;
     private final FailedStarts failedStarts = new FailedStarts();
     private Policy policy;
@@ -104,6 +107,24 @@ public final class ResourceTable {
         @Override
         public void inheritResource(GroupName group, Resource resource) {
             runners.get(group).assumeActive(resource);
+        }
+
+        @Override
+        public SortedSet<GroupName> groupsWithUsersOf(Resource resource) {
+            SortedSet<GroupName> names = new TreeSet<>();
+            for (GroupRunner runner : runners.values()) {
+                if (runner.mayBeRunning()
+                        && GroupLine.contains(runner.group(), resource)
+                        && runner.inspect().mayBeActiveWithUsers(resource)) {
+                    names.add(runner.group().name());
+                }
+            }
+            return names;
+        }
+
+        @Override
+        public void requestRestart(GroupName group, Resource resource) {
+            sharedRestarts.request(group, resource);
         }
     }
 
@@ -215,10 +236,18 @@ public final class ResourceTable {
     public void setTargetStates(Function<GroupName, TargetState> targets) {
         onHold.clear();
         Predicate<GroupRunner> mustWait =
-                regrouping.peerConflictFilter().or(this::awaitsSharedAddressRemoval);
+                regrouping
+                        .peerConflictFilter()
+                        .or(this::awaitsSharedAddressRemoval)
+                        .or(sharedRestarts::holdsBack);
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
             TargetState target = isConfigured(runner) ? targets.apply(name) : TargetState.UNWANTED;
+            runner.setMayStopSurplus(
+                    target == TargetState.WANTED && !regrouping.hasResourcesToMoveOut(name));
+            if (target == TargetState.UNMANAGED) {
+                sharedRestarts.cancel(name);
+            }
             if ((target == TargetState.WANTED || target == TargetState.UNMANAGED)
                     && mustWait.test(runner)) {
                 target = TargetState.UNDECIDED;
@@ -262,9 +291,7 @@ public final class ResourceTable {
 
     /** A failed or blocked group waits for no address: a new target state would make it retry. */
     private boolean awaitsSharedAddressRemoval(GroupRunner runner) {
-        boolean retries =
-                runner.state() == GroupState.FAILED || runner.state() == GroupState.BLOCKED;
-        return !retries
+        return !runner.waitsForRetry()
                 && shared.isRemovingAnyAddress()
                 && shared.isRemovingAddressOf(runner.group());
     }
@@ -351,6 +378,7 @@ public final class ResourceTable {
     }
 
     public void evaluate(Moment now) {
+        sharedRestarts.evaluate();
         runners.values().stream()
                 .filter(
                         runner ->
@@ -427,9 +455,14 @@ public final class ResourceTable {
     }
 
     private void deliverResultToRunner(Moment now, JobId job, ScriptResult result) {
-        Optional.ofNullable(jobs.remove(job))
-                .flatMap(call -> findRunner(call.group()))
-                .ifPresent(runner -> runner.onJobFinished(now, job, result));
+        Action.RunScript call = jobs.remove(job);
+        if (call == null) {
+            return;
+        }
+        if (call.verb() == Verb.STOP) {
+            sharedRestarts.onStopEnded(call.group(), call.resource());
+        }
+        findRunner(call.group()).ifPresent(runner -> runner.onJobFinished(now, job, result));
     }
 
     /** Handles an address that has disappeared without a stop; several lines may name it. */
@@ -474,13 +507,17 @@ public final class ResourceTable {
         runner.groupProbe()
                 .request(
                         configured,
-                        it -> runner.mayBeRunning() || !isInUse(it),
+                        it ->
+                                runner.mayBeRunning()
+                                        ? GroupLine.contains(runner.group(), it)
+                                                || !(regrouping.isLeaving(it) && isInUse(it))
+                                        : !isInUse(it),
                         it -> runner.groupChange().adoptManuallyStarted(it, configured));
     }
 
-    /** Whether a reload is about to move a running resource into the group. */
+    /** Whether a resource of the group's line is about to leave another group. */
     public boolean hasIncomingResources(GroupName name) {
-        return regrouping.hasIncomingResources(name);
+        return regrouping.hasIncomingResources(name) || regrouping.awaitsRunningStop(name);
     }
 
     private boolean isInUse(Resource resource) {

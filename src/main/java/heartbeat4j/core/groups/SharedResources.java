@@ -29,7 +29,8 @@ import java.util.TreeSet;
 
 /**
  * Reference counting for resources that several groups on this node use. Calls for one resource run
- * one at a time, so only the first group starts it, and only the last group stops it.
+ * one at a time, so only the first group starts it, and only the last group stops it. It never
+ * stops while another group runs resources to its right.
  */
 final class SharedResources {
 
@@ -46,6 +47,12 @@ final class SharedResources {
 
         /** Another group has left the active resource to this one. */
         void inheritResource(GroupName group, Resource resource);
+
+        /** The groups that may run both the resource and others to its right. */
+        SortedSet<GroupName> groupsWithUsersOf(Resource resource);
+
+        /** The resource has failed, so the group must stop it in the order of its line. */
+        void requestRestart(GroupName group, Resource resource);
     }
 
     private static final class Usage {
@@ -118,12 +125,32 @@ final class SharedResources {
                 skipStopForOtherUsers(call, usage.users);
                 return;
             }
+            if (trySkipStopUnderOtherGroups(call, usage)) {
+                return;
+            }
             stops.put(call.job(), call);
         }
         usage.busy = true;
         usage.starter = Optional.of(call.group()).filter(_ -> call.verb() == Verb.START);
         running.put(call.job(), call);
         outbox.add(call);
+    }
+
+    /**
+     * A group that is a known user gets here only if the resource has failed. Any other has yet to
+     * check its line, as after a daemon restart.
+     */
+    private boolean trySkipStopUnderOtherGroups(Action.RunScript stop, Usage usage) {
+        SortedSet<GroupName> others = groups.groupsWithUsersOf(stop.resource());
+        others.remove(stop.group());
+        if (others.isEmpty()) {
+            return false;
+        }
+        others.stream()
+                .filter(usage.users::contains)
+                .forEach(it -> groups.requestRestart(it, stop.resource()));
+        skipStopForOtherUsers(stop, others);
+        return true;
     }
 
     private void skipStopForOtherUsers(Action.RunScript stop, SortedSet<GroupName> users) {

@@ -54,6 +54,15 @@ public record ResourceIdentity(Kind kind, String name) {
         return of(resource).kind == Kind.SERVICE;
     }
 
+    /**
+     * Whether the resources to its right in a line must stop before it does. They need not for an
+     * address or a stateless resource.
+     */
+    public static boolean isDependency(Resource resource) {
+        Kind kind = of(resource).kind;
+        return kind == Kind.STORAGE || kind == Kind.SERVICE;
+    }
+
     private static Kind kindOfAgent(String agent) {
         if (ADDRESSES.contains(agent)) {
             return Kind.ADDRESS;
