@@ -6,6 +6,7 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
@@ -65,6 +66,65 @@ final class Haresources {
      * The file after one edit. A line is named after its first resource, so most edits rename one.
      */
     List<Group> edit(List<Group> file) {
+        return switch (random.nextInt(6)) {
+            case 0 -> editInside(file);
+            case 1 -> editInside(editAtEnds(file));
+            default -> editAtEnds(file);
+        };
+    }
+
+    /** Changes, inserts, removes, reorders or reassigns a resource after the leading addresses. */
+    private List<Group> editInside(List<Group> file) {
+        List<Group> lines = new ArrayList<>(file);
+        int at = random.nextInt(lines.size());
+        Group line = lines.get(at);
+        List<Resource> resources = new ArrayList<>(line.resources());
+        int addresses = (int) resources.stream().takeWhile(Haresources::isAddress).count();
+        if (addresses == resources.size()) {
+            return editAtEnds(file);
+        }
+        int index = random.nextInt(addresses, resources.size());
+        Resource resource = resources.get(index);
+        switch (random.nextInt(shares(line, file) ? 4 : 7)) {
+            case 0, 1 -> {
+                Resource changed = withOtherArguments(resource);
+                return file.stream().map(it -> replace(it, resource, changed)).toList();
+            }
+            case 2 -> resources.add(index + 1, Resource.parse("service" + ++added));
+            case 3 -> resources.add(index, Resource.parse("LVM::volume" + ++added));
+            case 4 -> resources.remove(index);
+            case 5 ->
+                    Collections.swap(resources, index, random.nextInt(addresses, resources.size()));
+            default -> {
+                NodeName node = owners.get(random.nextInt(owners.size()));
+                lines.add(line(node, List.of(resources.remove(index))));
+            }
+        }
+        lines.remove(at);
+        if (!resources.isEmpty()) {
+            lines.add(at, line(line.preferredNode(), resources));
+        }
+        return lines.isEmpty() ? file : lines;
+    }
+
+    private static boolean isAddress(Resource resource) {
+        return resource.script().equals("IPaddr");
+    }
+
+    private Resource withOtherArguments(Resource resource) {
+        return isAddress(resource)
+                ? resource
+                : Resource.parse(resource.text() + "::option" + ++added);
+    }
+
+    private static Group replace(Group line, Resource old, Resource changed) {
+        List<Resource> resources = new ArrayList<>(line.resources());
+        return Collections.replaceAll(resources, old, changed)
+                ? line(line.preferredNode(), resources)
+                : line;
+    }
+
+    private List<Group> editAtEnds(List<Group> file) {
         List<Group> lines = new ArrayList<>(file);
         int at = random.nextInt(lines.size());
         Group line = lines.remove(at);

@@ -44,6 +44,7 @@ final class Machine {
     private final SimulatedWatchdog watchdog;
     private final SimulatedLeases leases;
     private final AdminDisk admin;
+    private final StopOrderCheck stopOrder;
     private final StateDirectories directories = new StateDirectories();
     private final long clockOffset;
     private final double clockRate;
@@ -80,7 +81,9 @@ final class Machine {
         this.name = name;
         this.watchdog = new SimulatedWatchdog(world, this);
         this.admin = new AdminDisk(world);
+        this.stopOrder = new StopOrderCheck(world, this);
         this.groups = world.groups();
+        stopOrder.onFileWritten(groups);
         this.clockOffset = random.nextLong(1000 * Time.SECOND);
         double drift = (random.nextDouble() - 0.5) * 2 * faults.driftPartsPerMillion();
         this.clockRate = (1 + drift / 1_000_000) * rate(index);
@@ -110,6 +113,10 @@ final class Machine {
 
     AdminDisk admin() {
         return admin;
+    }
+
+    StopOrderCheck stopOrder() {
+        return stopOrder;
     }
 
     StateDirectories directories() {
@@ -422,6 +429,7 @@ final class Machine {
     /** Replaces this machine's haresources; a running daemon reloads it. */
     void reload(List<Group> changed) {
         groups = List.copyOf(changed);
+        stopOrder.onFileWritten(groups);
         world.setGroups(groups);
         input(engine -> engine.reload(moment(), world.engineConfig(index)));
     }
@@ -440,6 +448,7 @@ final class Machine {
     void edit(ClusterFile changed, List<Group> lines) {
         file = Optional.of(changed);
         groups = changed.adapt(lines);
+        stopOrder.onFileWritten(groups);
         world.setGroups(groups);
     }
 

@@ -124,10 +124,11 @@ final class SimulatedScripts {
 
     /** An operator starts by hand what a script could not. */
     void startGroupByHand(GroupName group) {
-        slots(group).forEach(slot -> setRunning(slot, true));
+        slots(group).forEach(this::startByHand);
     }
 
     void startByHand(ResourceSlot slot) {
+        machine.stopOrder().onStartedByHand(slot);
         setRunning(slot, true);
         world.verifier().admin().onStartedByHand(machine, slot);
     }
@@ -272,6 +273,10 @@ final class SimulatedScripts {
     boolean hasUnknownStatus(Group line) {
         return unknownStatus.stream()
                 .anyMatch(it -> line.resources().stream().anyMatch(it.resource()::isSameAs));
+    }
+
+    boolean hasFailedLastStart(ResourceSlot slot) {
+        return failedLastStart.contains(slot);
     }
 
     /** Whether a script with this verb has failed or timed out since that time. */

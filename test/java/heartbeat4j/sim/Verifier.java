@@ -15,9 +15,10 @@ import java.util.stream.IntStream;
  *
  * <p>Safety: {@link GuaranteeCheck} decides when a resource may be active on two hosts. This class
  * checks that a group runs one script at a time, except for adjacent built-in addresses, and that
- * its resources start left to right. {@link SimulatedProcess} checks that a node that stalled for
- * longer than deadtime claims nothing before it begins a new generation. {@link ModelConformance}
- * checks each step of the voting protocol. Liveness: see {@link Liveness}.
+ * its resources start left to right; {@link StopOrderCheck} checks that they stop right to left.
+ * {@link SimulatedProcess} checks that a node that stalled for longer than deadtime claims nothing
+ * before it begins a new generation. {@link ModelConformance} checks each step of the voting
+ * protocol. Liveness: see {@link Liveness}.
  */
 final class Verifier {
 
@@ -160,6 +161,9 @@ final class Verifier {
         if (verb == Verb.START) {
             guarantee.onStartLaunched(machine, slot);
             moveRate.onStartLaunched(machine, slot, world.now());
+            machine.stopOrder().onStartLaunched(slot);
+        } else if (verb == Verb.STOP) {
+            machine.stopOrder().onStopLaunched(group, slot);
         }
         if (verb == Verb.START && hasReliableStatus(group)) {
             for (int i = 0; i < index; i++) {
