@@ -146,14 +146,11 @@ final class BlackBoxShortages implements AutoCloseable {
     /** Makes the host's daemon answer commands, start, monitor and stop the groups, and fence. */
     void assertEveryPartWorks(LabHost host) {
         Daemon before = daemon(host);
-        awaitHealthy(host);
-        if (!isWitness(host)) {
-            if (cluster.writer() != host) {
-                move(host, host);
-            }
-            cluster.await(
-                    "the groups run on " + host.name(),
-                    () -> cluster.writer() == host && host.serves("web"));
+        if (isWitness(host)) {
+            awaitHealthy(host);
+        } else {
+            cluster.await("the groups run on " + host.name(), () -> bringGroupsTo(host));
+            awaitHealthy(host);
             host.run("rm", "/run/svc-web").mustSucceed();
             cluster.await(
                     "the monitor of " + host.name() + " moves the groups",
@@ -163,6 +160,18 @@ final class BlackBoxShortages implements AutoCloseable {
         assertFencingWorks(host);
         cluster.start();
         check(daemon(host).equals(before), host.name() + " failed after the shortage");
+    }
+
+    /** Returns whether they run there. A move from the time of the shortage may be under way. */
+    private boolean bringGroupsTo(LabHost host) {
+        if (!isSettled()) {
+            return false;
+        }
+        if (cluster.writer() != host) {
+            move(host, host);
+            return false;
+        }
+        return true;
     }
 
     private void awaitHealthy(LabHost host) {
