@@ -8,6 +8,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -32,8 +33,16 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.Timer;
 import java.util.UUID;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Collectors;
 
 /** The rules that {@link ArchitectureTest} applies to the product. */
@@ -144,6 +153,33 @@ final class ArchitectureRules {
                 .orShould()
                 .accessTargetWhere(members(Runtime.class, "exec"))
                 .because("HelperProcess handles shortages, timeouts and the size of the output");
+    }
+
+    /**
+     * Every other start of a thread, also in an executor, throws when the host is short of tasks.
+     */
+    static ArchRule noThreadCreation() {
+        DescribedPredicate<JavaAccess<?>> commonPool =
+                describe(
+                        "run a task in the common pool",
+                        it ->
+                                it.getTargetOwner().isAssignableTo(CompletionStage.class)
+                                        && it.getName().endsWith("Async")
+                                        && it.getTarget() instanceof CodeUnitAccessTarget method
+                                        && method.getRawParameterTypes().stream()
+                                                .noneMatch(
+                                                        type ->
+                                                                type.isEquivalentTo(
+                                                                        Executor.class)));
+        return forbid(
+                        belongToAnyOf(Executors.class, ForkJoinPool.class, Timer.class),
+                        members(Thread.class, "<init>", "ofPlatform", "start")
+                                .or(members(ThreadPoolExecutor.class, "<init>"))
+                                .or(members(ScheduledThreadPoolExecutor.class, "<init>"))
+                                .or(members(CompletableFuture.class, "delayedExecutor"))
+                                .or(named("parallel", "parallelStream"))
+                                .or(commonPool))
+                .as("only the package threads creates threads and executors");
     }
 
     /** The class Durations has replacements for these methods. */

@@ -2,6 +2,7 @@ package heartbeat4j;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -183,6 +184,12 @@ class ArchitectureTest {
     @Test
     void onlyHelperProcessCreatesProcesses() {
         ArchitectureRules.processesHaveOneOwner().check(product);
+    }
+
+    @Test
+    void onlyOnePackageCreatesThreads() {
+        ArchitectureRules.noThreadCreation()
+                .check(product.that(resideOutsideOfPackage("heartbeat4j.threads")));
     }
 
     @Test
