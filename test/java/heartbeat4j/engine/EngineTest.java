@@ -38,6 +38,7 @@ import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.RequestId;
 import heartbeat4j.wire.Encoded;
 import heartbeat4j.wire.EncodingOptions;
+import heartbeat4j.wire.Envelope;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -165,6 +166,20 @@ class EngineTest {
                 effects.messages().stream().map(Message::body).toList());
     }
 
+    @Test
+    void senderWithAnotherKeyGetsOneShortAnswerWithTheNextHeartbeat() {
+        effects.expectsBadSignatures = true;
+        byte[] forged = Envelope.seal("###\n8:(0)t=any,%%%\n".getBytes(UTF_8), "1 forged");
+        engine.onPacket(START, forged, LINK, "192.0.2.9");
+        engine.onPacket(START, forged, LINK, "192.0.2.9");
+        engine.onPacket(START, Envelope.unverifiable(), LINK, "192.0.2.10");
+
+        engine.onTimePassed(START.plus(Duration.ofSeconds(1)));
+        engine.onTimePassed(START.plus(Duration.ofSeconds(2)));
+
+        assertEquals(List.of("192.0.2.9 ###\n%%%\n3:0 -,"), effects.answers);
+    }
+
     private void receive(long sequence, Body body) {
         Message.Header header =
                 new Message.Header(
@@ -187,7 +202,9 @@ class EngineTest {
     /** Records the packets and log lines of the engine. */
     private static final class RecordingEffects implements Effects {
         private final List<byte[]> packets = new ArrayList<>();
+        private final List<String> answers = new ArrayList<>();
         private final List<String> lines = new ArrayList<>();
+        private boolean expectsBadSignatures;
 
         private List<Message> messages() {
             SignedMessageCodec codec = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
@@ -200,6 +217,11 @@ class EngineTest {
         @Override
         public void transmit(byte[] packet) {
             packets.add(packet);
+        }
+
+        @Override
+        public void transmitToUnlisted(LinkName link, String address, byte[] packet) {
+            answers.add(address + " " + new String(packet, UTF_8));
         }
 
         @Override
@@ -247,7 +269,9 @@ class EngineTest {
 
         @Override
         public void onPacketDropped(LinkName link, DropReason reason, String text) {
-            throw new AssertionError(text);
+            if (!expectsBadSignatures || reason != DropReason.BAD_SIGNATURE) {
+                throw new AssertionError(text);
+            }
         }
 
         @Override

@@ -138,6 +138,19 @@ class LinkSetTest {
     }
 
     @Test
+    void packetForAnUnlistedHostIsNotSentToADestination() throws Exception {
+        try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
+            links.start();
+
+            links.sendToUnlisted("lo", PEER, new byte[] {1});
+            links.sendToUnlisted("eth9", "127.0.0.78", new byte[] {2});
+            links.sendToUnlisted("lo", "127.0.0.78", new byte[] {3});
+
+            assertArrayEquals(new byte[] {3}, await(recorder.packets).bytes());
+        }
+    }
+
+    @Test
     void linkThreadsCallOnThreadStartBeforeTheFirstPacket() throws Exception {
         try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
             links.start();

@@ -1,6 +1,7 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.FenceRules;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Quorum;
 import heartbeat4j.core.resource.Group;
@@ -15,7 +16,24 @@ record ClusterFile(
         List<NodeName> witnesses,
         boolean quorum,
         boolean fenceDevice,
-        boolean selfFence) {
+        boolean selfFence,
+        boolean waitForAll) {
+    /** Without {@code wait_for_all}. */
+    ClusterFile(
+            List<NodeName> nodes,
+            List<NodeName> witnesses,
+            boolean quorum,
+            boolean fenceDevice,
+            boolean selfFence) {
+        this(nodes, witnesses, quorum, fenceDevice, selfFence, /* waitForAll= */ false);
+    }
+
+    /** The fencing settings, given those of a node with a device. */
+    FenceRules fenceRules(FenceRules withDevice) {
+        FenceRules rules = fenceDevice ? withDevice : FenceRules.NONE;
+        return new FenceRules(rules.device(), rules.stopFailure(), waitForAll);
+    }
+
     Quorum quorumRules() {
         return new Quorum(quorum, witnesses, selfFence);
     }
@@ -64,7 +82,16 @@ record ClusterFile(
                 witnesses.stream().filter(changed::contains).toList(),
                 quorum,
                 fenceDevice,
-                selfFence);
+                selfFence,
+                waitForAll);
+    }
+
+    ClusterFile withQuorum(boolean required) {
+        return new ClusterFile(nodes, witnesses, required, fenceDevice, selfFence, waitForAll);
+    }
+
+    ClusterFile withProtection(boolean device, boolean watchdog) {
+        return new ClusterFile(nodes, witnesses, quorum, device, watchdog, waitForAll);
     }
 
     ClusterFile withWitnessToggled(NodeName node) {
@@ -72,6 +99,6 @@ record ClusterFile(
                 witnesses.contains(node)
                         ? witnesses.stream().filter(it -> !it.equals(node)).toList()
                         : Stream.concat(witnesses.stream(), Stream.of(node)).toList();
-        return new ClusterFile(nodes, changed, quorum, fenceDevice, selfFence);
+        return new ClusterFile(nodes, changed, quorum, fenceDevice, selfFence, waitForAll);
     }
 }

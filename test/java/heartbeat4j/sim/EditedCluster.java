@@ -1,5 +1,7 @@
 package heartbeat4j.sim;
 
+import heartbeat4j.auth.Key;
+import heartbeat4j.auth.Keyring;
 import heartbeat4j.auth.Method;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.Failback;
@@ -7,6 +9,7 @@ import heartbeat4j.core.policy.StopFailure;
 import heartbeat4j.core.policy.Timing;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.status.MemberObstacle;
+import heartbeat4j.core.step.MemberState;
 
 import java.time.Duration;
 import java.util.List;
@@ -73,6 +76,32 @@ final class EditedCluster {
         Row row = Row.of(world);
         world.setRow(file.row().compareTo(row) > 0 ? file.row() : row);
         machine.edit(file, lines);
+    }
+
+    /** Replaces key 1 by key 2 on the members, in the three steps of {@code ha key rotate}. */
+    void rotateKey(ClusterFile file) {
+        Key former = Key.of(1, Method.CRC, new byte[0]);
+        Key next = Key.of(2, Method.CRC, new byte[0]);
+        for (Keyring step :
+                List.of(
+                        Keyring.of(1, List.of(former, next)),
+                        Keyring.of(2, List.of(former, next)),
+                        Keyring.of(2, List.of(next)))) {
+            for (Machine machine : machines(file)) {
+                world.trace(machine.name(), "LOADS " + step);
+                machine.reloadKeys(step);
+            }
+            run(1);
+        }
+    }
+
+    /** Boots the machine with another ha.cf and no stored members; the checked row stays. */
+    void reinstall(Machine machine, ClusterFile file) {
+        world.trace(machine.name(), "IS REINSTALLED with " + file);
+        machine.powerCut();
+        machine.storeMembers(MemberState.NONE);
+        machine.edit(file, lines);
+        machine.start();
     }
 
     void run(long seconds) {

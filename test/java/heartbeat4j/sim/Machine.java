@@ -1,5 +1,6 @@
 package heartbeat4j.sim;
 
+import heartbeat4j.auth.Keyring;
 import heartbeat4j.core.CommandResult;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
@@ -69,6 +70,7 @@ final class Machine {
     private List<Group> groups;
     private Optional<ClusterFile> file = Optional.empty();
     private Optional<ClusterFile> loadedFile = Optional.empty();
+    private Optional<Keyring> keyring = Optional.empty();
     private MemberState members = MemberState.NONE;
     private final Map<GroupName, Group> marks = new TreeMap<>();
     final TreeSet<Long> openRequests = new TreeSet<>();
@@ -450,6 +452,17 @@ final class Machine {
         groups = changed.adapt(lines);
         stopOrder.onFileWritten(groups);
         world.setGroups(groups);
+    }
+
+    /** This machine's own authkeys, if it does not use that of the whole simulated cluster. */
+    Optional<Keyring> keyring() {
+        return keyring;
+    }
+
+    /** Replaces authkeys; a running daemon reloads it with its other files. */
+    void reloadKeys(Keyring changed) {
+        keyring = Optional.of(changed);
+        reloadFiles();
     }
 
     /** Disables the daemon for good. */

@@ -2,7 +2,6 @@ package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.control.status.StatusProblem;
@@ -11,6 +10,7 @@ import heartbeat4j.control.status.StatusProblems;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.Tiebreaker;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.MemberObstacle;
@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /** Plays the manual's procedures for changing the members, and mistakes in them. */
 @Tag("slow")
@@ -43,7 +44,14 @@ class MemberProcedureTest {
         List<String> words = List.of(text.split(" "));
         List<String> names =
                 words.stream()
-                        .filter(it -> !List.of("fence", "self_fence", "quorum_off").contains(it))
+                        .filter(
+                                it ->
+                                        !List.of(
+                                                        "fence",
+                                                        "self_fence",
+                                                        "quorum_off",
+                                                        "wait_for_all")
+                                                .contains(it))
                         .toList();
         return new ClusterFile(
                 names.stream().map(MemberProcedureTest::name).toList(),
@@ -53,7 +61,8 @@ class MemberProcedureTest {
                         .toList(),
                 !words.contains("quorum_off"),
                 words.contains("fence"),
-                words.contains("self_fence"));
+                words.contains("self_fence"),
+                words.contains("wait_for_all"));
     }
 
     private static NodeName name(String word) {
@@ -460,6 +469,245 @@ class MemberProcedureTest {
         cluster.run(10);
     }
 
+    /** Bob dies, is fenced, and is removed while he is off. */
+    private void removeDeadBob(String before, String after) {
+        start(before, DISK);
+        cluster.machine("bob").powerCut();
+        cluster.run(15);
+        Stream.of(members(after)).forEach(it -> reload(after, it));
+        cluster.run(15);
+        operations.clear();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "alice bob fence, alice fence, true, false, MEMBERS_DIFFER",
+        "alice bob fence, alice fence, true, true, PEER_KEY_DIFFERS",
+        "alice bob fence, alice fence, false, true, PEER_KEY_DIFFERS",
+        "alice bob, alice, true, true, PEER_KEY_DIFFERS",
+        "alice bob carol quorum_off fence, alice carol fence, true, true, PEER_KEY_DIFFERS"
+    })
+    void removedNodeThatReturnsDoesNothingEvenWhileTheOwnerReboots(
+            String before, String after, boolean unicast, boolean rotated, Kind reason) {
+        removeDeadBob(before, after);
+        if (unicast) {
+            cluster.world().network().useUnicast();
+        }
+        if (rotated) {
+            cluster.rotateKey(parse(after));
+        }
+
+        cluster.machine("bob").start();
+        cluster.run(30);
+
+        assertEquals(reason, obstacles("bob").getFirst());
+        cluster.machines(parse(after)).forEach(Machine::powerCut);
+        cluster.run(30);
+        assertEquals(List.of(), operations);
+    }
+
+    @Test
+    void keyRotationAfterTheReturnOfARemovedNodeCausesNoFencing() {
+        startRemovedNodeOfAPair();
+
+        cluster.rotateKey(parse("alice fence"));
+        cluster.run(30);
+
+        assertEquals(List.of(), operations);
+    }
+
+    @Test
+    void removedNodeWithWaitForAllDoesNothingWhileItsPeerIsOff() {
+        removeDeadBob("alice bob fence wait_for_all", "alice fence wait_for_all");
+        cluster.machine("alice").powerCut();
+
+        cluster.machine("bob").start();
+        cluster.run(40);
+
+        assertEquals(List.of(), operations);
+        assertTrue(problems("bob").contains(Code.WAITING_FOR_ALL));
+        Cuts.cutOneWay(cluster.world(), cluster.machine("bob"), cluster.machine("alice"));
+        cluster.machine("alice").start();
+        cluster.run(30);
+        assertEquals(List.of("alice"), hosts(DISK));
+    }
+
+    /** After a power failure, all nodes but alice boot. */
+    private void bootWithoutAlice(String file) {
+        start(file, DISK);
+        cluster.machines(parse(file)).forEach(Machine::powerCut);
+        cluster.machines(parse(file)).stream().skip(1).forEach(Machine::start);
+        cluster.run(30);
+    }
+
+    private void confirmAliceOff(String on) {
+        cluster.machine("alice").powerCut();
+        cluster.machine(on).submitCommand(new OperatorCommand.ConfirmFence(name("alice")));
+        cluster.run(15);
+    }
+
+    @Test
+    void loneNodeStartsAfterAPowerFailure() {
+        bootWithoutAlice("alice bob fence");
+
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "alice bob",
+                "alice bob fence",
+                "alice bob carol fence",
+                "alice bob witness:carol self_fence"
+            })
+    void waitForAllEndsWithAConfirmationOnOneNode(String file) {
+        bootWithoutAlice(file + " wait_for_all");
+        assertEquals(List.of(), operations);
+        assertEquals(List.of(Kind.WAITING_FOR_ALL), obstacles("bob"));
+
+        confirmAliceOff("bob");
+
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @Test
+    void waitForAllEndsWhenAReloadTurnsItOff() {
+        bootWithoutAlice("alice bob fence wait_for_all");
+
+        reload("alice bob fence", "bob");
+        cluster.run(10);
+
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @Test
+    void waitForAllDelaysNeitherAFailoverNorANodeThatJoinsARunningCluster() {
+        start("alice bob carol fence wait_for_all", DISK);
+        cluster.machine("alice").powerCut();
+        cluster.run(15);
+        assertEquals(List.of("bob"), hosts(DISK));
+
+        cluster.machine("bob").powerCut();
+        cluster.machine("bob").start();
+        cluster.run(30);
+
+        assertEquals(List.of(), obstacles("bob"));
+        assertEquals(1, hosts(DISK).size());
+    }
+
+    @Test
+    void packetsWithAnotherKeyDoNotDelayTheFailoverFromAKnownPeer() {
+        start("alice bob fence", DISK);
+        cluster.machine("alice").powerCut();
+        cluster.rotateKey(parse("alice"));
+
+        cluster.machine("alice").start();
+        cluster.run(15);
+
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @Test
+    void waitForAPeerWithAnotherKeyEndsWithAConfirmation() {
+        removeDeadBob("alice bob fence", "alice fence");
+        cluster.rotateKey(parse("alice"));
+        cluster.machine("bob").start();
+        cluster.run(20);
+        assertTrue(problems("bob").contains(Code.PEER_KEY_DIFFERS));
+
+        confirmAliceOff("bob");
+
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    /** Only alice gets a fence device, and then her daemon dies while she runs DISK. */
+    private void crashTheOnlyNodeWithADevice(String members) {
+        start(members, DISK);
+        reload(members + " fence", "alice");
+        cluster.run(3);
+        for (String node : members(members)) {
+            assertEquals(List.of(Code.PROTECTION_DIFFERS), problems(node));
+        }
+        cluster.world().setRow(Row.FENCING);
+        cluster.machine("alice").crashDaemon();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "alice bob",
+                "alice bob witness:carol",
+                "alice bob carol",
+                "alice bob carol quorum_off"
+            })
+    void nodeWithoutADeviceWaitsForAConfirmationAlsoAfterAReboot(String members) {
+        crashTheOnlyNodeWithADevice(members);
+        cluster.run(20);
+        assertTrue(problems("bob").contains(Code.PROTECTION_MISSING));
+
+        cluster.machine("bob").powerCut();
+        cluster.machine("bob").start();
+        cluster.run(30);
+
+        assertEquals(List.of(Kind.PROTECTION_MISSING), obstacles("bob"));
+        assertEquals(List.of(), operations);
+        confirmAliceOff("bob");
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @Test
+    void nodeThatLoadsTheMissingDeviceFencesTheOwner() {
+        crashTheOnlyNodeWithADevice("alice bob");
+        cluster.run(20);
+
+        reload("alice bob fence", "bob");
+        cluster.run(15);
+
+        assertEquals(new Operation.Fencing(name("bob"), name("alice")), operations.getFirst());
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @Test
+    void nodeWithoutTheTiebreakerOfTheOwnerWaitsForAConfirmation() {
+        start("alice bob", DISK);
+        cluster.world().setTiebreaker(new Tiebreaker(List.of(NodeName.of("192.0.2.251"))));
+        cluster.machine("alice").reloadFiles();
+        cluster.run(3);
+        cluster.world().setTiebreaker(Tiebreaker.NONE);
+        assertTrue(problems("bob").contains(Code.CONFIGURATION_DIFFERS));
+
+        cluster.machine("alice").powerCut();
+        cluster.run(20);
+
+        assertEquals(List.of(Kind.PROTECTION_MISSING), obstacles("bob"));
+        confirmAliceOff("bob");
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @Test
+    void nodeWithoutADeviceTakesOverAfterACleanShutdown() {
+        start("alice bob", DISK);
+        reload("alice bob fence", "alice");
+        cluster.run(3);
+
+        cluster.machine("alice").shutdown();
+        cluster.run(15);
+
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @Test
+    void failoverNeedsNoConfirmationOnceBothNodesHaveDroppedTheirDevices() {
+        start("alice bob fence", DISK);
+        load("alice bob", "bob", "alice");
+
+        cluster.machine("alice").powerCut();
+        cluster.run(15);
+
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
     @Test
     void removedNodeOfAPairTakesNothingWhileTheOtherReboots() {
         startRemovedNodeOfAPair();
@@ -631,24 +879,6 @@ class MemberProcedureTest {
         cluster.run(10);
 
         assertEquals(List.of("carol"), hosts(DISK));
-    }
-
-    /** Shows why the guarantees assume that a removed node of a pair stays stopped. */
-    @Test
-    void removedNodeRestartedWithoutItsPeerCanCauseASplitBrain() {
-        start("alice bob fence", DISK);
-        cluster.machine("bob").shutdown();
-        cluster.run(10);
-        load("alice fence", "alice");
-        cluster.machine("alice").powerCut();
-        cluster.machine("bob").start();
-        cluster.run(40);
-        assertEquals(List.of("bob"), hosts(DISK));
-        Cuts.cutOneWay(cluster.world(), cluster.machine("bob"), cluster.machine("alice"));
-
-        cluster.machine("alice").start();
-
-        assertThrows(Violation.class, () -> cluster.run(10));
     }
 
     /** The guarantee table allows this start without fencing, until alice's daemon stops it. */

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * Runs one seed in which an operator changes members, witnesses, quorum and fencing, mixed with
  * faults. Each machine gets and loads each file at a random time, or never. The operator keeps only
  * to the manual's assumptions. After healing, following {@code ha status} must restore the service.
+ * Some runs then let a node with outdated files return.
  */
 final class MemberSimulation {
     /** Marks a failure of liveness, as opposed to one of safety. */
@@ -43,6 +44,8 @@ final class MemberSimulation {
 
     private final Random random;
     private final Row row;
+    private final boolean waitForAll;
+    private final boolean outdatedNodeReturns;
     private final EditedCluster cluster;
     private final World world;
     private final Chaos chaos;
@@ -60,6 +63,8 @@ final class MemberSimulation {
     private MemberSimulation(long seed, Sabotage sabotage, Consumer<String> transcript) {
         random = new Random(seed * 0x9E3779B97F4A7C15L + 41);
         row = ROWS.get(Math.floorMod(seed, ROWS.size()));
+        waitForAll = Math.floorMod(seed, 5) == 4;
+        outdatedNodeReturns = Math.floorMod(seed, 7) < 2;
         files.add(Stream.generate(this::drawFile).filter(this::keepsRow).findFirst().orElseThrow());
         Faults faults =
                 withoutSuspends(Faults.draw(random, EditedCluster.TIMING.deadtime().toNanos()));
@@ -67,6 +72,9 @@ final class MemberSimulation {
         cluster = new EditedCluster(random, faults, target(), LINES, sabotage, transcript);
         world = cluster.world();
         world.repairStatusScripts();
+        if (Math.floorMod(seed, 3) == 1) {
+            world.network().useUnicast();
+        }
         chaos = new Chaos(world, new Random(random.nextLong()));
         restarts = new RestartChaos(world, seed, chaos::start);
         stateDirectories = new StateDirectoryChaos(world, seed, chaos::start);
@@ -130,6 +138,18 @@ final class MemberSimulation {
             rollOut(owner);
         }
         heal();
+        settle();
+        if (outdatedNodeReturns) {
+            if (!target().members().quorum() && target().nodes().size() > 1) {
+                returnRemovedNode();
+            } else if (target().fenceDevice() && target().owners().size() > 1) {
+                returnNodeWithoutDevice();
+            }
+            settle();
+        }
+    }
+
+    private void settle() {
         for (int round = 0; round < 40 && cluster.unmetCondition(target()).isPresent(); round++) {
             followStatus(round);
             cluster.await(20, () -> cluster.unmetCondition(target()).isEmpty());
@@ -139,6 +159,79 @@ final class MemberSimulation {
                         reason -> {
                             throw new Violation(NOT_ALIVE + reason);
                         });
+    }
+
+    // ---- nodes with outdated files ----
+
+    /**
+     * A dead node is removed, and boots with its old files. The manual's assumption: it receives a
+     * remaining member, or it has {@code wait_for_all}.
+     */
+    private void returnRemovedNode() {
+        Machine removed =
+                world.machine(target().nodes().get(random.nextInt(target().nodes().size())));
+        ClusterFile remaining =
+                target().withNodes(
+                                target().nodes().stream()
+                                        .filter(it -> !it.equals(removed.name()))
+                                        .toList());
+        if (!remaining.isValid()) {
+            return;
+        }
+        retireOtherThan(target());
+        cluster.run(3);
+        files.add(remaining);
+        updateOff();
+        cluster.machines(remaining).forEach(it -> cluster.edit(it, remaining));
+        settle();
+        if (random.nextBoolean()) {
+            cluster.rotateKey(remaining);
+        }
+        if (waitForAll && random.nextBoolean()) {
+            Cuts.partition(world, List.of(removed), world.others(removed));
+        }
+        if (removed.file().isPresent()) {
+            requireInaction(removed);
+        }
+    }
+
+    private void requireInaction(Machine removed) {
+        long attempts = world.verifier().fence().attempts();
+        world.trace(removed.name(), "RETURNS after its removal");
+        removed.start();
+        cluster.run(25);
+        Verifier.require(
+                world.verifier().fence().attempts() == attempts
+                        && removed.scripts().active().isEmpty(),
+                "the removed node %s has fenced a node or started a resource",
+                removed.name());
+        retire(removed);
+    }
+
+    /** A standby comes back without its fence device, and the guarantee must hold regardless. */
+    private void returnNodeWithoutDevice() {
+        retireOtherThan(target());
+        Machine owner = anyOwner().orElseThrow();
+        List<NodeName> standbys =
+                target().owners().stream().filter(it -> !it.equals(owner.name())).toList();
+        Machine weaker = world.machine(standbys.get(random.nextInt(standbys.size())));
+        cluster.reinstall(
+                weaker, target().withProtection(/* device= */ false, target().selfFence()));
+        cluster.run(10);
+        silence(owner);
+        cluster.run(random.nextInt(10));
+        if (random.nextBoolean()) {
+            weaker.powerCut();
+            weaker.start();
+        }
+        cluster.run(25);
+        cluster.edit(weaker, target());
+    }
+
+    private void retireOtherThan(ClusterFile file) {
+        world.machines().stream()
+                .filter(it -> !file.nodes().contains(it.name()))
+                .forEach(this::retire);
     }
 
     // ---- files ----
@@ -154,7 +247,8 @@ final class MemberSimulation {
                 random.nextInt(3) == 0 ? List.of(nodes.getLast()) : List.of(),
                 random.nextInt(5) > 0,
                 row == Row.FENCING,
-                row == Row.WATCHDOG);
+                row == Row.WATCHDOG,
+                waitForAll);
     }
 
     private boolean keepsRow(ClusterFile file) {
@@ -169,20 +263,8 @@ final class MemberSimulation {
             case 0 -> files.get(random.nextInt(files.size()));
             case 1 -> file.withWitnessToggled(node);
             case 2 -> file.withNodes(toggled).withWitnessToggled(node);
-            case 3 ->
-                    new ClusterFile(
-                            file.nodes(),
-                            file.witnesses(),
-                            !file.quorum(),
-                            file.fenceDevice(),
-                            file.selfFence());
-            case 4 ->
-                    new ClusterFile(
-                            file.nodes(),
-                            file.witnesses(),
-                            file.quorum(),
-                            random.nextBoolean(),
-                            random.nextBoolean());
+            case 3 -> file.withQuorum(!file.quorum());
+            case 4 -> file.withProtection(random.nextBoolean(), random.nextBoolean());
             case 5, 6 -> file.withWitnessToggled(owner);
             default -> file.withNodes(toggled);
         };
@@ -219,7 +301,8 @@ final class MemberSimulation {
 
     /**
      * The manual's assumptions for a list without quorum: a removed node is stopped first and stays
-     * stopped, and a new node starts after the existing ones have completed the change.
+     * stopped while the network is unreliable, and a new node starts after the existing ones have
+     * completed the change.
      */
     private boolean mayRun(Machine machine) {
         if (machine.file().isEmpty()) {
@@ -354,19 +437,17 @@ final class MemberSimulation {
         Machine node = world.machine(obstacle.node());
         switch (obstacle.kind()) {
             case REMOVED_NODE_ALIVE -> retire(node);
-            case NODE_UNACCOUNTED -> {
+            case NODE_UNACCOUNTED, PROTECTION_MISSING, WAITING_FOR_ALL -> {
                 if (!target().nodes().contains(node.name()) || !node.daemonRuns()) {
                     retire(node);
                     by.submitCommand(new OperatorCommand.ConfirmFence(node.name()));
                 }
             }
             case MEMBER_CHANGE_PENDING -> {
-                world.machines().stream()
-                        .filter(it -> !target().nodes().contains(it.name()))
-                        .forEach(this::retire);
+                retireOtherThan(target());
                 by.submitCommand(new OperatorCommand.AcceptMembers());
             }
-            case MEMBERS_DIFFER, OMITTED_BY_PEER, PEER_HOLDS_STARTS -> {}
+            case MEMBERS_DIFFER, OMITTED_BY_PEER, PEER_HOLDS_STARTS, PEER_KEY_DIFFERS -> {}
         }
     }
 

@@ -1,5 +1,6 @@
 package heartbeat4j.sim;
 
+import heartbeat4j.core.LinkName;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 
@@ -48,6 +49,7 @@ final class SimulatedNetwork {
     private final TreeMap<Path, Integer> toLose = new TreeMap<>();
     private final List<StoredPacket> storedPackets = new ArrayList<>();
     private Faults faults;
+    private boolean unicast;
     private int mtu = Integer.MAX_VALUE;
 
     SimulatedNetwork(World world, Faults faults, Random random) {
@@ -69,6 +71,21 @@ final class SimulatedNetwork {
     /** Larger datagrams are dropped from now on, also after {@link #heal}. */
     void dropFragments(int bytesMax) {
         mtu = bytesMax;
+    }
+
+    /** From now on, a machine sends only to the members in the ha.cf that it has loaded. */
+    void useUnicast() {
+        unicast = true;
+    }
+
+    private boolean isDestination(int from, int to) {
+        Machine receiver = world.machines().get(to);
+        return !unicast
+                || world.machines()
+                        .get(from)
+                        .loadedFile()
+                        .filter(it -> it.nodes().contains(receiver.name()))
+                        .isPresent();
     }
 
     int links() {
@@ -134,7 +151,7 @@ final class SimulatedNetwork {
         acknowledgements.recordSent(from, packet);
         for (int link = 0; link < links(); link++) {
             for (int to = 0; to < world.machines().size(); to++) {
-                if (to != from) {
+                if (to != from && isDestination(from, to)) {
                     send(new Path(from, to, link), packet, heartbeat);
                 }
             }
@@ -146,6 +163,31 @@ final class SimulatedNetwork {
         if (random.nextDouble() < faults.replays() && !storedPackets.isEmpty()) {
             replay(storedPackets.get(random.nextInt(storedPackets.size())));
         }
+    }
+
+    /** Sends to the machine with that address, unless it is a destination anyway. */
+    void sendToUnlisted(int from, LinkName link, String address, byte[] packet, long heartbeat) {
+        for (int to = 0; to < world.machines().size(); to++) {
+            for (int index = 0; index < links(); index++) {
+                if (!isDestination(from, to)
+                        && SimulatedAddresses.source(to).equals(address)
+                        && world.linkName(index).equals(link)) {
+                    send(new Path(from, to, index), packet, heartbeat);
+                }
+            }
+        }
+    }
+
+    /** A packet that fails authentication does not count as a received heartbeat. */
+    private long heartbeatIfAuthentic(Path path, long heartbeat) {
+        if (world.machines().get(path.from()).keyring().isEmpty()
+                && world.machines().get(path.to()).keyring().isEmpty()) {
+            return heartbeat;
+        }
+        int signing = world.keyringOf(path.from()).signingNumber();
+        return world.keyringOf(path.to()).keys().stream().anyMatch(it -> it.number() == signing)
+                ? heartbeat
+                : 0;
     }
 
     private void send(Path path, byte[] packet, long heartbeat) {
@@ -177,7 +219,11 @@ final class SimulatedNetwork {
                         () -> {
                             if (!isCut(path)) {
                                 world.deliver(
-                                        path.from(), path.to(), path.link(), packet, heartbeat);
+                                        path.from(),
+                                        path.to(),
+                                        path.link(),
+                                        packet,
+                                        heartbeatIfAuthentic(path, heartbeat));
                             }
                         });
     }

@@ -1,6 +1,7 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.core.Generation;
+import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
@@ -275,6 +276,12 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
         }
         world.verifier().heartbeat3().onPacketSent(machine, packet);
         world.network().send(machine.index(), packet, heartbeatNumber(packet));
+    }
+
+    @Override
+    public void transmitToUnlisted(LinkName link, String address, byte[] packet) {
+        world.network()
+                .sendToUnlisted(machine.index(), link, address, packet, heartbeatNumber(packet));
     }
 
     /** After a long absence a node may report that it stops, but claim and negotiate nothing. */

@@ -160,9 +160,7 @@ final class World {
                         1,
                         pings.policy(own.deadtime()),
                         file.map(ClusterFile::quorumRules).orElseGet(() -> quorum(index)),
-                        file.filter(it -> !it.fenceDevice()).isPresent()
-                                ? FenceRules.NONE
-                                : fenceRules(),
+                        file.map(it -> it.fenceRules(fenceRules())).orElseGet(this::fenceRules),
                         sabotage == Sabotage.LEASE_IS_NOT_AWAITED && fixedLeaseSeconds().isPresent()
                                 ? new AddressLease.Fixed(1)
                                 : lease,
@@ -174,10 +172,14 @@ final class World {
         return new EngineConfig(
                 policy,
                 addressPolicy(),
-                keyring,
+                keyringOf(index),
                 ENCODING_OPTIONS,
                 new NodeUuid(index + 1, 7),
                 placement);
+    }
+
+    Keyring keyringOf(int index) {
+        return machines.get(index).keyring().orElse(keyring);
     }
 
     private Quorum quorum(int index) {

@@ -201,7 +201,8 @@ final class ConfigurationFactory {
                 draft.fence,
                 scalars.duration(Directive.FENCE_DELAY)
                         .orElseGet(() -> FenceConfig.defaultDelay(draft.fence)),
-                stopFailurePolicy());
+                stopFailurePolicy(),
+                scalars.bool(Directive.WAIT_FOR_ALL).orElse(false));
     }
 
     /** Defaults to a reboot, as in Heartbeat, if a fence device or watchdog can enforce it. */

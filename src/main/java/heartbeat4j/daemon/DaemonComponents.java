@@ -235,6 +235,10 @@ final class DaemonComponents implements LinkListener {
         links.send(packet);
     }
 
+    void sendToUnlisted(LinkName link, String address, byte[] packet) {
+        links.sendToUnlisted(link.text(), address, packet);
+    }
+
     SerialLinks serialLinks() {
         return serialLinks;
     }

@@ -121,6 +121,11 @@ final class RealEffects implements Effects {
     }
 
     @Override
+    public void transmitToUnlisted(LinkName link, String address, byte[] packet) {
+        components.sendToUnlisted(link, address, packet);
+    }
+
+    @Override
     public void transmitSerial(byte[] body, boolean heartbeat, boolean background) {
         SerialQueue.Kind kind = heartbeat ? SerialQueue.Kind.HEARTBEAT : SerialQueue.Kind.MESSAGE;
         components.serialLinks().send(background ? SerialQueue.Kind.BACKGROUND : kind, body);

@@ -36,6 +36,13 @@ public interface Effects {
     void transmit(byte[] packet);
 
     /**
+     * Sends a packet to one host, unless {@link #transmit} already reaches it on that link.
+     *
+     * @param address the source of a packet that has arrived on the link
+     */
+    default void transmitToUnlisted(LinkName link, String address, byte[] packet) {}
+
+    /**
      * Sends the unsigned body of the same message on the serial links, which need no segments.
      *
      * @param background it is a retransmission or has no sequence number

@@ -60,6 +60,7 @@ public final class Engine implements EventLoop.Driven {
     private final Effects effects;
     private final SignedMessageCodec codec;
     private final AddressMachine addresses;
+    private final UnlistedSenders unlistedSenders = new UnlistedSenders();
     private EngineConfig config;
     private RetransmitBuffer retransmitBuffer = new RetransmitBuffer();
     private Node node;
@@ -144,14 +145,21 @@ public final class Engine implements EventLoop.Driven {
                             link, DropReason.UNUSABLE, "message [" + type + "]: " + reason);
                 }
 
+                unlistedSenders.onMessage(config.policy(), message, link, sender);
                 if (isSequencedOrForThisNode(message)) {
                     step(now, new Event.MessageArrived(message, link, Optional.of(sender)));
                 } else if (isOutOfBand(message.header())) {
                     effects.onOutOfBandMessage(message);
                 }
             }
-            case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
-                    effects.onPacketDropped(link, reason, text);
+            case SignedMessageCodec.Result.Dropped(DropReason reason, String text) -> {
+                effects.onPacketDropped(link, reason, text);
+                if (reason == DropReason.BAD_SIGNATURE) {
+                    unlistedSenders.onBadSignature(packet, link, sender);
+                    node.findUnseenPeerAt(sender)
+                            .ifPresent(it -> onHostSeen(now, it, HostEvidence.OTHER_KEY, ""));
+                }
+            }
         }
     }
 
@@ -629,9 +637,13 @@ public final class Engine implements EventLoop.Driven {
 
     private void transmit(RetransmitBuffer.Sent packet, boolean first) {
         if (packet.heartbeat()) {
-            codec.heartbeatDatagrams(
-                            packet.header(), packet.body(), node.allPeersAcceptSegments(), first)
-                    .forEach(effects::transmit);
+            List<byte[]> datagrams =
+                    codec.heartbeatDatagrams(
+                            packet.header(), packet.body(), node.allPeersAcceptSegments(), first);
+            datagrams.forEach(effects::transmit);
+            if (first) {
+                unlistedSenders.answer(datagrams, effects);
+            }
         } else {
             effects.transmit(codec.signPacket(packet.body()));
         }

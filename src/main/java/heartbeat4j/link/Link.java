@@ -3,6 +3,7 @@ package heartbeat4j.link;
 import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -43,7 +44,11 @@ public final class Link {
     /** Larger than any datagram, so none is ever cut off unnoticed. */
     private static final int RECEIVE_BYTES = 65_536;
 
-    private static final byte[] END = new byte[0];
+    /** A packet for all destinations, or for one host that is not among them. */
+    @SuppressWarnings("ArrayRecordComponent") // only END is compared, which shares no array
+    private record Outgoing(byte[] packet, Optional<InetAddress> unlisted) {}
+
+    private static final Outgoing END = new Outgoing(new byte[0], Optional.empty());
 
     private final List<? extends Medium> media;
     private final Medium medium;
@@ -54,7 +59,7 @@ public final class Link {
     private final LinkStateTracker stateTracker;
     private final LinkCounters counters = new LinkCounters();
     private final BackOff backOff = new BackOff();
-    private final BlockingQueue<byte[]> queue = new ArrayBlockingQueue<>(QUEUE_PACKETS_MAX);
+    private final BlockingQueue<Outgoing> queue = new ArrayBlockingQueue<>(QUEUE_PACKETS_MAX);
     private final Semaphore monitorWakeup = new Semaphore(0);
     private final Semaphore receiverWakeup = new Semaphore(0);
     private final Thread receiver;
@@ -130,6 +135,18 @@ public final class Link {
 
     /** Does not block. All links share the array, so it must not be modified. */
     void send(byte[] packet) {
+        enqueue(new Outgoing(packet, Optional.empty()));
+    }
+
+    /** Does nothing if the host is a destination anyway, and never displaces another packet. */
+    void sendToUnlisted(InetAddress host, byte[] packet) {
+        LinkSockets current = sockets;
+        if (current != null && current.canAnswer(host) && queue.size() < QUEUE_PACKETS_MAX / 2) {
+            enqueue(new Outgoing(packet, Optional.of(host)));
+        }
+    }
+
+    private void enqueue(Outgoing packet) {
         while (!queue.offer(packet)) {
             if (queue.poll() != null) {
                 counters.dropped.increment();
@@ -146,7 +163,7 @@ public final class Link {
     /** Asks the sender to exit after sending the queued packets. */
     void beginClose() {
         closed = true;
-        send(END);
+        enqueue(END);
         monitorWakeup.release();
     }
 
@@ -292,11 +309,23 @@ public final class Link {
     private void runSendLoop() {
         listener.onThreadStart();
         try {
-            for (byte[] packet = queue.take(); packet != END; packet = queue.take()) {
-                sendOrDrop(packet);
+            for (Outgoing next = queue.take(); !next.equals(END); next = queue.take()) {
+                byte[] packet = next.packet();
+                next.unlisted().ifPresentOrElse(it -> answer(it, packet), () -> sendOrDrop(packet));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void answer(InetAddress host, byte[] packet) {
+        LinkSockets current = sockets;
+        try {
+            if (current != null) {
+                current.answer(packet, host);
+            }
+        } catch (IOException | RuntimeException _) {
+            // The address may be forged, so this says nothing about the link.
         }
     }
 

@@ -1,5 +1,6 @@
 package heartbeat4j.link;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -80,6 +81,20 @@ public final class LinkSet implements AutoCloseable {
         }
         links.forEach(link -> link.send(packet));
         return true;
+    }
+
+    /**
+     * Hands the packet to the unicast links of one interface, for a host that they do not list.
+     *
+     * @param address the source of a packet that has arrived on that interface
+     */
+    public void sendToUnlisted(String name, String address, byte[] packet) {
+        for (Link link : links) {
+            if (link.name().equals(name) && link.media().getFirst() instanceof Medium.Ucast) {
+                // The socket is bound to the interface, and the scope may no longer exist.
+                link.sendToUnlisted(InetAddress.ofLiteral(address.replaceFirst("%.*", "")), packet);
+            }
+        }
     }
 
     /** Sends what is queued, for a second at most, and closes all sockets. */

@@ -2,6 +2,7 @@ package heartbeat4j.link;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketOption;
@@ -149,6 +150,20 @@ final class LinkSockets implements Closeable {
 
     void send(byte[] packet, LinkDestinations.Destination destination) throws IOException {
         sendChannels.get(destination.from()).send(ByteBuffer.wrap(packet), destination.to());
+    }
+
+    /** Whether the host has this link's address family, and is not one of its destinations. */
+    boolean canAnswer(InetAddress host) {
+        return (host instanceof Inet6Address) == (medium.family() == StandardProtocolFamily.INET6)
+                && route.destinations().stream().noneMatch(it -> it.to().getAddress().equals(host));
+    }
+
+    /** Sends from the address of the heartbeats; a link without destinations has no such socket. */
+    void answer(byte[] packet, InetAddress host) throws IOException {
+        sendChannels.values().stream()
+                .findFirst()
+                .orElse(receiveChannel)
+                .send(ByteBuffer.wrap(packet), new InetSocketAddress(host, medium.port()));
     }
 
     @Override

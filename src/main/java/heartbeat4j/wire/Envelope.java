@@ -116,6 +116,12 @@ public sealed interface Envelope {
         return new Opened(encoding, signed, keyNumber, token, body);
     }
 
+    /** The shortest packet that is well-formed. It has no field, and no key verifies it. */
+    static byte[] unverifiable() {
+        String body = Encoding.NETSTRING.startMarker() + Encoding.NETSTRING.endMarker();
+        return seal(body.getBytes(StandardCharsets.US_ASCII), "0 -");
+    }
+
     /**
      * Appends the signature to a netstring body.
      *

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 class FenceDirectiveParserTest {
     private static final String COMMAND = "fence_command /usr/local/sbin/fence\n";
@@ -42,6 +43,16 @@ class FenceDirectiveParserTest {
                 new FenceMethod.Stonith("ipmilan", Optional.empty(), "198.51.100.9 admin s3cret"),
                 config.method().orElseThrow());
         assertEquals("Optional[Stonith[ipmilan]]", config.method().toString());
+    }
+
+    @Test
+    void waitForAllIsOffUnlessItIsTurnedOn() {
+        assertEquals(
+                List.of(false, false, true),
+                Stream.of(COMMAND, "wait_for_all off\n", "wait_for_all on\n")
+                        .map(it -> fenceConfig(it).waitForAll())
+                        .toList());
+        assertError("wait_for_all peers\n", "write on or off");
     }
 
     @Test

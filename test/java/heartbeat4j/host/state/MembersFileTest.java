@@ -7,8 +7,10 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Protection;
+import heartbeat4j.core.policy.ProtectionLevel;
 import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.MemberState.Activity;
+import heartbeat4j.core.step.MemberState.PeerProfile;
 import heartbeat4j.core.step.MemberState.PeerRecord;
 
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,29 @@ class MembersFileTest {
 
         assertEquals(TEXT, Files.readString(directory.resolve("members")));
         assertEquals(STATE, open().lastStoredState());
+    }
+
+    @Test
+    void profilesOfPeersAreReadBack() {
+        PeerProfile fenced =
+                new PeerProfile(ProtectionLevel.FENCE_DEVICE, List.of("192.0.2.2", "fe80::2%eth0"));
+        MemberState state =
+                new MemberState(
+                        STATE.lists(),
+                        STATE.protections(),
+                        STATE.peers(),
+                        STATE.omittingPeers(),
+                        new TreeMap<>(
+                                Map.of(
+                                        NodeName.of("bob"),
+                                        fenced,
+                                        NodeName.of("carol"),
+                                        PeerProfile.UNKNOWN)));
+
+        open().store(state);
+
+        assertEquals(state, open().lastStoredState());
+        assertEquals(List.of(), errors);
     }
 
     @Test

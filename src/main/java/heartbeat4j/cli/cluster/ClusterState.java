@@ -24,6 +24,7 @@ final class ClusterState {
                     "admin_state",
                     "admin_details",
                     "peer_generations",
+                    "peer_profiles",
                     "takeover_wait",
                     "peer_waits",
                     "director.orders",

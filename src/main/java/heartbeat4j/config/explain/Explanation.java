@@ -57,6 +57,11 @@ public final class Explanation {
         describeIpfail().ifPresent(lines::add);
         lines.add(describeKeys());
         lines.add(describeFencing());
+        if (configuration.fencing().waitForAll()) {
+            lines.add(
+                    "wait_for_all: a starting daemon starts nothing until every peer has sent a"
+                            + " heartbeat or is confirmed off, unless the cluster already runs");
+        }
         lines.add(describeStopFailure());
         lines.add(LeaseExplanation.of(configuration));
         lines.add(LeaseExplanation.describeRestart(configuration));

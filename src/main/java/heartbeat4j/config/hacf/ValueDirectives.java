@@ -80,7 +80,8 @@ final class ValueDirectives {
                     parseNumber(place, directive, value, 1, Integer.MAX_VALUE);
             case REALTIME, USE_LOGD, LOG_BADPACK, SYSLOGMSGFMT, COREDUMPS ->
                     parseBoolean(place, directive, value);
-            case USE_APPHBD, TRADITIONAL_COMPRESSION -> parseBoolean(place, directive, value);
+            case USE_APPHBD, TRADITIONAL_COMPRESSION, WAIT_FOR_ALL ->
+                    parseBoolean(place, directive, value);
             case RECORD_CONFIG_CHANGES, RECORD_PENGINE_INPUTS, ENABLE_CONFIG_WRITES ->
                     parseBoolean(place, directive, value);
             case CRMD_SPAWNS_PENGINE -> parseSpawnsPengine(place, directive, value);

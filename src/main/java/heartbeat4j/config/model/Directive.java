@@ -95,6 +95,7 @@ public enum Directive {
     FAILFAST(LINE, WORKS, "USER COMMAND", "respawn, but reboot on failure"),
     APIAUTH(LINE, WORKS, "CLIENT [uid=A,B] [gid=C,D]", "client API access"),
     FENCE_DELAY(TIME, OWN, "TIME", "head start in a pair's fence race"),
+    WAIT_FOR_ALL(BOOLEAN, OWN, "BOOLEAN", "start only with all members"),
     SELF_FENCE(TEXT, OWN, "watchdog, off", "watchdog reset on quorum loss"),
     ON_STOP_FAILURE(TEXT, OWN, "reboot, fence-me, block", "stop failure policy"),
     STONITH(LINE, WORKS, "TYPE FILE", "cluster-glue fencing device"),

@@ -11,8 +11,10 @@ import java.util.Optional;
  * The fencing settings of ha.cf.
  *
  * @param delay as in {@link FenceDevice}
+ * @param waitForAll as in {@link FenceRules}
  */
-public record FenceConfig(Optional<FenceMethod> method, Duration delay, StopFailure stopFailure) {
+public record FenceConfig(
+        Optional<FenceMethod> method, Duration delay, StopFailure stopFailure, boolean waitForAll) {
     /** A longer delay would prolong the outage too much. */
     public static final Duration DELAY_MAX = Duration.ofMinutes(10);
 
@@ -30,6 +32,7 @@ public record FenceConfig(Optional<FenceMethod> method, Duration delay, StopFail
                 method.map(
                         fenceMethod ->
                                 new FenceDevice(fenceMethod.device(), fenceMethod.limit(), delay)),
-                stopFailure);
+                stopFailure,
+                waitForAll);
     }
 }

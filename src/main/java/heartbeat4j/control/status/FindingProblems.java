@@ -51,6 +51,7 @@ final class FindingProblems {
             case NO_STANDBY -> toProblem(finding, Code.NO_STANDBY, WARNING);
             case UNMANAGED -> toProblem(finding, Code.GROUP_UNMANAGED, WARNING);
             case CONFIGURATION_DIFFERS -> toProblem(finding, Code.CONFIGURATION_DIFFERS, WARNING);
+            case PROTECTION_DIFFERS -> toProblem(finding, Code.PROTECTION_DIFFERS, WARNING);
             case RELOAD_INCOMPLETE -> toProblem(finding, Code.RELOAD_INCOMPLETE, WARNING);
             case REMOVED_NODE_SILENT -> toProblem(finding, Code.REMOVED_NODE_SILENT, WARNING);
             case STOP_UNSAFE -> toProblem(finding, Code.STOP_UNSAFE, WARNING);

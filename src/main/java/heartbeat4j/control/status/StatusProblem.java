@@ -161,6 +161,24 @@ public record StatusProblem(Code code, Severity severity, String subject, String
                 SubjectType.NODE,
                 "no group starts, because %s reports a difference in the cluster settings",
                 "run ha status on %s"),
+        PROTECTION_DIFFERS(
+                SubjectType.NODE,
+                "%s lacks the fence device that another node has",
+                "add a fence device to ha.cf on %s and run ha reload there, or remove it from"
+                        + " all nodes"),
+        PROTECTION_MISSING(
+                SubjectType.NODE,
+                "a takeover waits, because %s relied on a protection that this node lacks",
+                "load the ha.cf of %s on this node, or power it off and run ha fence-confirm %s"),
+        PEER_KEY_DIFFERS(
+                SubjectType.NODE,
+                "no group starts, because the packets of %s fail authentication",
+                "if this node was removed, disable heartbeat here; otherwise give both nodes the"
+                        + " same authkeys or, if %s is off, run ha fence-confirm %s"),
+        WAITING_FOR_ALL(
+                SubjectType.NODE,
+                "no group starts, because wait_for_all waits for %s",
+                "start heartbeat on %s, or power it off and run ha fence-confirm %s"),
         ADDRESS_IN_USE(
                 SubjectType.GROUP,
                 "group %s waits for an address that another host uses",

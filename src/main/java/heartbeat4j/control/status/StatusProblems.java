@@ -37,7 +37,11 @@ public record StatusProblems(List<StatusProblem> list) {
                     Code.NODE_UNACCOUNTED,
                     Code.OMITTED_BY_PEER,
                     Code.MEMBER_CHANGE_PENDING,
-                    Code.PEER_HOLDS_STARTS);
+                    Code.PEER_HOLDS_STARTS,
+                    Code.PROTECTION_DIFFERS,
+                    Code.PROTECTION_MISSING,
+                    Code.PEER_KEY_DIFFERS,
+                    Code.WAITING_FOR_ALL);
 
     /** The overall state: that of the most severe problem. */
     public enum Verdict {
@@ -216,12 +220,15 @@ public record StatusProblems(List<StatusProblem> list) {
                         case OMITTED_BY_PEER -> Code.OMITTED_BY_PEER;
                         case MEMBER_CHANGE_PENDING -> Code.MEMBER_CHANGE_PENDING;
                         case PEER_HOLDS_STARTS -> Code.PEER_HOLDS_STARTS;
+                        case PROTECTION_MISSING -> Code.PROTECTION_MISSING;
+                        case PEER_KEY_DIFFERS -> Code.PEER_KEY_DIFFERS;
+                        case WAITING_FOR_ALL -> Code.WAITING_FOR_ALL;
                     };
-            add(
-                    code,
-                    WARNING,
-                    obstacle.node().text(),
-                    "no group can start or fail over: " + obstacle.text());
+            String effect =
+                    code == Code.PROTECTION_MISSING
+                            ? "a takeover waits: "
+                            : "no group can start or fail over: ";
+            add(code, WARNING, obstacle.node().text(), effect + obstacle.text());
         }
 
         private void addPendingFence(PendingFence fence) {

@@ -177,6 +177,7 @@ public final class ClusterAssessment {
             configDifferenceFinding(peer, report).ifPresent(findings::add);
             report.problem().ifPresent(it -> findings.add(peerProblemFinding(peer.name(), it)));
         }
+        findings.addAll(FenceDeviceDifferences.find(policy, peersInContact()));
         memberChange.silentOrphanedNodes().forEach(it -> findings.add(removedNodeFinding(it)));
         findings.addAll(unsafeStopFindings(now));
         incompleteReloadReason(now, groups)

@@ -13,6 +13,7 @@ import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.policy.FenceDevice;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.ProtectionLevel;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
 
@@ -110,6 +111,12 @@ public final class FenceLog {
     public static CommandResult noPendingFenceRefusal(NodeName node) {
         return CommandResult.refused(
                 "this node is not waiting for %s to be fenced".formatted(node));
+    }
+
+    static String describeMissingProtection(NodeName node, ProtectionLevel level) {
+        return ("%1$s is silent and relied on %2$s, which this node lacks; load the same ha.cf"
+                        + " here, or power %1$s off and run \"ha fence-confirm %1$s\"")
+                .formatted(node, level.description());
     }
 
     public static void logOperatorRequest(Outbox outbox, NodeName node) {

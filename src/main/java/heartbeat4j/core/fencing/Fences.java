@@ -8,6 +8,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.memberchange.ManualConfirmation;
 import heartbeat4j.core.memberchange.MemberChange;
+import heartbeat4j.core.membership.AwaitReason;
 import heartbeat4j.core.membership.LocalHealth;
 import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.membership.Transmitter;
@@ -15,7 +16,9 @@ import heartbeat4j.core.message.FencingState;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.policy.FenceDevice;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.ProtectionLevel;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.MemberObstacle;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.FenceId;
@@ -187,6 +190,7 @@ public final class Fences {
             boolean responsible =
                     needed
                             && !voting.adminRules().defersFencing()
+                            && member.peer().awaitReason().isEmpty()
                             && (mustFenceLocally(member)
                                     ? mayFence(now, policy.self())
                                     : designatedFencer(now, member).equals(thisNode()));
@@ -254,16 +258,34 @@ public final class Fences {
 
     /**
      * A witness is fenced only while it may still run groups from before it became one. A node
-     * without a device waits for the peers that have one.
+     * without a device waits for the peers that have one, and for an operator if the node itself
+     * relied on more protection.
      */
     private boolean isFenceable(PeerOwnershipState member) {
         return (!policy.quorum().witnesses().contains(member.name()) || isUnaccounted(member))
                 && (policy.fenceDevice().isPresent()
+                        || missingProtection(member).isPresent()
                         || electorate.anyPeerMatches(
                                 each ->
                                         each != member
                                                 && each.isLiveMember()
                                                 && each.peer().fencingState().hasDevice()));
+    }
+
+    /**
+     * Rule 8: the protection that the peer relied on, if a takeover by this node would have less.
+     * An armed watchdog resets the peer within the time that it has advertised, whatever this
+     * node's ha.cf contains.
+     */
+    private Optional<ProtectionLevel> missingProtection(PeerOwnershipState member) {
+        return electorate
+                .memberChange()
+                .strongerProtectionOf(member.name())
+                .filter(_ -> !policy.quorum().witnesses().contains(policy.self()))
+                .filter(
+                        it ->
+                                it != ProtectionLevel.SELF_FENCE
+                                        || PeerWatchdogs.isSilentWithoutWatchdog(member));
     }
 
     private boolean isUnaccounted(PeerOwnershipState member) {
@@ -504,6 +526,7 @@ public final class Fences {
                         .filter(
                                 it ->
                                         it.awaitsFence()
+                                                || awaitReasonOf(it).isPresent()
                                                 || voting.watchdog().needsManualFenceConfirm(it)
                                                 || (it.peer().isDead() && isUnaccounted(it)));
         if (member.isEmpty()) {
@@ -533,6 +556,9 @@ public final class Fences {
         if (member.isConfirmedOff()) {
             return "no: it %s and has sent no heartbeat since"
                     .formatted(member.offEvidence().describe());
+        }
+        if (awaitReasonOf(member).isPresent()) {
+            return "no: " + awaitReasonOf(member).get().describe(node);
         }
         if (member.peer().isDead() && pairDelay.isPresent() && isKnownToRunNothing(member)) {
             return "no: it is known to run no resources";
@@ -619,6 +645,52 @@ public final class Fences {
         return used;
     }
 
+    /** The silent peers that block a takeover, and that no node is going to fence. */
+    public List<MemberObstacle> takeoverObstacles(Moment now) {
+        List<MemberObstacle> obstacles = new ArrayList<>();
+        for (PeerOwnershipState member : electorate.peers()) {
+            // A change of the settings reports the nodes that it waits for, with the same remedy.
+            takeoverObstacle(now, member)
+                    .filter(
+                            it ->
+                                    it.kind() != MemberObstacle.Kind.PROTECTION_MISSING
+                                            || !isUnaccounted(member))
+                    .ifPresent(obstacles::add);
+        }
+        return obstacles;
+    }
+
+    private Optional<MemberObstacle> takeoverObstacle(Moment now, PeerOwnershipState member) {
+        NodeName node = member.name();
+        Optional<AwaitReason> awaited = awaitReasonOf(member);
+        if (awaited.isPresent()) {
+            MemberObstacle.Kind kind =
+                    switch (awaited.get()) {
+                        case OTHER_KEY -> MemberObstacle.Kind.PEER_KEY_DIFFERS;
+                        case WAIT_FOR_ALL -> MemberObstacle.Kind.WAITING_FOR_ALL;
+                    };
+            return Optional.of(new MemberObstacle(kind, node, awaited.get().describe(node)));
+        }
+        if (!member.awaitsFence()) {
+            return Optional.empty();
+        }
+        return missingProtection(member)
+                .filter(_ -> designatedFencer(now, member).isEmpty())
+                .map(
+                        it ->
+                                new MemberObstacle(
+                                        MemberObstacle.Kind.PROTECTION_MISSING,
+                                        node,
+                                        FenceLog.describeMissingProtection(node, it)));
+    }
+
+    /** Once the peer is dead, the reason matters only for as long as it prevents the fencing. */
+    private static Optional<AwaitReason> awaitReasonOf(PeerOwnershipState member) {
+        return member.peer()
+                .awaitReason()
+                .filter(_ -> !member.peer().isDead() || member.awaitsFence());
+    }
+
     /** The status of all pending fencing operations. */
     public List<Status.Fence> pendingFenceViews(Moment now) {
         List<Status.Fence> views = new ArrayList<>();
@@ -628,7 +700,7 @@ public final class Fences {
                 policy.fenceDevice()
                         .flatMap(device -> fence.get().pendingStatus(now, device))
                         .ifPresent(views::add);
-            } else if (member.awaitsFence()) {
+            } else if (member.awaitsFence() && takeoverObstacle(now, member).isEmpty()) {
                 views.add(awaitedFenceView(now, member));
             }
         }

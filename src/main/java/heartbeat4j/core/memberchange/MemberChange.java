@@ -15,9 +15,11 @@ import heartbeat4j.core.message.MemberReport.Stage;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.ProtectionLevel;
 import heartbeat4j.core.status.MemberObstacle;
 import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.MemberState.Activity;
+import heartbeat4j.core.step.MemberState.PeerProfile;
 import heartbeat4j.core.step.MemberState.PeerRecord;
 import heartbeat4j.core.step.Outbox;
 
@@ -373,6 +375,14 @@ public final class MemberChange {
         }
     }
 
+    /** Stores the sources of a member's heartbeats once they include a new one. */
+    public void recordAddresses(NodeName node, List<String> sources) {
+        PeerProfile known = ledger.profile(node);
+        if (!known.addresses().containsAll(sources) && !ledger.isRemoved(node)) {
+            ledger.putProfile(node, new PeerProfile(known.protection(), sources));
+        }
+    }
+
     /** Adds the generations of the unaccounted nodes: fencing an earlier one proves nothing. */
     public SortedMap<NodeName, Generation> withUnaccountedGenerations(
             SortedMap<NodeName, Generation> known) {
@@ -441,6 +451,16 @@ public final class MemberChange {
     /** Whether a later generation of the peer is on record than the one that is being received. */
     public boolean isGenerationSuperseded(Peer peer) {
         return view.isGenerationSuperseded(peer.name(), peer.generation());
+    }
+
+    /** The sources of the node's heartbeats, also those that an earlier daemon has received. */
+    public List<String> addressesOf(NodeName node) {
+        return ledger.profile(node).addresses();
+    }
+
+    /** The protection that the node last advertised, if this node has less. */
+    public Optional<ProtectionLevel> strongerProtectionOf(NodeName node) {
+        return ledger.strongerProtectionOf(node);
     }
 
     /** Whether ha.cf differs from the settings that are in force. */
@@ -564,6 +584,10 @@ public final class MemberChange {
      * nodes that form a majority of the former one, and only a changing node knows that list.
      */
     public boolean mayFence(NodeName node) {
+        if (node.equals(policy.self()) && !ledger.peersOmittingThisNode().isEmpty()) {
+            // M7: this node would start nothing afterwards.
+            return false;
+        }
         if (node.equals(policy.self()) && ledger.isChanging()) {
             return isWithinHoldTime(
                     majorityAnsweredAt(

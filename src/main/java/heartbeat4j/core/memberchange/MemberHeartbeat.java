@@ -13,6 +13,7 @@ import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.message.SelfFenceState;
 import heartbeat4j.core.policy.Protection;
+import heartbeat4j.core.policy.ProtectionLevel;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -62,6 +63,14 @@ public record MemberHeartbeat(
 
     boolean hasAnyFencing() {
         return hasProtection(Protection.FENCE_DEVICE) || hasProtection(Protection.SELF_FENCE);
+    }
+
+    /** Heartbeat 3 advertises none, whatever its ha.cf contains. */
+    ProtectionLevel protectionLevel() {
+        return ProtectionLevel.of(
+                hasProtection(Protection.FENCE_DEVICE),
+                hasProtection(Protection.SELF_FENCE),
+                status.health().tiebreakWait().isPresent());
     }
 
     /** Whether the sender runs or requests a group, or cannot tell yet. */

@@ -5,9 +5,11 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.policy.Protection;
+import heartbeat4j.core.policy.ProtectionLevel;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.MemberState.Activity;
+import heartbeat4j.core.step.MemberState.PeerProfile;
 import heartbeat4j.core.step.MemberState.PeerRecord;
 import heartbeat4j.core.step.Outbox;
 
@@ -34,6 +36,8 @@ final class MemberLedger {
     private final SortedSet<Protection> protections = new TreeSet<>();
     private final SortedMap<NodeName, PeerRecord> peers = new TreeMap<>();
     private final SortedSet<NodeName> omittingPeers = new TreeSet<>();
+    private final SortedMap<NodeName, PeerProfile> profiles = new TreeMap<>();
+    private ProtectionLevel configuredLevel = ProtectionLevel.NONE;
     private MemberList configured;
     private SortedSet<Protection> configuredProtections;
 
@@ -68,6 +72,7 @@ final class MemberLedger {
             protections.addAll(state.protections());
             peers.putAll(state.peers());
             omittingPeers.addAll(state.omittingPeers());
+            profiles.putAll(state.profiles());
             updateChangingFlag();
         }
     }
@@ -75,6 +80,12 @@ final class MemberLedger {
     void setPolicy(Policy policy) {
         configured = MemberList.of(policy);
         configuredProtections = Protection.of(policy);
+        boolean hadTiebreaker = configuredLevel == ProtectionLevel.TIEBREAKER;
+        configuredLevel = ProtectionLevel.of(policy);
+        if (hadTiebreaker && configuredLevel == ProtectionLevel.NONE) {
+            // Unlike fencing, a tie-breaker is removed without the agreement of the peer.
+            forgetStrongerProtections();
+        }
         // A further protection makes nothing less safe, so it needs no agreement.
         if (protections.addAll(configuredProtections)) {
             markModified(Unstored.KNOWLEDGE);
@@ -149,7 +160,10 @@ final class MemberLedger {
     void completeChange() {
         lists.clear();
         lists.add(configured);
-        protections.retainAll(configuredProtections);
+        if (protections.retainAll(configuredProtections)) {
+            forgetStrongerProtections();
+        }
+        profiles.keySet().removeIf(this::isRemoved);
         omittingPeers.removeIf(node -> !mustBeListedBy(node));
         // A member that has missed the change will ask whether the removed nodes have stopped.
         peers.entrySet()
@@ -169,7 +183,35 @@ final class MemberLedger {
         updateChangingFlag();
     }
 
+    /**
+     * An operator who removes a protection from this node wants to continue without it, also if an
+     * absent peer still has it. A live peer restores its profile with its next heartbeat.
+     */
+    private void forgetStrongerProtections() {
+        for (NodeName node : List.copyOf(profiles.keySet())) {
+            if (strongerProtectionOf(node).isPresent()) {
+                putProfile(node, new PeerProfile(configuredLevel, profile(node).addresses()));
+            }
+        }
+    }
+
     // ---- the peers ----
+
+    PeerProfile profile(NodeName node) {
+        return profiles.getOrDefault(node, PeerProfile.UNKNOWN);
+    }
+
+    void putProfile(NodeName node, PeerProfile changed) {
+        if (!changed.equals(profiles.put(node, changed))) {
+            markModified(Unstored.KNOWLEDGE);
+        }
+    }
+
+    /** The protection that the node relies on, if this node has less. */
+    Optional<ProtectionLevel> strongerProtectionOf(NodeName node) {
+        ProtectionLevel level = profile(node).protection();
+        return level.exceeds(configuredLevel) ? Optional.of(level) : Optional.empty();
+    }
 
     boolean isRemoved(NodeName node) {
         return !configured.nodes().contains(node);
@@ -290,7 +332,7 @@ final class MemberLedger {
         if (unstored != Unstored.NOTHING) {
             outbox.addBeforeExitOrRejoin(
                     new Action.StoreMembers(
-                            new MemberState(lists, protections, peers, omittingPeers),
+                            new MemberState(lists, protections, peers, omittingPeers, profiles),
                             unstored == Unstored.PROMISE));
             unstored = Unstored.NOTHING;
         }

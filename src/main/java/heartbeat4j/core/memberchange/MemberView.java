@@ -11,7 +11,9 @@ import heartbeat4j.core.message.MemberReport.Stage;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.policy.Protection;
+import heartbeat4j.core.policy.ProtectionLevel;
 import heartbeat4j.core.step.MemberState.Activity;
+import heartbeat4j.core.step.MemberState.PeerProfile;
 import heartbeat4j.core.step.MemberState.PeerRecord;
 
 import java.time.Duration;
@@ -97,6 +99,7 @@ final class MemberView {
         updateMismatchedNodes(heartbeat);
         recordWhetherListedByPeer(heartbeat);
         recordActivity(heartbeat);
+        recordProtection(heartbeat);
         if (heartbeat.unaccountedNodes().contains(policy.self())) {
             backedAt.merge(heartbeat.sender(), acknowledgedAt(heartbeat), Moment::later);
         }
@@ -163,6 +166,16 @@ final class MemberView {
             unsettled.add(heartbeat.sender());
         } else {
             unsettled.remove(heartbeat.sender());
+        }
+    }
+
+    /** Rule 8: a heartbeat that may be delayed or replayed can only raise the stored level. */
+    private void recordProtection(MemberHeartbeat heartbeat) {
+        PeerProfile known = ledger.profile(heartbeat.sender());
+        ProtectionLevel level = heartbeat.protectionLevel();
+        if (level != known.protection()
+                && (level.exceeds(known.protection()) || isHeartbeatCurrent(heartbeat))) {
+            ledger.putProfile(heartbeat.sender(), new PeerProfile(level, known.addresses()));
         }
     }
 

@@ -323,6 +323,9 @@ public final class Membership {
 
     /** When the peer will be declared dead if it stays silent. */
     public Moment failureDeadlineOf(Peer peer, StallDetector stallDetector) {
+        if (peer.awaitReason().isPresent()) {
+            return Moment.NEVER;
+        }
         return Moment.later(
                 peer.lastHeartbeatAt().plus(failureTimeoutFor(peer)),
                 stallDetector.detectionResumesAt());

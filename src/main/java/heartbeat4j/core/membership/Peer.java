@@ -95,6 +95,7 @@ public final class Peer {
     private boolean shutdownAnnounced;
     private boolean departed;
     private boolean advertisesReception;
+    private boolean advertisesFencing;
     private Moment oneWaySince = Moment.NEVER;
     private Moment lastHeartbeatAt;
     private long lastHeartbeatSequence;
@@ -109,6 +110,12 @@ public final class Peer {
     private String version = "";
     private String advertisedLinks = "";
     private Optional<Duration> startupWait = Optional.empty();
+
+    /** Derived by {@link AwaitedPeers} in each step. */
+    private Optional<AwaitReason> awaitReason = Optional.empty();
+
+    /** Set by {@link #stopAwaiting}, and never cleared. */
+    private boolean awaitEnded;
 
     public Peer(NodeName name, Moment now, Duration deadtime, Jitter jitter) {
         this.name = name;
@@ -141,6 +148,21 @@ public final class Peer {
 
     public boolean isStartupWaitLimited() {
         return startupWait.isPresent();
+    }
+
+    /** Why it is neither declared dead nor fenced, although it has sent no heartbeat. */
+    public Optional<AwaitReason> awaitReason() {
+        return seen || awaitEnded ? Optional.empty() : awaitReason;
+    }
+
+    void setAwaitReason(Optional<AwaitReason> reason) {
+        awaitReason = reason;
+    }
+
+    /** It is confirmed off, so the rest of initdead is not awaited either. */
+    public void stopAwaiting() {
+        awaitReason().ifPresent(_ -> limitStartupWait(Duration.ZERO));
+        awaitEnded = true;
     }
 
     Duration startupWait(Duration initdead) {
@@ -214,6 +236,11 @@ public final class Peer {
     /** The fencing state from its last heartbeat. */
     public FencingState fencingState() {
         return fencingState;
+    }
+
+    /** False for Heartbeat 3, whose heartbeats do not show whether it has a fence device. */
+    public boolean advertisesFencing() {
+        return advertisesFencing;
     }
 
     /** Records its shutdown notice, which heartbeats may still follow; true the first time. */
@@ -390,6 +417,10 @@ public final class Peer {
         status.deadtimeMillis().ifPresent(millis -> deadtime = Duration.ofMillis(millis));
         addresses = status.addresses();
         fencingState = status.fence();
+        advertisesFencing =
+                !fencingState.isEmpty()
+                        || status.ownership().isPresent()
+                        || status.claim().isPresent();
         health = status.health();
         advertisesReception = status.reception().isPresent();
         admin = status.admin();

@@ -21,6 +21,7 @@ import heartbeat4j.core.groups.RoleNotifier;
 import heartbeat4j.core.groups.StopFailures;
 import heartbeat4j.core.heartbeat3.Ipfail;
 import heartbeat4j.core.memberchange.MemberChange;
+import heartbeat4j.core.membership.AwaitedPeers;
 import heartbeat4j.core.membership.ClientPrograms;
 import heartbeat4j.core.membership.CommonSilence;
 import heartbeat4j.core.membership.Membership;
@@ -81,6 +82,7 @@ public final class Node implements ClusterView {
     private final Outbox outbox = new Outbox();
     private final Transmitter transmitter;
     private final Membership membership;
+    private final AwaitedPeers awaitedPeers;
     private final PingMonitor pingMonitor;
     private final Roster roster;
     private final ConfigConsistency consistency;
@@ -144,6 +146,7 @@ public final class Node implements ClusterView {
         Duration initialTimeout = former.joined() ? Duration.ZERO : policy.timing().initdead();
         this.membership =
                 new Membership(policy, transmitter, outbox, now, initialTimeout, former.peers());
+        this.awaitedPeers = new AwaitedPeers(membership.peers(), former.joined());
         this.rollbackDetector = new RollbackDetector(policy.self(), transmitter);
         this.silentNodes = new SilentNodes(outbox, rollbackDetector);
         this.roster = new Roster(policy, membership, outbox);
@@ -297,8 +300,12 @@ public final class Node implements ClusterView {
             }
             case Event.CarrierChanged(LinkName link, boolean present) ->
                     stallDetector.localHealth().setCarrier(link, present, policy.links());
-            case Event.HostSeen(NodeName host, HostEvidence evidence, String detail) ->
-                    silentNodes.recordEvidence(now, host, evidence, detail);
+            case Event.HostSeen(NodeName host, HostEvidence evidence, String detail) -> {
+                silentNodes.recordEvidence(now, host, evidence, detail);
+                if (evidence == HostEvidence.OTHER_KEY) {
+                    awaitedPeers.onPacketRejected(host);
+                }
+            }
             case Event.BuiltInCheck result -> condition.checks().onBuiltInCheck(now, result);
             case Event.AddressInterfaces interfaces ->
                     condition.checks().setInterfaceChecks(now, interfaces);
@@ -347,6 +354,7 @@ public final class Node implements ClusterView {
 
     /** Derives all decisions again from the current state. */
     private void evaluate(Moment now) {
+        awaitedPeers.update(policy);
         resources.regroup(isolation.isolatedGroups(now, policy, ownership.usesLegacyProtocol()));
         ownership.setPingLimits(ipfail.updatePingLimits(now));
         // Before the ownership protocol, which may let a blocked group continue to run.
@@ -416,7 +424,11 @@ public final class Node implements ClusterView {
     private void onMessageArrived(Moment now, Event.MessageArrived event) {
         processMessage(now, event.message(), event.link());
         for (Peer peer : peers()) {
-            event.sender().ifPresent(it -> peer.recordSourceAddress(event.message().header(), it));
+            if (event.sender().isPresent()
+                    && peer.name().equals(event.message().header().source())) {
+                peer.recordSourceAddress(event.message().header(), event.sender().get());
+                condition.memberChange().recordAddresses(peer.name(), peer.endpoints().sources());
+            }
         }
     }
 
@@ -552,6 +564,12 @@ public final class Node implements ClusterView {
         roleNotifier.setPolicy(changed);
         assessment.setPolicy(changed);
         outbox.logDecision(INFO, "Configuration reloaded.", "an operator requested it");
+    }
+
+    /** The peer for which a rejected packet from this address would be a sign of life. */
+    public Optional<NodeName> findUnseenPeerAt(String address) {
+        return awaitedPeers.findUnseenPeerAt(
+                policy, address, condition.memberChange()::addressesOf);
     }
 
     /** Whether heartbeats are suspended while this node releases groups that were taken over. */

@@ -74,7 +74,10 @@ final class Snapshot {
                                         context.consistency().describeMismatches().stream())
                                 .toList(),
                         silentNodes.diagnoses(),
-                        condition.memberChange().startObstacles(),
+                        Stream.concat(
+                                        condition.memberChange().startObstacles().stream(),
+                                        ownership.fences().takeoverObstacles(now).stream())
+                                .toList(),
                         findings),
                 Stream.concat(
                                 condition.checks().views(now).stream(),

@@ -4,6 +4,7 @@ import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.ownership.OwnershipStatus;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.Wait;
@@ -40,17 +41,21 @@ final class Waits {
                                 !peer.hasBeenSeen()
                                         && !peer.isDead()
                                         && !ownership.areHeartbeatsSuspended())
-                .map(
-                        peer ->
-                                Wait.atMostUntil(
-                                        peer.lastHeartbeatAt()
-                                                .plus(membership.failureTimeoutFor(peer)),
-                                        "Groups are not acquired",
-                                        peer.name()
-                                                + " has sent no heartbeat so far and will"
-                                                + " be declared dead"))
+                .map(peer -> startupWait(membership, peer))
                 .limit(1)
                 .toList();
+    }
+
+    private static Wait startupWait(Membership membership, Peer peer) {
+        String what = "Groups are not acquired";
+        if (peer.awaitReason().isPresent()) {
+            return Wait.atMostUntil(
+                    Moment.NEVER, what, peer.awaitReason().get().describe(peer.name()));
+        }
+        return Wait.atMostUntil(
+                peer.lastHeartbeatAt().plus(membership.failureTimeoutFor(peer)),
+                what,
+                peer.name() + " has sent no heartbeat so far and will be declared dead");
     }
 
     /** Takes all current waits; called at the end of each step. */

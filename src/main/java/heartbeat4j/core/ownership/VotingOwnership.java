@@ -549,6 +549,14 @@ public final class VotingOwnership implements OwnershipProtocol {
         }
         List<Wait> waits = new ArrayList<>(GroupWaits.of(now, table));
         waits.addAll(fences.waitsAfterLocalStall(now));
+        fences.takeoverObstacles(now)
+                .forEach(
+                        it ->
+                                waits.add(
+                                        Wait.atMostUntil(
+                                                Moment.NEVER,
+                                                "Groups are not acquired",
+                                                it.text())));
         voting.adminRules().maintenanceEndWait().ifPresent(waits::add);
         electorate
                 .onlyPeer()

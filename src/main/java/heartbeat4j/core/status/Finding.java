@@ -28,6 +28,8 @@ public record Finding(Kind kind, String subject, String text) {
         UNMANAGED,
         /** The subject is the peer whose configuration differs from this node's. */
         CONFIGURATION_DIFFERS,
+        /** The subject is a possible owner that lacks the fence device that another one has. */
+        PROTECTION_DIFFERS,
         /** The subject is this node, whose resources do not match its haresources yet. */
         RELOAD_INCOMPLETE,
         /** The subject is a removed node that has not reported its groups as stopped. */

@@ -3,7 +3,8 @@ package heartbeat4j.core.status;
 import heartbeat4j.core.NodeName;
 
 /**
- * A reason why no group starts while the member list or the fencing settings differ between nodes.
+ * A reason why no group starts while the member list or the fencing settings differ between nodes,
+ * or while a silent peer can be neither trusted nor fenced.
  *
  * @param node the node that the operator has to attend to
  * @param text a sentence without a full stop
@@ -22,6 +23,12 @@ public record MemberObstacle(Kind kind, NodeName node, String text) {
         /** Too few nodes have agreed to this node's new settings. */
         MEMBER_CHANGE_PENDING,
         /** A peer with the same settings reports one of the other obstacles. */
-        PEER_HOLDS_STARTS
+        PEER_HOLDS_STARTS,
+        /** A silent peer relied on a protection that this node lacks. */
+        PROTECTION_MISSING,
+        /** A peer has sent no heartbeat, but packets that fail authentication. */
+        PEER_KEY_DIFFERS,
+        /** A peer has sent no heartbeat, and {@code wait_for_all} is on. */
+        WAITING_FOR_ALL
     }
 }

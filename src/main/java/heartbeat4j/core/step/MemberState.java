@@ -4,6 +4,7 @@ import heartbeat4j.core.Generation;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Protection;
+import heartbeat4j.core.policy.ProtectionLevel;
 
 import java.util.Collections;
 import java.util.List;
@@ -20,12 +21,14 @@ import java.util.TreeSet;
  * @param protections those that this node has had since its last completed change
  * @param omittingPeers without quorum, the peers whose ha.cf did not list this node when they were
  *     last heard; they would ignore its groups, also after being fenced or shut down
+ * @param profiles what each peer's heartbeats have shown about it
  */
 public record MemberState(
         List<MemberList> lists,
         SortedSet<Protection> protections,
         SortedMap<NodeName, PeerRecord> peers,
-        SortedSet<NodeName> omittingPeers) {
+        SortedSet<NodeName> omittingPeers,
+        SortedMap<NodeName, PeerProfile> profiles) {
     public static final MemberState NONE =
             new MemberState(List.of(), new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
 
@@ -63,10 +66,34 @@ public record MemberState(
         }
     }
 
+    /**
+     * What a daemon must know about a peer before it has had a heartbeat from it.
+     *
+     * @param protection what the peer relies on when it runs groups
+     * @param addresses the sources of its heartbeats
+     */
+    public record PeerProfile(ProtectionLevel protection, List<String> addresses) {
+        public static final PeerProfile UNKNOWN = new PeerProfile(ProtectionLevel.NONE, List.of());
+
+        public PeerProfile {
+            addresses = List.copyOf(addresses);
+        }
+    }
+
+    /** Without profiles, as version 4.2.0 stored it. */
+    public MemberState(
+            List<MemberList> lists,
+            SortedSet<Protection> protections,
+            SortedMap<NodeName, PeerRecord> peers,
+            SortedSet<NodeName> omittingPeers) {
+        this(lists, protections, peers, omittingPeers, new TreeMap<>());
+    }
+
     public MemberState {
         lists = List.copyOf(lists);
         protections = Collections.unmodifiableSortedSet(new TreeSet<>(protections));
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
         omittingPeers = Collections.unmodifiableSortedSet(new TreeSet<>(omittingPeers));
+        profiles = Collections.unmodifiableSortedMap(new TreeMap<>(profiles));
     }
 }

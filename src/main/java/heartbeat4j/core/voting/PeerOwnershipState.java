@@ -346,6 +346,7 @@ public final class PeerOwnershipState implements OnlyPeer {
         offEvidence = evidence;
         confirmedOff = true;
         offUpTo = generation;
+        peer.stopAwaiting();
         awaitsFence = false;
         forgetReport();
     }

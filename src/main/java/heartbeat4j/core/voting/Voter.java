@@ -130,6 +130,7 @@ final class Voter {
         // A node that changes its members joins before the startup wait for its peers has ended.
         boolean awaited = !member.peer().hasBeenSeen() && !member.peer().isDead();
         return member.awaitsFence()
+                || (awaited && member.peer().awaitReason().isPresent())
                 || (awaited && electorate.reliesOnFencing())
                 || (member.isFenceable() && !member.isReportCurrent() && !member.isGone(now));
     }

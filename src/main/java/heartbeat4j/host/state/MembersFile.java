@@ -5,8 +5,10 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Protection;
+import heartbeat4j.core.policy.ProtectionLevel;
 import heartbeat4j.core.step.MemberState;
 import heartbeat4j.core.step.MemberState.Activity;
+import heartbeat4j.core.step.MemberState.PeerProfile;
 import heartbeat4j.core.step.MemberState.PeerRecord;
 
 import java.io.IOException;
@@ -32,12 +34,17 @@ import java.util.stream.Stream;
  * peer NODE ACTIVITY GENERATION GUARDED     any number; GUARDED is 0 or 1
  * omitted_by NODE                           any number
  * </pre>
+ *
+ * The profiles of the peers are in the file peer_profiles, because version 4.2.0 would report them
+ * as damage after a downgrade. Each line there is {@code NODE PROTECTION ADDRESS ...}.
  */
 public final class MembersFile {
     private static final String REMEDY = "check that all nodes have the same ha.cf";
 
     private final LineFile file;
+    private final LineFile profilesFile;
     private final StateWriter writer;
+    private volatile SortedMap<NodeName, PeerProfile> writtenProfiles;
     private volatile MemberState state;
 
     /**
@@ -47,6 +54,8 @@ public final class MembersFile {
      */
     public MembersFile(Path stateDirectory, Executor writer, Consumer<String> errors) {
         this.file = new LineFile(stateDirectory.resolve("members"), errors);
+        this.profilesFile = new LineFile(stateDirectory.resolve("peer_profiles"), errors);
+        this.writtenProfiles = readProfiles();
         this.writer = new StateWriter(writer, this::write, file::reportFailedWrite);
         this.state = parse(file.read(REMEDY));
     }
@@ -75,7 +84,26 @@ public final class MembersFile {
             }
         }
         return new MemberState(
-                lists.stream().distinct().toList(), protections, peers, omittingPeers);
+                lists.stream().distinct().toList(),
+                protections,
+                peers,
+                omittingPeers,
+                writtenProfiles);
+    }
+
+    private SortedMap<NodeName, PeerProfile> readProfiles() {
+        SortedMap<NodeName, PeerProfile> profiles = new TreeMap<>();
+        List<String> lines = profilesFile.read(REMEDY);
+        for (int i = 0; i < lines.size(); i++) {
+            List<String> fields = List.of(lines.get(i).split(" ", -1));
+            Optional<PeerProfile> profile = parseProfile(fields);
+            if (profile.isPresent()) {
+                profiles.put(NodeName.of(fields.getFirst()), profile.get());
+            } else {
+                profilesFile.reportDamaged(i, REMEDY);
+            }
+        }
+        return profiles;
     }
 
     private static Optional<PeerRecord> parsePeer(String[] fields) {
@@ -88,6 +116,21 @@ public final class MembersFile {
         Generation generation = new Generation(Long.parseLong(fields[2]));
         return parseEnum(Activity.values(), fields[1])
                 .map(it -> new PeerRecord(it, generation, fields[3].equals("1")));
+    }
+
+    private static Optional<PeerProfile> parseProfile(List<String> fields) {
+        if (fields.size() < 2 || !NodeName.isValid(fields.getFirst())) {
+            return Optional.empty();
+        }
+        return parseEnum(ProtectionLevel.values(), fields.get(1))
+                .map(it -> new PeerProfile(it, fields.subList(2, fields.size())));
+    }
+
+    private static String formatProfile(NodeName node, PeerProfile profile) {
+        List<String> fields =
+                new ArrayList<>(List.of(node.text(), lowerCaseName(profile.protection())));
+        fields.addAll(profile.addresses());
+        return String.join(" ", fields) + "\n";
     }
 
     private static <E extends Enum<E>> Optional<E> parseEnum(E[] constants, String word) {
@@ -137,5 +180,11 @@ public final class MembersFile {
                                                         peer.guarded() ? "1" : "0")));
         last.omittingPeers().forEach(node -> text.append("omitted_by " + node + "\n"));
         file.replace(text.toString());
+        if (!last.profiles().equals(writtenProfiles)) {
+            StringBuilder lines = new StringBuilder();
+            last.profiles().forEach((node, profile) -> lines.append(formatProfile(node, profile)));
+            profilesFile.replace(lines.toString());
+            writtenProfiles = last.profiles();
+        }
     }
 }
