@@ -32,10 +32,10 @@ final class UnitResults {
             api@.service|DAEMON
             shop.target|[Unit]|Wants=bound.service indirect.service spare.service shared.service
             bound.service|SLOW|[Unit]|BindsTo=shop.target
-            indirect.service|SLOW|[Unit]|Requires=bound.service
+            indirect.service|SLOW|[Unit]|Requires=bound.service|RefuseManualStop=yes
             spare.service|SLOW|[Unit]|StopWhenUnneeded=yes
             shared.service|DAEMON|[Unit]|StopWhenUnneeded=yes
-            other.target|[Unit]|Wants=shared.service
+            other.target|[Unit]|Requires=shared.service
             client.service|DAEMON|ExecStop=/bin/false|[Unit]|Requires=other.target
             """
                     .replace("ONESHOT", "[Service]|Type=oneshot|RemainAfterExit=yes|ExecStart=true")
@@ -166,6 +166,8 @@ final class UnitResults {
 
         String message = expect(1, "other.target", "stop");
         assertTrue(message.contains("systemctl reset-failed 'client.service'"), message);
+        // A unit that both need does not make one resource answer for the other.
+        expect(STOPPED, "shop.target", "status");
         expect(FAILED, "other.target", "status");
         systemctl("reset-failed", "client");
         expect(0, "other.target", "stop");
