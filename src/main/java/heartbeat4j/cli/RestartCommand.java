@@ -143,7 +143,8 @@ final class RestartCommand implements Callable<Integer> {
 
     private ExitCode startDaemon() throws InterruptedException {
         Path home = Path.of(System.getProperty("heartbeat.home", "/usr"));
-        return runStartCommand(List.of(home.resolve("bin/heartbeat").toString()));
+        // In its own session, which a Ctrl-C or a hangup of the terminal does not reach.
+        return runStartCommand(List.of("setsid", home.resolve("bin/heartbeat").toString()));
     }
 
     /** A daemon can only start with the files on disk. */
