@@ -72,7 +72,7 @@ final class FenceRunner {
     }
 
     void cancelAll() {
-        runner.killAll();
+        runner.killAllAndWait();
     }
 
     void run(Call call, Path program, List<String> arguments) {

@@ -196,12 +196,79 @@ public class ScriptRunnerTest {
             strings = {
                 "$0: 3: Cannot fork",
                 "$0: line 3: fork: Resource temporarily unavailable",
-                "ls: error while loading shared libraries: libc.so.6: cannot open: Error 24"
+                "$0: 3: .: cannot open /lib/functions: Too many open files in system"
             })
     void scriptWhoseShellCouldNotForkIsRepeatedWhateverItsExitCode(String line) throws Exception {
-        String body = "[ -e tried ] && exec echo second; touch tried; echo \"%s\" >&2; exit 0";
+        String first = "echo \"%s\" >&2; seq 2000 >&2; exit 0".formatted(line);
 
-        assertEquals("second\n", run(body.formatted(line)).output());
+        assertEquals("second\n", runTwice("stop", first, "echo second").output());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "exit 2",
+                "echo 'bash: fork: Resource temporarily unavailable' >&2; exit 1",
+                "echo 'ls: error while loading shared libraries: libc.so.6: Error 24' >&2"
+            })
+    void doubtfulResultIsRepeatedOnlyIfThisHostIsShortOfResources(String first) throws Exception {
+        assertEquals("", runTwice("stop", first, "echo second").output());
+
+        try (var _ = ThreadShortage.of("reserve")) {
+            assertEquals("second\n", runTwice("stop", first, "echo second").output());
+        }
+    }
+
+    @Test
+    void fenceCommandThatHasSucceededIsNeverRepeated() throws Exception {
+        assertEquals(
+                "", runTwice("off", "echo \"$0: 3: Cannot fork\" >&2", "echo second").output());
+    }
+
+    @Test
+    void restOfARefusedScriptIsKilledBeforeTheRetry() throws Exception {
+        String first = "sleep 60 & echo $! >left; echo \"$0: 3: Cannot fork\" >&2; exit 2";
+        String second = "grep -s '^State:.[RSD]' /proc/$(cat left)/status; echo second";
+
+        assertEquals("second\n", runTwice("start", first, second).output());
+    }
+
+    @Test
+    void repeatedStartNeverEndsWithASetupError() throws Exception {
+        ScriptResult result = runTwice("start", "echo \"$0: 3: Cannot fork\" >&2", "exit 6");
+
+        assertFalse(result.isSetupError());
+        assertEquals("its retry exited with code 6", result.errorLine());
+    }
+
+    @Test
+    void scriptThatIsAbortedWhileItsShellStartsDoesNotRun() throws Exception {
+        JobId job = new JobId(424243);
+        Path output = directory.resolve("output");
+        runner.run(
+                job,
+                script(": >ran"),
+                List.of("start"),
+                () -> {
+                    // The output files exist from the launch on.
+                    if (output.toFile().list().length > 0) {
+                        runner.abort(job);
+                    }
+                    return Map.of();
+                },
+                LONG,
+                results::add);
+
+        assertEquals("killed on request before it was started", next().errorLine());
+        assertFalse(Files.exists(directory.resolve("ran")));
+    }
+
+    /** Runs a script that behaves differently if it is repeated. */
+    private ScriptResult runTwice(String action, String first, String second) throws Exception {
+        Files.deleteIfExists(directory.resolve("tried"));
+        String body = "if [ -e tried ]; then %s; else : >tried; %s; fi".formatted(second, first);
+        start(script(body), List.of(action), Map.of(), LONG);
+        return next();
     }
 
     @Test

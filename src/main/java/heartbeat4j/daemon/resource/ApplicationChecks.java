@@ -188,7 +188,7 @@ final class ApplicationChecks implements AutoCloseable {
 
     @Override
     public void close() {
-        runner.killAll();
+        runner.killAllAndWait();
         supervisor.ifPresent(CheckSupervisor::close);
     }
 }

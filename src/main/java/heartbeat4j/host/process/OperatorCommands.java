@@ -20,10 +20,8 @@ public final class OperatorCommands implements AutoCloseable {
     /** The maximum length of a result description; longer text is truncated. */
     private static final int DESCRIPTION_MAX = 200;
 
-    private static final Duration POLL = Duration.ofMillis(20);
-
-    /** The time allowed for killed commands to exit; only uninterruptible sleep takes longer. */
-    private static final Duration CLOSE_MAX = ScriptRunner.KILL_GRACE.plusSeconds(5);
+    /** Long, because a check that fails moves services which a shortage may not affect. */
+    private static final Duration RETRY_MAX = Duration.ofMinutes(10);
 
     private final ScriptRunner runner;
     private final AtomicLong lastJob = new AtomicLong();
@@ -49,8 +47,7 @@ public final class OperatorCommands implements AutoCloseable {
 
     /**
      * Runs a command until it exits or is killed at its timeout. Interrupting the waiting thread
-     * also kills it. While the host cannot run it, it is retried without limit, so a shortage is
-     * never taken for its result.
+     * also kills it. While the host cannot run it, it is retried for up to {@link #RETRY_MAX}.
      *
      * @param extraArguments additional arguments, passed unchanged
      * @param environment the complete environment; output is also appended to its HA_DEBUGLOG
@@ -62,10 +59,11 @@ public final class OperatorCommands implements AutoCloseable {
             Map<String, String> environment,
             Duration timeout)
             throws InterruptedException {
+        long start = System.nanoTime();
         ScriptResult result;
         do {
             result = runOnce(command, extraArguments, environment, timeout);
-        } while (result.wasNotRun());
+        } while (result.wasNotRun() && System.nanoTime() - start < RETRY_MAX.toNanos());
         return result;
     }
 
@@ -119,15 +117,7 @@ public final class OperatorCommands implements AutoCloseable {
         synchronized (this) {
             closed = true;
         }
-        runner.killAll();
-        long start = System.nanoTime();
-        try {
-            while (runner.jobCount() > 0 && System.nanoTime() - start < CLOSE_MAX.toNanos()) {
-                Thread.sleep(POLL);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        runner.killAllAndWait();
     }
 
     /**

@@ -6,6 +6,7 @@ import heartbeat4j.core.resource.Verb;
 import heartbeat4j.host.ByteText;
 import heartbeat4j.host.DurableFile;
 import heartbeat4j.host.HelperProcess;
+import heartbeat4j.host.HostShortage;
 import heartbeat4j.host.Libc;
 import heartbeat4j.threads.Threads;
 
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -21,6 +23,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One attempt to run a script, from its start to its result. The script leads its own session, so
@@ -56,17 +59,23 @@ final class ScriptRun {
 
     /**
      * What dash, bash, timeout(1) and the dynamic linker print when the host refuses them a process
-     * or a file. The exit code does not show it: dash exits with 2, which means "stopped" in LSB,
-     * and if only a subshell has failed, the script continues and may exit with 0.
+     * or a file. If only a subshell has failed, the script continues and may exit with 0.
      */
     private static final Pattern SHORTAGE_MESSAGE =
             Pattern.compile(
                     PROGRAM_PREFIX
-                            + "(Cannot fork|Pipe call failed|(fork|fork system call failed"
+                            + "(Cannot fork|Pipe call failed|.*: Too many open files.*"
+                            + "|(fork|fork system call failed"
                             + "|pipe error|cannot make \\w+ for \\w+ substitution"
                             + "|error while loading shared libraries: .*)"
                             + ": (Resource temporarily unavailable|Cannot allocate memory"
-                            + "|Too many open files.*|Error 2[34]))$");
+                            + "|Error 2[34]))$");
+
+    /** How dash exits when it cannot fork or open a file. In LSB, it means "stopped". */
+    private static final int SHELL_ERROR = 2;
+
+    /** From here on, exit codes come from timeout(1), a shell, the dynamic linker or a signal. */
+    private static final int FIRST_RESERVED_CODE = 125;
 
     /** The shell bash repeats a refused fork for 15 s, which may exceed the timeout. */
     private static final Pattern RETRY_MESSAGE =
@@ -125,8 +134,14 @@ final class ScriptRun {
             return ScriptResult.notRun(e.getMessage());
         }
         try {
-            ProcessLauncher.execute(shell, shellCode(), shellArguments(), job.environment().get());
-            return awaitResult(shell, stillRunning);
+            HostShortage shortage = HostShortage.watch();
+            Map<String, String> environment = job.environment().get();
+            if (job.isKillRequested()) {
+                HelperProcess.kill(shell);
+                return ScriptResult.notRun("killed on request");
+            }
+            ProcessLauncher.execute(shell, shellCode(), shellArguments(), environment);
+            return awaitResult(shell, shortage, stillRunning);
         } finally {
             releaseOutputFiles();
         }
@@ -210,19 +225,24 @@ final class ScriptRun {
         return arguments;
     }
 
-    private ScriptResult awaitResult(Process shell, Runnable stillRunning)
+    private ScriptResult awaitResult(Process shell, HostShortage shortage, Runnable stillRunning)
             throws InterruptedException {
         long start = System.nanoTime();
         long polledAt = start;
         while (!shell.waitFor(KILL_POLL_INTERVAL)) {
             long now = System.nanoTime();
             if (job.isKillRequested()) {
-                return killAndBuildResult(shell, false, "killed on request");
+                return killedResult(killProcessGroup(shell), false, "killed on request");
             }
             if (now - start >= job.timeout().toNanos()) {
                 String reason = "killed: timed out after " + formatSecondsOrMillis(job.timeout());
-                ScriptResult result = killAndBuildResult(shell, true, reason);
-                return findMessage(RETRY_MESSAGE).map(ScriptResult::notRun).orElse(result);
+                copyNewOutput();
+                Optional<String> refusal =
+                        findMessage(RETRY_MESSAGE).filter(it -> isLocal(it, shortage));
+                boolean dead = killProcessGroup(shell);
+                return dead && refusal.isPresent()
+                        ? ScriptResult.notRun(ScriptText.mark(refusal.get()))
+                        : killedResult(dead, true, reason);
             }
             if (now - polledAt >= OUTPUT_POLL_INTERVAL.toNanos()) {
                 polledAt = now;
@@ -231,10 +251,42 @@ final class ScriptRun {
             }
         }
         copyNewOutput();
-        return findMessage(SHORTAGE_MESSAGE)
-                .or(() -> ProcessLauncher.setupFailure(shell))
-                .map(ScriptResult::notRun)
-                .orElseGet(() -> exitResult(shell.exitValue() & 0xff));
+        int code = shell.exitValue() & 0xff;
+        Optional<String> refusal =
+                ProcessLauncher.setupFailure(shell).or(() -> findRefusal(code, shortage));
+        if (refusal.isEmpty()) {
+            return exitResult(code);
+        }
+        // A part of the script, such as the left side of a pipe, must not run beside the retry.
+        return killProcessGroup(shell)
+                ? ScriptResult.notRun(refusal.get())
+                : killedResult(false, false, "killed: " + refusal.get());
+    }
+
+    /** Why the exit code means nothing; empty if it is the script's result. */
+    private Optional<String> findRefusal(int code, HostShortage shortage) {
+        // Unlike a resource script, a fence or notify command may do harm if it runs twice.
+        if (code == 0 && Stream.of(Verb.values()).noneMatch(job::hasVerb)) {
+            return Optional.empty();
+        }
+        Optional<String> message = findMessage(SHORTAGE_MESSAGE);
+        if (message.isPresent()) {
+            return message.filter(it -> isLocal(it, shortage)).map(ScriptText::mark);
+        }
+        // A redirection also discards the shell's own message.
+        boolean suspect =
+                code == SHELL_ERROR
+                        || code >= FIRST_RESERVED_CODE
+                        || (code != 0 && job.hasVerb(Verb.STATUS));
+        return suspect && shortage.hasOccurred()
+                ? Optional.of("exit code " + code + " while the host was short of resources")
+                : Optional.empty();
+    }
+
+    /** Through ssh or docker exec, a script also relays the messages of other hosts. */
+    private boolean isLocal(String message, HostShortage shortage) {
+        boolean fromOwnShell = job.user().isEmpty() && message.startsWith(job.command() + ": ");
+        return fromOwnShell || shortage.hasOccurred();
     }
 
     private void copyNewOutput() {
@@ -243,10 +295,11 @@ final class ScriptRun {
     }
 
     private Optional<String> findMessage(Pattern pattern) {
-        return pattern.matcher(errors.tail() + "\n" + output.tail())
-                .results()
+        return Stream.of(errors, output)
+                .flatMap(file -> Stream.concat(file.excerpt().stream(), Stream.of(file.tail())))
+                .flatMap(text -> pattern.matcher(text).results())
                 .map(MatchResult::group)
-                .map(line -> ScriptText.mark(ScriptText.stripTerminalControls(line)))
+                .map(ScriptText::stripTerminalControls)
                 .findFirst();
     }
 
@@ -276,9 +329,7 @@ final class ScriptRun {
         return lines.isEmpty() && !job.hasVerb(Verb.STATUS) ? output.excerpt() : lines;
     }
 
-    private ScriptResult killAndBuildResult(Process shell, boolean timedOut, String reason)
-            throws InterruptedException {
-        boolean dead = killProcessGroup(shell);
+    private ScriptResult killedResult(boolean dead, boolean timedOut, String reason) {
         copyNewOutput();
         String last = errors.lastLine();
         String errorLine =

@@ -48,6 +48,11 @@ public final class ScriptRunner {
 
     static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
+    /** The time allowed for killed scripts to exit; only uninterruptible sleep takes longer. */
+    private static final Duration EXIT_MAX = KILL_GRACE.plusSeconds(5);
+
+    private static final Duration EXIT_POLL_INTERVAL = Duration.ofMillis(20);
+
     static final String NO_THREAD = "cannot create a thread";
 
     /** Not a setup error, because an earlier attempt may have run in part. */
@@ -250,7 +255,23 @@ public final class ScriptRunner {
         }
         DelayedScripts.remove(job);
         jobs.remove(job.id());
-        attempt.whenDone().accept(cancelled ? KILLED_BEFORE_START : result);
+        attempt.whenDone().accept(cancelled ? KILLED_BEFORE_START : finalResult(attempt, result));
+    }
+
+    /** A setup error says that a start has done nothing, but an earlier attempt may have. */
+    private static ScriptResult finalResult(Attempt attempt, ScriptResult result) {
+        boolean repeated = attempt.firstRefusalNanos().isPresent();
+        if (!repeated || !attempt.job().hasVerb(Verb.START) || !result.isSetupError()) {
+            return result;
+        }
+        String detail = result.errorLine().isEmpty() ? "" : ": " + result.errorLine();
+        return new ScriptResult(
+                1,
+                false,
+                result.output(),
+                "its retry exited with code " + result.exitCode() + detail,
+                result.outputLine(),
+                result.errorOutput());
     }
 
     // Returns the real path, by which /proc names open files (/var/run is a link). If the directory
@@ -285,6 +306,19 @@ public final class ScriptRunner {
     /** Kills every job; the results are delivered as usual. */
     public void killAll() {
         jobs.values().forEach(ScriptJob::requestKill);
+    }
+
+    /** As {@link #killAll}, but waits, because the signals are sent by the jobs' own threads. */
+    public void killAllAndWait() {
+        long start = System.nanoTime();
+        try {
+            while (!jobs.isEmpty() && System.nanoTime() - start < EXIT_MAX.toNanos()) {
+                killAll();
+                Thread.sleep(EXIT_POLL_INTERVAL);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Returns the scripts that a previous daemon left running. */
