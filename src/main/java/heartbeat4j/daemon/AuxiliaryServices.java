@@ -77,7 +77,10 @@ final class AuxiliaryServices {
     }
 
     private boolean tryReboot(String cause) {
-        if (reboot.rebootNow(cause) instanceof Outcome.Failed(String reason)) {
+        Outcome outcome =
+                reboot.rebootNow(
+                        cause, it -> context.log(Level.CRIT, "Retrying the reboot: " + it));
+        if (outcome instanceof Outcome.Failed(String reason)) {
             context.log(Level.CRIT, "Unable to force reboot: " + reason);
             return false;
         }
