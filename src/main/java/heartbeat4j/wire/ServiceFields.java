@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,6 +32,8 @@ final class ServiceFields {
     private static final Pattern SCRIPT =
             Pattern.compile("(\\d{1,5}):(\\d{1,5}):(START|STOP|STATUS):(\\d{1,9})");
     private static final Pattern PROBLEM = Pattern.compile("(warning|critical) ([a-z_]{1,40})");
+    private static final Function<String, Optional<List<GroupCondition>>> CONDITIONS_PARSER =
+            ServiceFields::parseConditions;
 
     private ServiceFields() {}
 
@@ -111,7 +114,7 @@ final class ServiceFields {
         if (tokens.length != 3) {
             return Optional.empty();
         }
-        return parseConditions(tokens[2])
+        return map.parseCached(CONDITIONS_PARSER, tokens[2])
                 .map(groups -> new ServiceReport(tokens[0], tokens[1], groups, scripts, problem));
     }
 

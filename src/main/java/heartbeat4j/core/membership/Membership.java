@@ -78,6 +78,10 @@ public final class Membership {
     private static final int ACK_EVERY_MAX = Peer.UNACKNOWLEDGED_MAX / 2;
 
     private final Map<NodeName, Peer> peers = new LinkedHashMap<>();
+
+    /** The values of {@link #peers}, which every step reads several times. */
+    private List<Peer> peerList;
+
     private final TreeSet<NodeName> unknownNodes = new TreeSet<>();
     private final TreeSet<NodeName> dismissed = new TreeSet<>();
     private final TreeMap<String, Long> ignoredCounts = new TreeMap<>();
@@ -108,6 +112,7 @@ public final class Membership {
             Optional.ofNullable(remembered.get(name)).ifPresent(peer::restore);
             peers.put(name, peer);
         }
+        this.peerList = List.copyOf(peers.values());
     }
 
     public void setPolicy(Policy changed) {
@@ -145,7 +150,7 @@ public final class Membership {
     }
 
     public List<Peer> peers() {
-        return List.copyOf(peers.values());
+        return peerList;
     }
 
     public void sendTo(NodeName name, Body body) {
@@ -169,6 +174,7 @@ public final class Membership {
         dismissed.remove(name);
         Jitter jitter = new Jitter(transmitter.generation().number() + peers.size());
         peers.putIfAbsent(name, new Peer(name, now, policy.timing().deadtime(), jitter));
+        peerList = List.copyOf(peers.values());
     }
 
     /** Ignores a dead node from now on; if it is in ha.cf, it stays in the table as dead. */
@@ -177,6 +183,7 @@ public final class Membership {
             dismissed.add(name);
         } else {
             peers.remove(name);
+            peerList = List.copyOf(peers.values());
         }
     }
 

@@ -4,10 +4,11 @@ import static heartbeat4j.core.Invariants.check;
 
 import heartbeat4j.core.NodeName;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -63,9 +64,16 @@ public record MemberList(SortedSet<NodeName> nodes, SortedSet<NodeName> witnesse
      * and the other nodes, as in "1 1 carol alice bob".
      */
     public String encode() {
-        List<NodeName> ordered = new ArrayList<>(witnesses);
-        ordered.addAll(nonWitnessNodes());
-        return (quorum ? "1 " : "0 ") + witnesses.size() + " " + joinNames(ordered);
+        StringBuilder text = new StringBuilder(quorum ? "1 " : "0 ").append(witnesses.size());
+        for (NodeName witness : witnesses) {
+            text.append(' ').append(witness.text());
+        }
+        for (NodeName node : nodes) {
+            if (!witnesses.contains(node)) {
+                text.append(' ').append(node.text());
+            }
+        }
+        return text.toString();
     }
 
     /** Whether the node is a member that may run groups. */
@@ -81,6 +89,21 @@ public record MemberList(SortedSet<NodeName> nodes, SortedSet<NodeName> witnesse
     /** Whether these nodes include more than half of the members. */
     public boolean isMajority(Collection<NodeName> some) {
         return nodes.stream().filter(some::contains).count() >= majoritySize();
+    }
+
+    // Every step compares member lists, and the sets' own equals would look up each name.
+    @Override
+    public boolean equals(Object other) {
+        return other == this
+                || (other instanceof MemberList that
+                        && quorum == that.quorum
+                        && Arrays.equals(nodes.toArray(), that.nodes.toArray())
+                        && Arrays.equals(witnesses.toArray(), that.witnesses.toArray()));
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(nodes, witnesses, quorum);
     }
 
     /** The list as directives of ha.cf, as in "node alice bob, witness carol". */

@@ -91,12 +91,19 @@ public record Monitor(
     /** A resource's own rule overrides that of its group. */
     public static Optional<Monitor> ruleFor(
             GroupName group, Resource resource, List<Monitor> monitors) {
-        List<Monitor> groupMonitors =
-                monitors.stream().filter(m -> m.group().equals(group)).toList();
-        return groupMonitors.stream()
-                .filter(m -> m.resource().equals(Optional.of(resource)))
-                .findFirst()
-                .or(() -> groupMonitors.stream().filter(m -> m.resource().isEmpty()).findFirst());
+        Optional<Monitor> forWholeGroup = Optional.empty();
+        for (Monitor monitor : monitors) {
+            if (!monitor.group().equals(group)) {
+                continue;
+            }
+            if (monitor.resource().equals(Optional.of(resource))) {
+                return Optional.of(monitor);
+            }
+            if (monitor.resource().isEmpty() && forWholeGroup.isEmpty()) {
+                forWholeGroup = Optional.of(monitor);
+            }
+        }
+        return forWholeGroup;
     }
 
     /** Whether the rule names this resource; a group is named by its first resource. */
