@@ -374,21 +374,21 @@ final class Machine {
         }
         daemon.filter(_ -> !isSuspended())
                 .ifPresent(
-                        d ->
-                                d.receivePacket(
-                                        () -> {
-                                            if (heartbeat > 0 && d.segments().completes(packet)) {
-                                                world.verifier()
-                                                        .onHeartbeatReceived(this, from, heartbeat);
-                                            }
-                                            LinkName name = world.linkName(link);
-                                            d.program()
-                                                    .packetArrived(
-                                                            moment(),
-                                                            packet,
-                                                            name,
-                                                            SimulatedAddresses.source(from));
-                                        }));
+                        d -> d.receivePacket(() -> readPacket(d, from, link, packet, heartbeat)));
+    }
+
+    private void readPacket(
+            SimulatedProcess process, int from, int link, byte[] packet, long heartbeat) {
+        if (heartbeat > 0 && process.segments().completes(packet)) {
+            world.verifier().onHeartbeatReceived(this, from, heartbeat);
+        }
+        LinkName linkName = world.linkName(link);
+        String sender = SimulatedAddresses.source(from);
+        if (keyring.isEmpty() && process.program() instanceof EngineProgram(Engine engine)) {
+            world.decodedPackets().deliver(engine, moment(), packet, linkName, sender);
+        } else {
+            process.program().packetArrived(moment(), packet, linkName, sender);
+        }
     }
 
     void submitCommand(Event.OperatorCommand command) {

@@ -34,7 +34,7 @@ final class SegmentedHeartbeats {
         return OptionalInt.of((int) (message.header().generation().number() << 20 | sequence));
     }
 
-    private static boolean isSegment(byte[] packet) {
+    static boolean isSegment(byte[] packet) {
         return Arrays.mismatch(packet, START) == START.length;
     }
 

@@ -53,6 +53,7 @@ final class World {
 
     private final SimulatedScheduler scheduler = new SimulatedScheduler();
     private final Keyring keyring;
+    private final DecodedPackets decodedPackets = new DecodedPackets();
     private final List<Machine> machines = new ArrayList<>();
     private final List<NodeName> names;
     private final List<Group> allLines = new ArrayList<>();
@@ -176,6 +177,11 @@ final class World {
                 ENCODING_OPTIONS,
                 new NodeUuid(index + 1, 7),
                 placement);
+    }
+
+    /** For the machines that have the keys of the whole cluster. */
+    DecodedPackets decodedPackets() {
+        return decodedPackets;
     }
 
     Keyring keyringOf(int index) {

@@ -138,6 +138,16 @@ public final class Engine implements EventLoop.Driven {
             Consumer<SignedMessageCodec.Result> resultListener) {
         SignedMessageCodec.Result decoded = codec.verifyAndDecodePacket(packet);
         resultListener.accept(decoded);
+        onDecodedPacket(now, packet, decoded, link, sender);
+    }
+
+    /** Handles a packet that has been verified with this engine's keys, and decoded. */
+    public void onDecodedPacket(
+            Moment now,
+            byte[] packet,
+            SignedMessageCodec.Result decoded,
+            LinkName link,
+            String sender) {
         switch (decoded) {
             case SignedMessageCodec.Result.Accepted(Message message) -> {
                 if (message.body() instanceof Body.Unreadable(String type, String reason)) {
