@@ -122,7 +122,8 @@ final class BlackBoxShortages implements AutoCloseable {
     }
 
     private void demandWork(DiskFault fault, LabHost target, LabHost peer) {
-        target.runInBackground("status", Program.JAVA.command("ha"), "status");
+        // In the background, because it may get no answer. The host may have been fenced by now.
+        box.logIfFailed(target.run("sh", "-c", "ha status >/var/log/status 2>&1 &"));
         LabHost writer = cluster.writer();
         if (fault.demand() == Demand.PEER_FAILURE) {
             cluster.power.exclusively((target == writer ? peer : writer)::powerCut);
