@@ -84,9 +84,11 @@ final class BlackBoxShortages implements AutoCloseable {
         Shortage shortage = current.orElseThrow();
         injected++;
         demandWork(fault, target, peer);
+        // Now, because a reset of the host would destroy the evidence.
+        box.hold(REFUSAL_WAIT_MAX, () -> shortage.hasRefused() || !isSameBoot(target, before));
+        boolean refusedEarly = shortage.hasRefused();
         return () -> {
-            box.hold(REFUSAL_WAIT_MAX, () -> shortage.hasRefused() || !isSameBoot(target, before));
-            boolean refused = shortage.hasRefused();
+            boolean refused = refusedEarly || shortage.hasRefused();
             withRefusal += refused ? 1 : 0;
             if (fault.kind() != Kind.FROZEN_DISK) {
                 shortage.ease(fault.spare());
