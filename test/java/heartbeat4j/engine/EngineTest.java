@@ -64,11 +64,13 @@ class EngineTest {
 
     @BeforeEach
     void startEngine() {
-        engine = Engine.create(START, engineConfig(), new Generation(7), List.of(), effects);
+        engine =
+                Engine.create(
+                        START, engineConfig(ALICE, BOB), new Generation(7), List.of(), effects);
         engine.onTimePassed(START);
     }
 
-    private static EngineConfig engineConfig() {
+    private static EngineConfig engineConfig(NodeName self, NodeName peer) {
         Duration second = Duration.ofSeconds(1);
         Timing timing =
                 new Timing(
@@ -79,8 +81,8 @@ class EngineTest {
                         Duration.ofMillis(250));
         Policy policy =
                 new Policy(
-                        ALICE,
-                        List.of(ALICE, BOB),
+                        self,
+                        List.of(self, peer),
                         List.of(LINK),
                         List.of(),
                         timing,
@@ -178,6 +180,28 @@ class EngineTest {
         engine.onTimePassed(START.plus(Duration.ofSeconds(2)));
 
         assertEquals(List.of("192.0.2.9 ###\n%%%\n3:0 -,"), effects.answers);
+    }
+
+    @Test
+    void heartbeatOfARemovedNodeIsAnsweredOnceAndAtOneAddress() {
+        RecordingEffects sent = new RecordingEffects();
+        EngineConfig config = engineConfig(NodeName.of("carol"), ALICE);
+        Engine carol = Engine.create(START, config, new Generation(3), List.of(), sent);
+
+        for (int second = 0; second < 3; second++) {
+            Moment now = START.plus(Duration.ofSeconds(second));
+            if (second < 2) {
+                carol.onTimePassed(now);
+            }
+            for (String source : List.of("192.0.2.3", "192.0.2.66")) {
+                sent.packets.forEach(it -> engine.onPacket(now, it, LINK, source));
+            }
+            engine.onTimePassed(now.plus(Duration.ofSeconds(1)));
+        }
+
+        assertEquals(
+                List.of("192.0.2.3", "192.0.2.3"),
+                effects.answers.stream().map(it -> it.substring(0, it.indexOf(' '))).toList());
     }
 
     private void receive(long sequence, Body body) {
