@@ -75,6 +75,7 @@ class ApplyTest {
                 "ha.cf|node carol|node in ha.cf",
                 "ha.cf|tiebreaker ping 198.51.100.1|count the votes",
                 "ha.cf|fence_command /bin/true|fence_command in ha.cf",
+                "ha.cf|wait_for_all on|wait_for_all in ha.cf",
                 "ha.cf|bcast lan7|bcast in ha.cf",
                 "ha.cf|keepalive 100ms|keepalive in ha.cf",
                 "authkeys|2 sha1 0123456789abcdef0123|keys in authkeys"

@@ -38,6 +38,7 @@ record OfflineMembers(
                 Directive.FENCE_COMMAND,
                 Directive.FENCE_AGENT,
                 Directive.FENCE_DELAY,
+                Directive.WAIT_FOR_ALL,
                 Directive.SELF_FENCE,
                 Directive.WATCHDOG,
                 Directive.ON_STOP_FAILURE),
