@@ -581,6 +581,76 @@ class MemberProcedureTest {
         assertEquals(List.of("bob"), hosts(DISK));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "alice bob fence, alice bob witness:carol fence, bob",
+        "alice bob, alice bob witness:carol, bob",
+        "alice bob fence, bob fence, bob",
+        "alice bob carol fence, alice bob carol fence quorum_off, bob carol"
+    })
+    void waitForAllOutlastsAChangeThatIsTakenBack(String file, String edited, String nodes) {
+        bootWithoutAlice(file + " wait_for_all");
+
+        for (String text : List.of(edited, file)) {
+            Stream.of(nodes.split(" ")).forEach(it -> reload(text + " wait_for_all", it));
+            cluster.run(1);
+        }
+        cluster.run(25);
+
+        assertEquals(List.of(), operations);
+        assertTrue(obstacles("bob").contains(Kind.WAITING_FOR_ALL));
+    }
+
+    @Test
+    void waitForAllDoesNotDelayAPlannedRestart() {
+        start("alice bob fence wait_for_all", MAIL);
+        Machine alice = cluster.machine("alice");
+        alice.whenExitedForRestart(_ -> cluster.machine("bob").powerCut());
+
+        restartDaemon(alice);
+
+        assertEquals(List.of("alice"), hosts(MAIL));
+    }
+
+    /** Only a node that has joined can restart, as bob has with a list that omits alice. */
+    @Test
+    void waitForAllOutlastsAPlannedRestart() {
+        bootWithoutAlice("alice bob fence wait_for_all");
+        Machine bob = cluster.machine("bob");
+        reload("bob fence wait_for_all", "bob");
+        cluster.run(1);
+        cluster.edit(bob, parse("alice bob fence wait_for_all"));
+
+        restartDaemon(bob);
+
+        assertEquals(List.of(), operations);
+        assertEquals(List.of(Kind.WAITING_FOR_ALL), obstacles("bob"));
+    }
+
+    private void restartDaemon(Machine machine) {
+        machine.restart(10);
+        assertTrue(cluster.await(10, () -> !machine.daemonRuns()));
+        machine.start();
+        cluster.run(30);
+    }
+
+    @Test
+    void waitForAPeerWithAnotherKeyOutlastsAChangeThatIsTakenBack() {
+        removeDeadBob("alice bob fence", "alice fence");
+        cluster.rotateKey(parse("alice"));
+        cluster.machine("bob").start();
+        cluster.run(10);
+        cluster.machine("alice").powerCut();
+
+        reload("alice bob witness:carol fence", "bob");
+        cluster.run(1);
+        reload("alice bob fence", "bob");
+        cluster.run(25);
+
+        assertEquals(List.of(), operations);
+        assertEquals(List.of(Kind.PEER_KEY_DIFFERS), obstacles("bob"));
+    }
+
     @Test
     void waitForAllDelaysNeitherAFailoverNorANodeThatJoinsARunningCluster() {
         start("alice bob carol fence wait_for_all", DISK);
@@ -681,8 +751,46 @@ class MemberProcedureTest {
         cluster.run(20);
 
         assertEquals(List.of(Kind.PROTECTION_MISSING), obstacles("bob"));
+        rebootBob();
+        assertEquals(List.of(Kind.PROTECTION_MISSING), obstacles("bob"));
         confirmAliceOff("bob");
         assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    /** The nodes load a tie-breaker, and then alice fails and the files lose it again. */
+    private void loseAliceAndTheTiebreaker(String fileOfAlice) {
+        start("alice bob", DISK);
+        cluster.world().setTiebreaker(new Tiebreaker(List.of(NodeName.of("192.0.2.251"))));
+        reload(fileOfAlice, "alice");
+        reload("alice bob", "bob");
+        cluster.run(3);
+        cluster.machine("alice").powerCut();
+        cluster.world().setTiebreaker(Tiebreaker.NONE);
+    }
+
+    private void rebootBob() {
+        cluster.machine("bob").powerCut();
+        cluster.machine("bob").start();
+        cluster.run(25);
+    }
+
+    @Test
+    void tiebreakerThatIsRemovedByARebootIsNotMissed() {
+        loseAliceAndTheTiebreaker("alice bob");
+
+        rebootBob();
+
+        assertEquals(List.of("bob"), hosts(DISK));
+    }
+
+    @Test
+    void removingTheTiebreakerDoesNotEndTheWaitForAnOwnerWithADevice() {
+        loseAliceAndTheTiebreaker("alice bob fence");
+
+        reload("alice bob", "bob");
+        cluster.run(20);
+
+        assertEquals(List.of(Kind.PROTECTION_MISSING), obstacles("bob"));
     }
 
     @Test

@@ -29,7 +29,8 @@ class RestartStateFileTest {
     private static final RestartState STATE =
             new RestartState(
                     new Moment(900),
-                    true,
+                    /* majorityDecided= */ true,
+                    /* clusterFormed= */ true,
                     List.of(
                             new RestartState.AbsentPeer(
                                     NodeName.of("bob"),
@@ -61,6 +62,25 @@ class RestartStateFileTest {
     void stateIsConsumedByTheFirstRead() {
         assertEquals(Optional.of(STATE), take(BOOT, WRITER));
         assertEquals(Optional.empty(), take(BOOT, WRITER));
+    }
+
+    @Test
+    void unfinishedStartupWaitIsReadBackAndKeepsTheFormatOfEarlierVersions() throws IOException {
+        Path file = directory.resolve("restart_state");
+        String formed = Files.readString(file);
+        RestartState waiting =
+                new RestartState(
+                        STATE.until(),
+                        STATE.majorityDecided(),
+                        /* clusterFormed= */ false,
+                        STATE.peers(),
+                        STATE.manualMoves(),
+                        STATE.roles());
+
+        new RestartStateFile(directory, BOOT).write(WRITER, waiting);
+
+        assertEquals(formed, Files.readString(file));
+        assertEquals(Optional.of(waiting), take(BOOT, WRITER));
     }
 
     @Test

@@ -275,7 +275,8 @@ public final class Fences {
     /**
      * Rule 8: the protection that the peer relied on, if a takeover by this node would have less.
      * An armed watchdog resets the peer within the time that it has advertised, whatever this
-     * node's ha.cf contains.
+     * node's ha.cf contains. It does not replace the peer's fence device, because a paused VM
+     * pauses its watchdog.
      */
     private Optional<ProtectionLevel> missingProtection(PeerOwnershipState member) {
         return electorate

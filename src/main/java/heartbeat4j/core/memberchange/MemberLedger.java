@@ -80,11 +80,13 @@ final class MemberLedger {
     void setPolicy(Policy policy) {
         configured = MemberList.of(policy);
         configuredProtections = Protection.of(policy);
-        boolean hadTiebreaker = configuredLevel == ProtectionLevel.TIEBREAKER;
         configuredLevel = ProtectionLevel.of(policy);
-        if (hadTiebreaker && configuredLevel == ProtectionLevel.NONE) {
+        if (policy.tiebreaker().isConfigured()) {
+            putProfile(self, new PeerProfile(ProtectionLevel.TIEBREAKER, List.of()));
+        } else if (profiles.remove(self) != null) {
             // Unlike fencing, a tie-breaker is removed without the agreement of the peer.
-            forgetStrongerProtections();
+            forgetStrongerProtectionsUpTo(ProtectionLevel.TIEBREAKER);
+            markModified(Unstored.KNOWLEDGE);
         }
         // A further protection makes nothing less safe, so it needs no agreement.
         if (protections.addAll(configuredProtections)) {
@@ -161,7 +163,7 @@ final class MemberLedger {
         lists.clear();
         lists.add(configured);
         if (protections.retainAll(configuredProtections)) {
-            forgetStrongerProtections();
+            forgetStrongerProtectionsUpTo(ProtectionLevel.FENCE_DEVICE);
         }
         profiles.keySet().removeIf(this::isRemoved);
         omittingPeers.removeIf(node -> !mustBeListedBy(node));
@@ -187,9 +189,9 @@ final class MemberLedger {
      * An operator who removes a protection from this node wants to continue without it, also if an
      * absent peer still has it. A live peer restores its profile with its next heartbeat.
      */
-    private void forgetStrongerProtections() {
+    private void forgetStrongerProtectionsUpTo(ProtectionLevel limit) {
         for (NodeName node : List.copyOf(profiles.keySet())) {
-            if (strongerProtectionOf(node).isPresent()) {
+            if (strongerProtectionOf(node).filter(it -> !it.exceeds(limit)).isPresent()) {
                 putProfile(node, new PeerProfile(configuredLevel, profile(node).addresses()));
             }
         }

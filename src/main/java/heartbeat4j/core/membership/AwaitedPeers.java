@@ -23,20 +23,44 @@ public final class AwaitedPeers {
 
     private final List<Peer> peers;
 
-    /** Never reset: a peer that has removed this node also ignores it after a reboot. */
+    /** No timeout resets it: a peer that has removed this node also ignores it after a reboot. */
     private final Map<NodeName, Integer> rejectedPackets = new TreeMap<>();
 
-    /** Set once this daemon or a peer is known to have joined; it ends {@code wait_for_all}. */
+    /** Set once a peer has joined or the startup wait is over; it ends {@code wait_for_all}. */
     private boolean clusterFormed;
 
-    /**
-     * Begins a generation.
-     *
-     * @param joined the previous generation of this daemon had joined
-     */
-    public AwaitedPeers(List<Peer> peers, boolean joined) {
+    public AwaitedPeers(List<Peer> peers) {
         this.peers = List.copyOf(peers);
-        this.clusterFormed = joined;
+    }
+
+    /** Continues the waits of this daemon's previous generation. */
+    public void continueFrom(AwaitedPeers previous) {
+        clusterFormed = previous.clusterFormed;
+        rejectedPackets.putAll(previous.rejectedPackets);
+        for (Peer peer : previous.peers) {
+            if (peer.hasAwaitEnded()) {
+                rejectedPackets.remove(peer.name());
+            }
+        }
+        // Until then, the removal of a peer may be taken back without ending the wait for it.
+        if (clusterFormed) {
+            rejectedPackets.keySet().retainAll(peers.stream().map(Peer::name).toList());
+        }
+    }
+
+    public boolean hasClusterFormed() {
+        return clusterFormed;
+    }
+
+    /** The startup wait has ended for all members, in this daemon or before a planned restart. */
+    public void onClusterFormed() {
+        clusterFormed = true;
+    }
+
+    /** Whether {@code wait_for_all} waits for a peer. */
+    public boolean isWaitingForAll() {
+        return peers.stream()
+                .anyMatch(it -> it.awaitReason().equals(Optional.of(AwaitReason.WAIT_FOR_ALL)));
     }
 
     /** The peer against which a packet from this address would count if it were rejected. */

@@ -152,7 +152,12 @@ public final class Peer {
 
     /** Why it is neither declared dead nor fenced, although it has sent no heartbeat. */
     public Optional<AwaitReason> awaitReason() {
-        return seen || awaitEnded ? Optional.empty() : awaitReason;
+        return hasAwaitEnded() ? Optional.empty() : awaitReason;
+    }
+
+    /** Whether it has sent a heartbeat or was confirmed off. */
+    boolean hasAwaitEnded() {
+        return seen || awaitEnded;
     }
 
     void setAwaitReason(Optional<AwaitReason> reason) {

@@ -19,12 +19,14 @@ import java.util.TreeMap;
  *
  * @param until the end of the announced restart, after which peers may have taken over
  * @param majorityDecided ownership required the votes of a majority
+ * @param clusterFormed the startup wait was over, so {@code wait_for_all} does not apply again
  * @param manualMoves the groups that an operator has moved here, and when each may fail back
  * @param roles the role last notified for each group
  */
 public record RestartState(
         Moment until,
         boolean majorityDecided,
+        boolean clusterFormed,
         List<AbsentPeer> peers,
         Map<GroupName, Moment> manualMoves,
         Map<GroupName, Role> roles) {

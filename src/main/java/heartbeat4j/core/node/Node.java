@@ -146,7 +146,7 @@ public final class Node implements ClusterView {
         Duration initialTimeout = former.joined() ? Duration.ZERO : policy.timing().initdead();
         this.membership =
                 new Membership(policy, transmitter, outbox, now, initialTimeout, former.peers());
-        this.awaitedPeers = new AwaitedPeers(membership.peers(), former.joined());
+        this.awaitedPeers = new AwaitedPeers(membership.peers());
         this.rollbackDetector = new RollbackDetector(policy.self(), transmitter);
         this.silentNodes = new SilentNodes(outbox, rollbackDetector);
         this.roster = new Roster(policy, membership, outbox);
@@ -256,12 +256,17 @@ public final class Node implements ClusterView {
      */
     public void resumeAfterPlannedRestart(RestartState state) {
         restartRules().restoreState(state);
+        if (state.clusterFormed()) {
+            awaitedPeers.onClusterFormed();
+        }
         pingMonitor.skipInitialTimeout();
         roleNotifier.inheritRoles(state.roles());
     }
 
     public RestartState captureRestartState(Moment now, Moment until) {
-        return restartRules().captureState(now, until, roleNotifier.notifiedRoles());
+        return restartRules()
+                .captureState(
+                        now, until, awaitedPeers.hasClusterFormed(), roleNotifier.notifiedRoles());
     }
 
     public RestartRules restartRules() {
@@ -363,6 +368,10 @@ public final class Node implements ClusterView {
                 .memberChange()
                 .evaluate(now, stallDetector.stallFreeSince(), localStateForMemberChange());
         membership.updateCommunicationUp();
+        // A list that is not in force yet may omit the very peer that is missing.
+        if (membership.isCommunicationUp() && !condition.memberChange().isChanging()) {
+            awaitedPeers.onClusterFormed();
+        }
         pingMonitor.updateAllRepliedOrDied();
         ownership.evaluate(mayJoin());
         roleNotifier.notifyChanges(ownership.isLeaving() && !ownership.phase().isRejoining());
@@ -395,13 +404,14 @@ public final class Node implements ClusterView {
 
     /**
      * Ping nodes affect placement only in a pair, so a voter does not wait for them. A node that
-     * changes its members starts nothing, and has to keep its groups meanwhile.
+     * changes its members starts nothing, and has to keep its groups meanwhile. However, it must
+     * not join during {@code wait_for_all}, because that would end the wait of its peers.
      */
     private boolean mayJoin() {
         boolean peersKnown = membership.isCommunicationUp();
         return (peersKnown && pingMonitor.haveAllRepliedOrDied())
                 || (peersKnown && policy.requiresMajority())
-                || condition.memberChange().isChanging();
+                || (condition.memberChange().isChanging() && !awaitedPeers.isWaitingForAll());
     }
 
     private void onTimePassed(Moment now) {
@@ -636,8 +646,9 @@ public final class Node implements ClusterView {
         resumeAfterPlannedRestart(previous.captureRestartState(now, now));
     }
 
-    /** Continues the role notifications and checks of this process's previous generation. */
+    /** Continues the waits, role notifications and checks of this process's previous generation. */
     public void continueFrom(Node previous) {
+        awaitedPeers.continueFrom(previous.awaitedPeers);
         resources.continueFrom(previous.resources);
         assessment.continueFrom(previous.assessment);
         roleNotifier.continueFrom(previous.roleNotifier);

@@ -139,7 +139,8 @@ public final class RestartRules {
     // ---- inheritance ----
 
     /** The state for the next daemon, which is due by {@code until}. */
-    public RestartState captureState(Moment now, Moment until, Map<GroupName, Role> roles) {
+    public RestartState captureState(
+            Moment now, Moment until, boolean clusterFormed, Map<GroupName, Role> roles) {
         // Without a live peer, "until" counts from the first announcement, but a peer that boots
         // now waits from the last one.
         boolean alone = !electorate.anyPeerMatches(PeerOwnershipState::isLiveMember);
@@ -148,6 +149,7 @@ public final class RestartRules {
                         ? until.plus(policy.timing().keepaliveIntervals(UNACKNOWLEDGED_HEARTBEATS))
                         : until,
                 electorate.majority().isRequired(),
+                clusterFormed,
                 electorate.peers().stream()
                         .flatMap(
                                 it ->

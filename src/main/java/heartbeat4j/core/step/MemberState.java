@@ -21,7 +21,8 @@ import java.util.TreeSet;
  * @param protections those that this node has had since its last completed change
  * @param omittingPeers without quorum, the peers whose ha.cf did not list this node when they were
  *     last heard; they would ignore its groups, also after being fenced or shut down
- * @param profiles what each peer's heartbeats have shown about it
+ * @param profiles what each peer's heartbeats have shown about it. This node has an entry while it
+ *     has a tie-breaker, so that the next daemon notices its removal.
  */
 public record MemberState(
         List<MemberList> lists,

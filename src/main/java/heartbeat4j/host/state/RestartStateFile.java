@@ -27,6 +27,9 @@ import java.util.regex.Pattern;
  * Passes a {@link RestartState} to the next daemon. The first line is "BOOT GENERATION UNTIL
  * MAJORITY", and each further line describes one peer, a manual move ("move UNTIL GROUP") or a
  * notified role ("role ROLE GROUP"); times are nanoseconds since the boot.
+ *
+ * <p>The empty file restart_waiting accompanies it if the cluster had not formed, because version
+ * 4.2.0 would discard a state with a further line or field.
  */
 public final class RestartStateFile {
     private static final Pattern HEADER = Pattern.compile("\\d+ \\d{1,18} \\d{1,18} (true|false)");
@@ -38,6 +41,7 @@ public final class RestartStateFile {
     private static final Pattern ROLE = Pattern.compile("role (MASTER|BACKUP|FAULT|STOP) \\S+");
 
     private final Path file;
+    private final Path waitingMarker;
     private final String boot;
 
     /**
@@ -47,6 +51,7 @@ public final class RestartStateFile {
      */
     public RestartStateFile(Path runDirectory, long boot) {
         this.file = runDirectory.resolve("restart_state");
+        this.waitingMarker = runDirectory.resolve("restart_waiting");
         this.boot = Long.toUnsignedString(boot);
     }
 
@@ -82,6 +87,11 @@ public final class RestartStateFile {
                 .forEach(
                         (group, role) -> text.append("role %s %s\n".formatted(role.name(), group)));
         try {
+            if (state.clusterFormed()) {
+                Files.deleteIfExists(waitingMarker);
+            } else {
+                DurableFile.replace(waitingMarker, new byte[0]);
+            }
             DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
             return new Outcome.Done();
         } catch (IOException e) {
@@ -98,9 +108,11 @@ public final class RestartStateFile {
      */
     public Optional<RestartState> readAndDelete(Predicate<Generation> precedes) {
         List<String> lines;
+        boolean clusterFormed;
         try {
             lines = Files.readAllLines(file);
             Files.delete(file);
+            clusterFormed = !Files.deleteIfExists(waitingMarker);
         } catch (IOException _) {
             return Optional.empty();
         }
@@ -132,7 +144,13 @@ public final class RestartStateFile {
         }
         Moment until = new Moment(Long.parseLong(header[2]));
         return Optional.of(
-                new RestartState(until, Boolean.parseBoolean(header[3]), peers, moves, roles));
+                new RestartState(
+                        until,
+                        Boolean.parseBoolean(header[3]),
+                        clusterFormed,
+                        peers,
+                        moves,
+                        roles));
     }
 
     private static AbsentPeer parsePeer(String[] fields) {
