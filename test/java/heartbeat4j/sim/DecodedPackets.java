@@ -6,7 +6,6 @@ import heartbeat4j.engine.Engine;
 import heartbeat4j.engine.SignedMessageCodec.Result;
 
 import java.util.IdentityHashMap;
-import java.util.Map;
 
 /**
  * Lets only the first receiver of a packet verify and decode it, and gives its result to the
@@ -17,7 +16,7 @@ final class DecodedPackets {
     /** Beyond this many packets, all are forgotten. */
     private static final int PACKETS_MAX = 64;
 
-    private final Map<byte[], Result> results = new IdentityHashMap<>();
+    private final IdentityHashMap<byte[], Result> results = new IdentityHashMap<>();
 
     void deliver(Engine engine, Moment now, byte[] packet, LinkName link, String sender) {
         Result known = results.get(packet);
