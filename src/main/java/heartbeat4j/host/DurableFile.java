@@ -90,6 +90,8 @@ public final class DurableFile {
             case "No space left on device", "Disk quota exceeded" ->
                     "free disk space (see: df -h " + file.getParent() + ")";
             case "Read-only file system" -> "mount it read-write";
+            case "Too many open files", "Too many open files in system" ->
+                    "check LimitNOFILE, ulimit -n and fs.file-max";
             default -> "check free space, mount options and permissions";
         };
     }
