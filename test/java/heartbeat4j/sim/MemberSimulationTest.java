@@ -51,7 +51,7 @@ class MemberSimulationTest {
 
     /** The search begins with the seed that last found the sabotage, and wraps around. */
     @ParameterizedTest
-    @CsvSource({"MEMBER_LIST_IS_FORGOTTEN, 218", "WITNESS_IS_NOT_FENCED, 96"})
+    @CsvSource({"MEMBER_LIST_IS_FORGOTTEN, 325", "WITNESS_IS_NOT_FENCED, 96"})
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void sabotageViolatesSafety(Sabotage sabotage, long first) {
         OptionalLong seed =
