@@ -33,8 +33,8 @@ class OpenEnumTest {
                 VipStatus.values());
         assertTexts(
                 "starting,runs,ended,given up,armed,not armed,not fed,not used,ready,"
-                        + "not operational,unsafe,resetting,listening,not listening,at risk,"
-                        + "unusable,not writable,not loaded,unfinished",
+                        + "not operational,unsafe,resetting,listening,not listening,retrying,"
+                        + "at risk,unusable,not writable,not loaded,unfinished",
                 HelperStatus.values());
     }
 
