@@ -58,16 +58,28 @@ class ReloadIT {
         reloadAll(cluster);
         cluster.awaitOwner("more", cluster.primary);
         cluster.awaitRscStatus("local", "local");
+        cluster.lab.await(
+                "the start of more has ended",
+                () -> SvcLog.of(cluster.lab).completedCalls().contains("primary more start"));
+        List<String> afterAddition = SvcLog.of(cluster.lab).completedCalls();
+        assertEquals(1, SvcLog.of(cluster.lab).count("primary", "p", "start"));
+        assertEquals(0, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
 
         writeResources(cluster, Cluster.RESOURCES);
         reloadAll(cluster);
-        cluster.lab.await("more stops", () -> !cluster.primary.serves("more"));
+        cluster.lab.await(
+                "p has started again",
+                () -> callsAfter(cluster, afterAddition).contains("primary p start"));
         cluster.awaitRscStatus("local", "local");
 
-        SvcLog log = SvcLog.of(cluster.lab);
-        assertEquals(1, log.count("primary", "p", "start"));
-        assertEquals(0, log.count("primary", "p", "stop"));
-        log.assertNeverOnTwoHosts();
+        assertEquals(
+                List.of("primary p stop", "primary more stop", "primary p start"),
+                callsAfter(cluster, afterAddition));
+        SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
+    }
+
+    private static List<String> callsAfter(Cluster cluster, List<String> earlier) {
+        return SvcLog.of(cluster.lab).completedCalls().stream().skip(earlier.size()).toList();
     }
 
     private static void anAddressThatCannotStartDoesNotReplaceAWorkingOne(LabHost host) {
@@ -88,13 +100,14 @@ class ReloadIT {
     }
 
     private static void anAddedGroupStarts(Cluster cluster) {
+        long starts = SvcLog.of(cluster.lab).count("primary", "p", "start");
         for (LabHost host : cluster.lab.hosts()) {
             host.write("ha.d/haresources", "rw-r--r--", THREE_GROUPS);
             reload(host);
         }
 
         cluster.awaitOwner("third", cluster.primary);
-        assertEquals(1, SvcLog.of(cluster.lab).count("primary", "p", "start"));
+        assertEquals(starts, SvcLog.of(cluster.lab).count("primary", "p", "start"));
         assertTrue(cluster.secondary.serves("s"));
         cluster.awaitRscStatus("local", "local");
     }
