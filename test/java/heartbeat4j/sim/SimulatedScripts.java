@@ -83,6 +83,7 @@ final class SimulatedScripts {
 
     private Faults faults;
     private long epoch;
+    private boolean shortOfResources;
 
     SimulatedScripts(World world, Machine machine, Faults faults, Random random) {
         this.world = world;
@@ -142,6 +143,11 @@ final class SimulatedScripts {
 
     void injectFailure(String resource, Verb verb, InjectedFailure injectedFailure) {
         injectedFailures.put(resource + " " + verb.word(), injectedFailure);
+    }
+
+    /** From now on, each call that the random faults would let hang ends as "not run" instead. */
+    void runShortOfResources() {
+        shortOfResources = true;
     }
 
     /** The next such call takes so much longer. */
@@ -313,8 +319,12 @@ final class SimulatedScripts {
                         + (long) (faults.scriptLength() * (0.2 + random(job).nextDouble()));
         Optional<InjectedFailure> injectedFailure =
                 injectable ? takeInjectedFailure(job) : Optional.empty();
+        boolean hangsAtRandom = random(job).nextDouble() < faults.scriptHangs();
+        boolean notRun =
+                (hangsAtRandom && shortOfResources)
+                        || injectedFailure.filter(InjectedFailure::notRun).isPresent();
         boolean hangs =
-                random(job).nextDouble() < faults.scriptHangs()
+                hangsAtRandom
                         || (application && sick.get(slot) == Sickness.HANGS)
                         || injectedFailure.map(InjectedFailure::hangs).orElse(false);
         boolean killed = hangs || length > job.limit().toNanos();
@@ -349,9 +359,7 @@ final class SimulatedScripts {
                                                 injectedFailure.isPresent(),
                                                 leased);
                         whenDone.accept(
-                                injectedFailure.filter(InjectedFailure::notRun).isPresent()
-                                        ? ScriptResult.notRun("cannot create a thread")
-                                        : result);
+                                notRun ? ScriptResult.notRun("cannot create a thread") : result);
                     }
                 });
     }

@@ -277,6 +277,9 @@ final class Simulation {
         if (OfflineApplyChaos.appliesTo(seed)) {
             new OfflineApplyChaos(world, seed, chaos, hostChaos.orElseThrow(), serviceChaos)
                     .begin();
+            world.machines().stream()
+                    .filter(it -> (seed + it.index()) % 2 == 0)
+                    .forEach(it -> it.scripts().runShortOfResources());
         }
         if (topology.isPresent()) {
             fenceCommands.begin();
