@@ -125,7 +125,7 @@ final class GuaranteeCheck {
     /** Whether the table's assumptions hold and the resource is meant for one node at a time. */
     private boolean applies(Machine taker, Machine owner, ResourceSlot slot) {
         return !world.hasUnreliableStatus(slot.group())
-                && !slot.runsPerNode(world.groups())
+                && !slot.runsPerNode(world.newestFileWith(slot.resource()))
                 && !(Row.of(world) == Row.WATCHDOG
                         && (wasWatchdogPaused(owner)
                                 || wasWatchdogPaused(taker)

@@ -160,6 +160,23 @@ class VerifierTest {
     }
 
     @Test
+    void startOfAnActiveResourceThatAReloadHasRemovedIsAViolation() {
+        bob.reload(List.of(World.group("alice", "mail")));
+
+        assertViolation("bob starts web", () -> acquire(bob));
+    }
+
+    @Test
+    void serviceInLinesOfDifferentNodesMayRunTwiceAfterAReloadHasRemovedIt() {
+        bob.reload(List.of(WEB, World.group("bob", "mail", "web")));
+        bob.reload(List.of(World.group("bob", "mail")));
+
+        acquire(bob);
+
+        assertTrue(alice.scripts().runsAll(WEB.name()) && bob.scripts().runsAll(WEB.name()));
+    }
+
+    @Test
     void twoOwnersPersistingAfterAStallHasEndedIsAViolation() {
         alice.pause();
         runFor(9, bob, carol);

@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,7 @@ final class World {
     private final List<Machine> machines = new ArrayList<>();
     private final List<NodeName> names;
     private final List<Group> allLines = new ArrayList<>();
+    private final Map<Resource, List<Group>> newestFiles = new HashMap<>();
     private List<Group> groups;
     private final SimulatedNetwork network;
     private final Verifier verifier;
@@ -391,6 +393,12 @@ final class World {
         groups = changed;
         allLines.removeAll(changed);
         allLines.addAll(0, changed);
+        changed.forEach(line -> line.resources().forEach(it -> newestFiles.put(it, changed)));
+    }
+
+    /** The newest haresources that names the resource; a removed one may still start or run. */
+    List<Group> newestFileWith(Resource resource) {
+        return newestFiles.getOrDefault(resource, groups);
     }
 
     /** Every line that any haresources has had, newest first. */
