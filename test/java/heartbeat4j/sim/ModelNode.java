@@ -166,6 +166,12 @@ final class ModelNode {
             status.ownership()
                     .flatMap(OwnershipReport::connectivity)
                     .ifPresent(it -> it.relayed().forEach(this::onRelayedReport));
+        } else if (peer.isOvertaken(header)
+                && compactor.decode(message).body() instanceof Body.Status status
+                && status.ownership().filter(it -> it.runs().isEmpty()).isPresent()) {
+            votes.noteReleases(peer);
+            peer.onOvertakenReport(header, status.ownership().get());
+            changed = true;
         }
     }
 

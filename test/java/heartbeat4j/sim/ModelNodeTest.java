@@ -101,6 +101,25 @@ class ModelNodeTest {
     }
 
     @Test
+    void retransmittedReportFreesAVoteOnlyIfNoNewerReportHasArrived() {
+        long outdated = ++received;
+        votesForOwnerBob();
+        long overtaken = ++received;
+        receives(
+                BOB,
+                new Body.Status(
+                        "up", OptionalLong.empty(), true, Optional.empty(), Optional.empty()));
+        Body.Status idle = heartbeat(IDLE, Optional.empty(), sent);
+
+        step(new Event.MessageArrived(message(BOB, outdated, idle), new LinkName("eth0")));
+        assertRejected("rule 1: alice drops", () -> sends(IDLE));
+
+        step(new Event.MessageArrived(message(BOB, overtaken, idle), new LinkName("eth0")));
+        sends(IDLE);
+        assertEquals(List.of(ModelStep.VOTE_FREED_BY_REPORT), checked);
+    }
+
+    @Test
     void withheldVoteStaysWithItsCandidate() {
         votesForOwnerBob();
         receives(BOB, ASKING);

@@ -34,6 +34,7 @@ final class ModelPeer {
 
     private Generation generation = Generation.UNKNOWN;
     private long sequence;
+    private long reportSequence;
     private Moment silentSince;
     private Optional<Body.Status> heartbeat = Optional.empty();
 
@@ -112,8 +113,23 @@ final class ModelPeer {
             timedOutUnder = Optional.empty();
             report = status.ownership();
             reportGeneration = generation;
+            reportSequence = sequence;
             relayed = Optional.empty();
         }
+    }
+
+    /** Whether only heartbeats without a report, which count as lost, are newer than this one. */
+    boolean isOvertaken(Message.Header header) {
+        return header.generation().equals(generation)
+                && header.sequence() < sequence
+                && (!reportGeneration.equals(generation) || header.sequence() > reportSequence);
+    }
+
+    /** Takes the report of a retransmitted heartbeat, which ends no silence. */
+    void onOvertakenReport(Message.Header header, OwnershipReport overtaken) {
+        report = Optional.of(overtaken);
+        reportGeneration = generation;
+        reportSequence = header.sequence();
     }
 
     boolean isNew(Connectivity.Report other) {
