@@ -160,10 +160,13 @@ class OrphanScriptReaperTest {
                 Duration.ofMinutes(1),
                 results::add);
         awaitProcess("leader");
-        assertEquals(1, records().size());
+        List<String> records = records();
+        assertEquals(1, records.size());
         Files.createFile(directory.resolve("go"));
         results.take();
 
+        // The record is deleted after the result, which a stalled disk must not delay.
+        await(() -> Files.notExists(directory.resolve("output").resolve(records.getFirst())));
         assertEquals(List.of(), records());
     }
 

@@ -98,8 +98,10 @@ class RespawnedProgramsTest {
     @Test
     void aKilledProgramIsStartedAgain() throws IOException {
         createPrograms();
-        configure(line("exec sleep 1000", false));
+        configure(line("echo >" + directory.resolve("started") + "; exec sleep 1000", false));
         long pid = awaitRunning().pid();
+        // A shell that is killed before it has started the program counts as "not run".
+        await("it has started", () -> !readFile("started").isEmpty());
 
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
 
