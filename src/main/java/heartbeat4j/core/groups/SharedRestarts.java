@@ -48,7 +48,9 @@ final class SharedRestarts {
     void evaluate() {
         if (!pending.isEmpty()) {
             pending.entrySet().removeIf(it -> !canStop(runners.get(it.getKey()), it.getValue()));
-            pending.forEach((name, resource) -> runners.get(name).restartIfIdle(resource));
+            // A stop may request the restart of further groups, which the next evaluation begins.
+            new TreeMap<>(pending)
+                    .forEach((name, resource) -> runners.get(name).restartIfIdle(resource));
         }
     }
 
