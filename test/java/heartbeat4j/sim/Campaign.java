@@ -23,7 +23,7 @@ final class Campaign {
     private static final int BATCH = 64;
 
     /** Seeds run between two progress lines. */
-    private static final long STAGE = 20_000;
+    private static final long STAGE = 1_000;
 
     /** One feature seed in this many has three nodes: 2/3 with ping nodes, 1/3 with quorum off. */
     private static final int MULTI_NODE_EVERY = 64;
@@ -164,7 +164,11 @@ final class Campaign {
         coverage.merge(report.row(), report.coverage(), Coverage::plus);
         sizes.computeIfAbsent(report.row(), _ -> new TreeMap<>())
                 .merge(ClusterSetup.machines(report.seed()), 1, Integer::sum);
-        report.failure().ifPresent(_ -> failures.add(report.replayLine()));
+        if (report.failure().isPresent()) {
+            failures.add(report.replayLine());
+            // A long run reports a failure at once, so that it can be examined meanwhile.
+            System.out.println("simulator: " + report.replayLine());
+        }
     }
 
     private String summary(double seconds) {
