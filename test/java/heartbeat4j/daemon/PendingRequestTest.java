@@ -10,6 +10,7 @@ import heartbeat4j.control.ControlRequest;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.host.SocketHangup;
+import heartbeat4j.host.process.ScriptRunnerTest;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,7 +71,7 @@ class PendingRequestTest {
 
     @Test
     void clientIsGoneWhenItHasClosedTheSocketButNotWhenItHasFinishedWriting(@TempDir Path directory)
-            throws IOException {
+            throws IOException, InterruptedException {
         UnixDomainSocketAddress address = UnixDomainSocketAddress.of(directory.resolve("control"));
         try (ServerSocketChannel listener =
                 ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address)) {
@@ -81,6 +82,8 @@ class PendingRequestTest {
                 client.shutdownOutput();
                 assertTrue(pending.tryBegin());
                 client.close();
+                // A process that another thread is starting holds a copy of the descriptor.
+                ScriptRunnerTest.await(() -> SocketHangup.isClosed(accepted));
                 assertFalse(pending.tryBegin());
             }
         }

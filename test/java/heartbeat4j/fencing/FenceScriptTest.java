@@ -1,5 +1,7 @@
 package heartbeat4j.fencing;
 
+import static heartbeat4j.host.process.ScriptRunnerTest.repeatUntil;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -94,7 +96,10 @@ class FenceScriptTest {
         Path child = directory.resolve("child");
         install("sleep 100000 & echo $! >" + child + "; wait", "rwxr-xr-x");
 
-        FenceResult result = startFence(Duration.ofSeconds(2)).get(120, TimeUnit.SECONDS);
+        FenceResult result =
+                repeatUntil(
+                        () -> startFence(Duration.ofSeconds(2)).get(120, TimeUnit.SECONDS),
+                        _ -> child.toFile().length() > 0);
 
         assertEquals(Verdict.BAD, result.verdict());
         assertTrue(result.reason().contains("timed out and was killed"), result.reason());

@@ -105,7 +105,7 @@ class BlackBoxIT {
 
     /** Hits the owner for longer than deadtime, so that its peer would notice lost heartbeats. */
     private static LabHost endure(BlackBox box, Kind kind, Demand demand) {
-        return box.shortages.endure(
+        return box.shortages.endureUntilRefused(
                 new DiskFault(kind, Mode.NORMAL, 0, 0, Duration.ofSeconds(2), demand, 1));
     }
 

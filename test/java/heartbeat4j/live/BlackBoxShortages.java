@@ -46,6 +46,19 @@ final class BlackBoxShortages implements AutoCloseable {
 
     /** Plays the shortage on a settled cluster; returns the target when that has recovered. */
     LabHost endure(DiskFault fault) {
+        return endure(fault, () -> {});
+    }
+
+    /** For a target that needs what it lacks: the shortage lasts at least until a refusal. */
+    LabHost endureUntilRefused(DiskFault fault) {
+        return endure(fault, () -> current.ifPresent(this::awaitRefusal));
+    }
+
+    private void awaitRefusal(Shortage shortage) {
+        cluster.await("the kernel refuses or blocks a request", shortage::hasRefused);
+    }
+
+    private LabHost endure(DiskFault fault, Runnable duringShortage) {
         cluster.await("no group is starting or stopping", this::isSettled);
         LabHost target = box.target(fault);
         Daemon before = daemon(target);
@@ -57,7 +70,14 @@ final class BlackBoxShortages implements AutoCloseable {
                         && fault.mode() != Mode.FAILING_STOP
                         && fault.mode() != Mode.FAILING_START;
 
-        box.disturb(fault, mustHandOver ? () -> cluster.awaitTakeoverFrom(target) : () -> {});
+        box.disturb(
+                fault,
+                () -> {
+                    duringShortage.run();
+                    if (mustHandOver) {
+                        cluster.awaitTakeoverFrom(target);
+                    }
+                });
         cluster.start();
 
         // A stop that fails is a reason to reboot. Otherwise, fencing shows a silent daemon.

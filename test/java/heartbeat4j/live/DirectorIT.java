@@ -113,14 +113,14 @@ class DirectorIT {
 
             WebServer.run(first, "-s", "stop");
             awaitAnswers(lab, "the other one serves alone", "{web2=10}");
-            assertLogged(alice, FIRST + " of 198.51.100.100:80 tcp is down: connection refused");
+            alice.awaitLog(FIRST + " of 198.51.100.100:80 tcp is down: connection refused");
 
             serve(first, "200 ok");
             awaitAnswers(lab, "it is back", "{web1=5, web2=5}");
 
             serve(first, "500");
             awaitAnswers(lab, "one that answers with errors is out", "{web2=10}");
-            assertLogged(alice, FIRST + " of 198.51.100.100:80 tcp is down: HTTP 500");
+            alice.awaitLog(FIRST + " of 198.51.100.100:80 tcp is down: HTTP 500");
 
             WebServer.run(second, "-s", "stop");
             awaitAnswers(lab, "the director is the fallback server", "{alice=10}");
@@ -214,11 +214,8 @@ class DirectorIT {
         WebServer.run(lab.host("web1"), "-s", "stop");
 
         awaitAnswers(lab, "the other one serves alone", "{web2=10}");
-        assertLogged(
-                lab.host("alice"),
-                FIRST
-                        + " of 198.51.100.100:80 tcp is down: "
-                        + "3 consecutive client connections were refused");
+        String reason = "3 consecutive client connections were refused";
+        lab.host("alice").awaitLog(FIRST + " of 198.51.100.100:80 tcp is down: " + reason);
     }
 
     /** The file of a host that has one real server of its own. The digest is that of "ok". */
@@ -267,7 +264,7 @@ class DirectorIT {
         awaitFile(lab, alice, "/run/down-alice");
         awaitView(lab, bob, "active here");
         awaitAnswers(lab, "bob uses his own server", "{web2=10}");
-        assertLogged(alice, "check director.service is failing");
+        alice.awaitLog("check director.service is failing");
 
         serve(lab.host("web1"), "200 ok");
         awaitFile(lab, alice, "/run/up-alice");
@@ -291,7 +288,7 @@ class DirectorIT {
 
         serve(lab.host("web2"), "500");
         awaitAnswers(lab, "one that answers with errors is out", "{web1=10}");
-        assertLogged(alice, "192.0.2.8:80 of 198.51.100.100:80 tcp is down: HTTP 500");
+        alice.awaitLog("192.0.2.8:80 of 198.51.100.100:80 tcp is down: HTTP 500");
 
         WebServer.run(first, "-s", "stop");
         awaitAnswers(lab, "the director is the fallback server", "{alice=10}");
@@ -539,10 +536,5 @@ class DirectorIT {
         lab.await(
                 "the download is whole",
                 () -> lab.client().log("download-" + address).contains("6291456 bytes"));
-    }
-
-    private static void assertLogged(LabHost host, String text) {
-        String log = host.log("ha-log");
-        assertTrue(log.contains(text), log);
     }
 }

@@ -76,9 +76,8 @@ class DualStackIT {
     private void theMissingAddressIsAddedWithoutARestart(String taken, int logged) {
         assertTrue(has(taken.equals(V4) ? V6 : V4), cluster.lab::diagnostics);
         assertFalse(has(taken), cluster.lab::diagnostics);
-        String log = cluster.primary.log("ha-log").substring(logged);
-        assertTrue(
-                log.contains(" continues without its address " + taken), cluster.lab::diagnostics);
+        String line = " continues without its address " + taken;
+        cluster.lab.await(line, () -> cluster.primary.log("ha-log").indexOf(line, logged) >= 0);
         String status = ha("status");
         assertTrue(status.contains("address " + taken + ": its group runs without"), status);
         String explained = ha("explain");

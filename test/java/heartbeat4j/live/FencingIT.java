@@ -79,8 +79,8 @@ class FencingIT {
         cluster.lab.await("the result is announced", () -> results(cluster.secondary).size() > 1);
 
         assertEquals(List.of("primary unneeded", "primary OK"), results(cluster.secondary));
-        String log = cluster.secondary.log("ha-log").substring(logged);
-        assertTrue(log.contains("Resetting node primary with ["), log);
+        String line = "Resetting node primary with [";
+        cluster.lab.await(line, () -> cluster.secondary.log("ha-log").indexOf(line, logged) >= 0);
         cluster.awaitAll(cluster.secondary);
     }
 

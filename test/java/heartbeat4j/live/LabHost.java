@@ -80,6 +80,11 @@ final class LabHost {
         }
     }
 
+    /** The daemon writes ha-log in the background, so a line may come after its effects. */
+    void awaitLog(String text) {
+        lab.await(name + " logs: " + text, () -> log("ha-log").contains(text));
+    }
+
     /** Whether there is such a file on the host's disk. */
     boolean has(String path) {
         return Files.exists(resolve(path));

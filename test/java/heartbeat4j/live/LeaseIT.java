@@ -68,8 +68,7 @@ class LeaseIT {
             cluster.lab.await("the address is back", () -> cluster.primary.holds(Cluster.FLOATING));
         }
 
-        String log = cluster.primary.log("ha-log");
-        assertTrue(log.contains("another program removed it from eth0"), cluster.lab::diagnostics);
+        cluster.primary.awaitLog("another program removed it from eth0");
         cluster.lab.await("status counts the repairs", () -> status().contains("3x"));
         cluster.awaitOwner("p", cluster.primary);
     }

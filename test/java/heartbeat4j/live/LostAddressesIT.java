@@ -135,9 +135,8 @@ class LostAddressesIT {
             cluster.awaitOwner("p", cluster.secondary);
             String state = cluster.primary.run("ip", "-o", "link", "show", "eth0").line();
             assertTrue(state.contains("state DOWN"), state);
-            String log = cluster.primary.log("ha-log");
             // The health check always logs this; the address only if its group is still here.
-            assertTrue(log.contains("why: eth0 is set down"), log);
+            cluster.primary.awaitLog("why: eth0 is set down");
         }
     }
 }

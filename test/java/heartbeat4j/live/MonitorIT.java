@@ -68,8 +68,8 @@ class MonitorIT {
             SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
             String status = cluster.primary.command("ha", "status", "--verbose").text();
             assertTrue(status.matches("(?s).*\nSvc::p +status and command .*"), status);
+            cluster.primary.awaitLog("Svc::p fails its command check: exit code 1");
             String log = cluster.primary.log("ha-log");
-            assertTrue(log.contains("Svc::p fails its command check: exit code 1"), log);
             String history = cluster.primary.command("ha", "history").text();
             assertFalse((status + log + history).contains("s3cret"), status + log + history);
         }

@@ -138,9 +138,7 @@ class PlannedRestartIT {
         host.command("ha", "restart", "--within", "90").mustSucceed();
 
         cluster.lab.await("the new daemon has settled", () -> host.rscStatus().equals("all"));
-        assertTrue(
-                host.log("ha-log").contains("Not waiting for node secondary"),
-                cluster.lab::diagnostics);
+        host.awaitLog("Not waiting for node secondary");
         assertEquals(0, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
     }
 
@@ -180,8 +178,7 @@ class PlannedRestartIT {
             watch.awaitOwners("secondary");
 
             watch.assertNeverOnTwoHosts();
-            String log = cluster.secondary.log("ha-log");
-            assertTrue(log.contains("the timeout is 7.6 s"), cluster.lab::diagnostics);
+            cluster.secondary.awaitLog("the timeout is 7.6 s");
         }
     }
 

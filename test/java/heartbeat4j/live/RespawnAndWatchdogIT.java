@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The respawn, failfast and watchdog directives with a single daemon. */
 @LabTest
@@ -66,8 +67,9 @@ class RespawnAndWatchdogIT {
 
             sandbox.run("kill", "-9", firstPid).mustSucceed();
             await(sandbox, "first", 2);
-            String status = sandbox.command("ha", "status", "--verbose").text();
-            assertTrue(status.contains("restarted 1x"), status);
+            // The program may write its line before the daemon has recorded its start.
+            Supplier<String> status = () -> sandbox.command("ha", "status", "--verbose").text();
+            Await.until("it is counted", status, () -> status.get().contains("restarted 1x"));
 
             aReloadStartsAddedProgramsEndsRemovedOnesAndLeavesTheOthersAlone(sandbox, config);
 
@@ -152,7 +154,7 @@ class RespawnAndWatchdogIT {
                     "the host is told to reboot",
                     () -> sandbox.read("ha-log"),
                     () -> sandbox.read("rebooted").contains("killed by signal 9"));
-            assertTrue(sandbox.hasLogged("CRIT: Program"), sandbox.read("ha-log"));
+            sandbox.awaitLog("CRIT: Program");
         }
     }
 

@@ -1,7 +1,6 @@
 package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +27,7 @@ class RestoredNodeIT {
                     "it rejoins", () -> cluster.primary.statusOf(restored).equals("active"));
             cluster.awaitRscStatus("all", "none");
             assertEquals(BACKUP + 1002, Long.parseLong(restored.read("lib/hb_generation").strip()));
-            assertTrue(restored.log("ha-log").contains("restored from a backup"));
+            restored.awaitLog("restored from a backup");
             assertEquals(0, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
             cluster.primary.powerCut();
             cluster.awaitOwner("p", restored);

@@ -2,7 +2,6 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -69,7 +68,8 @@ class ShellToolsIT {
             assertEquals("secondary", reply.get("HA_to"));
             assertEquals(Cluster.FLOATING + "/24/eth0 Svc::s ", reply.get("HA_keys"));
         }
-        assertTrue(ours.log("ha-log").contains("deadtime is 3"), ours.log("ha-log"));
+        // The first reply may be the peer's.
+        ours.awaitLog("deadtime is 3");
     }
 
     /** Heartbeat 3 takes all groups when an added node never starts; heartbeat4j must not. */

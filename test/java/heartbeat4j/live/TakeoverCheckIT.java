@@ -85,6 +85,6 @@ class TakeoverCheckIT {
         String atRisk = StatusProblem.Code.TAKEOVER_AT_RISK.id();
         assertFalse(status.contains("\"code\":\"" + atRisk + "\""), status);
         assertTrue(status.contains("\"code\":\"peer_problem\""), status);
-        assertTrue(standby.log("ha-log").contains("Takeover is no longer at risk"));
+        standby.awaitLog("Takeover is no longer at risk");
     }
 }

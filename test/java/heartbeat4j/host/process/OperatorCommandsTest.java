@@ -1,5 +1,7 @@
 package heartbeat4j.host.process;
 
+import static heartbeat4j.host.process.ScriptRunnerTest.repeatUntil;
+
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -35,7 +37,7 @@ class OperatorCommandsTest {
     private static final String ME = System.getProperty("user.name");
     private static final Duration LONG = Duration.ofMinutes(2);
 
-    /** Includes starting the command, which must have produced output by then. */
+    /** Includes starting the command, which is repeated if it is not ready by then. */
     private static final Duration SHORT = Duration.ofSeconds(2);
 
     @TempDir private Path directory;
@@ -125,14 +127,16 @@ class OperatorCommandsTest {
         String script =
                 script(
                         """
+                        rm -f %1$s/outside
                         sleep 100000 & echo $! >%1$s/inside
                         setsid sh -c 'echo $$ >%1$s/outside; exec sleep 100000' &
                         while [ ! -s %1$s/outside ]; do sleep 0.01; done
                         echo waiting for nothing >&2
+                        echo $$ >%1$s/leader
                         wait"""
                                 .formatted(directory));
 
-        ScriptResult result = run(ME, script, Duration.ofSeconds(2));
+        ScriptResult result = repeatUntil(() -> run(ME, script, SHORT), _ -> pid("leader") > 0);
 
         assertTrue(result.timedOut());
         assertEquals(
@@ -157,7 +161,9 @@ class OperatorCommandsTest {
 
     @Test
     void onlyTheTailOfEndlessOutputIsKept() throws Exception {
-        ScriptResult result = run(ME, script("exec yes still here"), SHORT);
+        String script = script("exec yes still here");
+
+        ScriptResult result = repeatUntil(() -> run(ME, script, SHORT), r -> !r.output().isEmpty());
 
         assertTrue(result.timedOut());
         assertTrue(result.output().length() <= OutputFile.TAIL_BYTES_MAX, result.output());

@@ -211,8 +211,9 @@ class RespawnedProgramsTest {
         assertInstanceOf(State.GivenUp.class, state());
         assertEquals(1, reboots.size());
 
-        configure(line("exec sleep 1000", true));
-        await("it runs", () -> state() instanceof State.Running);
+        configure(line("echo >" + directory.resolve("started") + "; exec sleep 1000", true));
+        // A shell that is killed earlier counts as "not run", which never reboots.
+        await("it has started", () -> !readFile("started").isEmpty());
         long pid = awaitRunning().pid();
         programs.beginShutdown();
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();

@@ -32,17 +32,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 @Tag("slow")
 public class ScriptRunnerTest {
     private static final Duration LONG = Duration.ofMinutes(2);
 
-    /** Includes starting the script, which must have written its pids by then. */
+    /** Includes starting the script; a run that has not written its pids by then is repeated. */
     private static final Duration SHORT = Duration.ofSeconds(2);
 
     private static final Duration GRACE = Duration.ofMillis(300);
@@ -323,33 +325,36 @@ public class ScriptRunnerTest {
 
     @Test
     void hangingScriptIsKilledAtItsLimitWithItsChildren() throws Exception {
-        Path pids = directory.resolve("pids");
-        Path script =
-                script("sleep 1000 & echo $! >>" + pids + "; echo $$ >>" + pids + "; sleep 1000");
+        Path script = script("sleep 1000 & echo $! >pids; echo $$ >>pids; : >ready; sleep 1000");
 
-        start(script, List.of("start"), Map.of(), SHORT);
+        ScriptResult result = runPastItsLimit(script, "start");
 
-        ScriptResult result = next();
         assertTrue(result.timedOut());
         assertTrue(result.errorLine().startsWith("killed: timed out after 2 s"));
-        assertAllDead(pids);
+        assertAllDead(directory.resolve("pids"));
     }
 
     @Test
     void processGroupThatIgnoresSigtermIsKilledAfterTheGracePeriod() throws Exception {
-        Path pids = directory.resolve("pids");
         Path script =
                 script(
-                        "trap '' TERM; (trap '' TERM; while :; do sleep 1; done) & echo $! >>"
-                                + pids
-                                + "; echo $$ >>"
-                                + pids
-                                + "; while :; do sleep 1; done");
+                        "trap '' TERM; (trap '' TERM; while :; do sleep 1; done) & echo $! >pids;"
+                                + " echo $$ >>pids; : >ready; while :; do sleep 1; done");
 
-        start(script, List.of("stop"), Map.of(), SHORT);
+        ScriptResult result = runPastItsLimit(script, "stop");
 
-        assertTrue(next().timedOut());
-        assertAllDead(pids);
+        assertTrue(result.timedOut());
+        assertAllDead(directory.resolve("pids"));
+    }
+
+    /** The script must create the file "ready" before it hangs. */
+    private ScriptResult runPastItsLimit(Path script, String action) throws Exception {
+        Callable<ScriptResult> attempt =
+                () -> {
+                    start(script, List.of(action), Map.of(), SHORT);
+                    return next();
+                };
+        return repeatUntil(attempt, _ -> exists("ready"));
     }
 
     @Test
@@ -439,12 +444,14 @@ public class ScriptRunnerTest {
     void outputGoesToTheDebugLogExceptTheStdoutOfStatus() throws Exception {
         Path log = directory.resolve("ha-debug");
         Files.writeString(log, "before\n");
-        Path script = script("echo out $1; echo err $1 >&2");
         Map<String, String> environment = Map.of("HA_DEBUGLOG", log.toString());
 
-        start(script, List.of("start"), environment, LONG);
+        // One stream at a time, because the two streams of a run are copied in either order.
+        start(script("echo out $1"), List.of("start"), environment, LONG);
         next();
-        start(script, List.of("status"), environment, LONG);
+        start(script("echo err $1 >&2"), List.of("start"), environment, LONG);
+        next();
+        start(script("echo out $1; echo err $1 >&2"), List.of("status"), environment, LONG);
         next();
 
         awaitContent("before\nout start\nerr start\nerr status\n", log);
@@ -646,5 +653,16 @@ public class ScriptRunnerTest {
             assertTrue(System.nanoTime() < end, "the state never came");
             Thread.sleep(10);
         }
+    }
+
+    /** Repeats a run with a short timeout, which on a busy machine may expire before it hangs. */
+    public static <T> T repeatUntil(Callable<T> run, Predicate<T> wasReady) throws Exception {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(AWAIT_SECONDS);
+        T result = run.call();
+        while (!wasReady.test(result)) {
+            assertTrue(System.nanoTime() < end, "the script never got ready: " + result);
+            result = run.call();
+        }
+        return result;
     }
 }
