@@ -98,10 +98,8 @@ class RespawnedProgramsTest {
     @Test
     void aKilledProgramIsStartedAgain() throws IOException {
         createPrograms();
-        configure(line("echo >" + directory.resolve("started") + "; exec sleep 1000", false));
+        configure(line("exec sleep 1000", false));
         long pid = awaitRunning().pid();
-        // A shell that is killed before it has started the program counts as "not run".
-        await("it has started", () -> !readFile("started").isEmpty());
 
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
 
@@ -211,9 +209,8 @@ class RespawnedProgramsTest {
         assertInstanceOf(State.GivenUp.class, state());
         assertEquals(1, reboots.size());
 
-        configure(line("echo >" + directory.resolve("started") + "; exec sleep 1000", true));
-        // A shell that is killed earlier counts as "not run", which never reboots.
-        await("it has started", () -> !readFile("started").isEmpty());
+        configure(line("exec sleep 1000", true));
+        await("it runs", () -> state() instanceof State.Running);
         long pid = awaitRunning().pid();
         programs.beginShutdown();
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();

@@ -85,6 +85,15 @@ final class ProcessLauncher {
         }
     }
 
+    /** Whether the shell has reached {@link #SETUP_DONE}. */
+    static boolean isSetupDone(Process shell) {
+        try {
+            return shell.getInputStream().available() > 0;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /** Why a shell that has exited did not reach {@link #SETUP_DONE}; empty if it did. */
     static Optional<String> setupFailure(Process shell) {
         try (InputStream output = shell.getInputStream();

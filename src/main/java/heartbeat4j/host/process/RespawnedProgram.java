@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,6 +28,7 @@ import java.util.regex.Pattern;
  */
 final class RespawnedProgram {
     private static final Duration START_MAX = Duration.ofSeconds(5);
+    private static final Duration SETUP_POLL_INTERVAL = Duration.ofMillis(10);
     private static final Duration STOP_POLL_INTERVAL = Duration.ofMillis(200);
 
     // $1 is the record, $2 the user, $3 the command, $4 the daemon's runtime directory.
@@ -112,16 +112,22 @@ final class RespawnedProgram {
         } catch (IOException e) {
             return onNotRun(e.getMessage());
         }
+        while (!ProcessLauncher.isSetupDone(process) && !process.waitFor(SETUP_POLL_INTERVAL)) {
+            if (isStopRequested()) {
+                return terminateProcessGroup(process);
+            }
+        }
+        if (!ProcessLauncher.isSetupDone(process)) {
+            return onNotRun(ProcessLauncher.setupFailure(process).orElseThrow());
+        }
+        onStarted(process);
         firstAttempt.countDown();
         while (!process.waitFor(STOP_POLL_INTERVAL)) {
             if (isStopRequested()) {
                 return terminateProcessGroup(process);
             }
         }
-        Optional<String> failure = ProcessLauncher.setupFailure(process);
-        return failure.isPresent()
-                ? onNotRun(failure.get())
-                : onExit(process.exitValue(), describeExit(process.exitValue()));
+        return onExit(process.exitValue(), describeExit(process.exitValue()));
     }
 
     private Process launch() throws IOException {
@@ -133,13 +139,16 @@ final class RespawnedProgram {
                 prologue + UserCommand.shellCode(line.user()),
                 List.of(ByteText.of(record), line.user(), line.command(), runDirectory),
                 environment);
+        return shell;
+    }
+
+    private void onStarted(Process shell) {
         startedAt = System.nanoTime();
         state.set(new RespawnedPrograms.State.Running(shell.pid(), restarts));
         context.log(
                 Notice.Level.INFO,
                 "Starting \"%s\" as user %s (pid %d)"
                         .formatted(line.markedCommand(), line.user(), shell.pid()));
-        return shell;
     }
 
     private boolean onNotRun(String reason) throws InterruptedException {
