@@ -16,21 +16,29 @@ final class DaemonStopper {
 
     private DaemonStopper() {}
 
-    /** Waits without a timeout, like Heartbeat, because stop scripts can take any time. */
+    /**
+     * Waits without a timeout, like Heartbeat, because stop scripts can take any time. The signal
+     * is repeated, because a JVM loses it while it cannot start a thread.
+     */
     static ExitCode stop(long pid, HaLog log) {
         ProcessHandle process = ProcessHandle.of(pid).orElse(null);
         if (process != null && !process.destroy() && process.isAlive()) {
             log.error("Could not signal pid " + pid + "; run it as root (sudo)");
             return ExitCode.FAILURE;
         }
-        return awaitExit(pid);
+        return awaitExit(pid, () -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroy));
     }
 
     /** Blocks until the process has exited, and reports what delays it. */
     static ExitCode awaitExit(long pid) {
+        return awaitExit(pid, () -> {});
+    }
+
+    private static ExitCode awaitExit(long pid, Runnable reminder) {
         long remindAt = System.nanoTime() + ProgressReporter.FIRST_REMINDER.toNanos();
         while (Daemon.isAlive(pid, Heartbeat.class.getName())) {
             if (System.nanoTime() - remindAt >= 0) {
+                reminder.run();
                 printWaitReason(pid);
                 remindAt = System.nanoTime() + ProgressReporter.REMINDER_INTERVAL.toNanos();
             }

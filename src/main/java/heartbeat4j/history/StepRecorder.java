@@ -48,6 +48,9 @@ public final class StepRecorder {
     /** The starts whose address was announced before their result reached the event loop. */
     private final Set<JobId> announcedEarly = new HashSet<>();
 
+    /** Set by the first request to shut down, which commands repeat. */
+    private boolean stopping;
+
     private record Operation(Action.RunScript job, Moment since) {}
 
     public StepRecorder(History history) {
@@ -107,7 +110,8 @@ public final class StepRecorder {
                             .withResource(lost.address())
                             .withReason("address_lost")
                             .withDetail(lost.how()));
-        } else if (input instanceof Event.ShutdownRequested(String reason)) {
+        } else if (input instanceof Event.ShutdownRequested(String reason) && !stopping) {
+            stopping = true;
             history.record(HistoryEvent.of(EventKind.DAEMON_STOPPING).withDetail(reason));
         } else if (input instanceof Event.PolicyChanged) {
             history.record(HistoryEvent.of(EventKind.RELOADED));
