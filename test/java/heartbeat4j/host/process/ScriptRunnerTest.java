@@ -35,9 +35,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 @Tag("slow")
@@ -548,6 +550,25 @@ public class ScriptRunnerTest {
 
         // A job gives up its turn before it delivers its result, so either may come first.
         assertEquals("new\n", next().output() + next().output());
+    }
+
+    @Test
+    void exceptionDuringARunEndsTheJobWithAnUnknownEffect() throws Exception {
+        AtomicInteger calls = new AtomicInteger();
+        Supplier<Map<String, String>> environment =
+                () -> {
+                    // The first call only asks for the debug log.
+                    if (calls.incrementAndGet() > 1) {
+                        throw new IllegalStateException("broken");
+                    }
+                    return Map.of();
+                };
+
+        runner.run(new JobId(1), script("true"), List.of("start"), environment, LONG, results::add);
+
+        ScriptResult result = next();
+        assertTrue(result.timedOut());
+        assertEquals("killed: java.lang.IllegalStateException: broken", result.errorLine());
     }
 
     @Test

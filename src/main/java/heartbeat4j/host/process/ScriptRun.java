@@ -142,6 +142,10 @@ final class ScriptRun {
             }
             ProcessLauncher.execute(shell, shellCode(), shellArguments(), environment);
             return awaitResult(shell, shortage, stillRunning);
+        } catch (RuntimeException e) {
+            // Without a result, its group would wait forever. As after a timeout, nothing is known.
+            boolean unused = killProcessGroup(shell);
+            return new ScriptResult(KILLED_EXIT_CODE, /* timedOut= */ true, "", "killed: " + e);
         } finally {
             releaseOutputFiles();
         }
