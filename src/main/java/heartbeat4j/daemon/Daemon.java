@@ -25,6 +25,7 @@ import heartbeat4j.host.Libc;
 import heartbeat4j.host.Outcome;
 import heartbeat4j.host.PeerCredentials;
 import heartbeat4j.host.Signals;
+import heartbeat4j.host.process.DebugLogWriter;
 import heartbeat4j.host.state.PidFile;
 import heartbeat4j.host.state.UuidFile;
 import heartbeat4j.link.LinkSet;
@@ -165,6 +166,7 @@ public final class Daemon {
     }
 
     private void registerCloseables(DaemonComponents components, RealEffects effects) {
+        process.closeOnExit(DebugLogWriter::flush);
         process.closeOnExit(components.historyService().history());
         // Closed when every message that peers wait for has been sent.
         process.closeOnExit(components.health());

@@ -13,15 +13,18 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Appends script output to the debugfile on its own thread, because that disk may stall. */
-final class DebugLogWriter {
+public final class DebugLogWriter {
     /** Beyond this many queued bytes, output is dropped and counted. */
     private static final int QUEUED_BYTES_MAX = 4 << 20;
 
     /** The memory that a queue entry needs besides its text. */
     private static final int ENTRY_BYTES = 200;
+
+    private static final Duration FLUSH_MAX = Duration.ofSeconds(2);
 
     private static final Executor WRITER =
             Threads.serial("script output writer").withIdleTimeout(Duration.ofMinutes(1));
@@ -43,6 +46,13 @@ final class DebugLogWriter {
                     ROOM.release(bytes.length + ENTRY_BYTES);
                     reportDroppedOutput(log);
                 });
+    }
+
+    /** Waits a short time for the queued output, which ends with that of the last stop scripts. */
+    public static void flush() throws InterruptedException {
+        if (ROOM.tryAcquire(QUEUED_BYTES_MAX, FLUSH_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
+            ROOM.release(QUEUED_BYTES_MAX);
+        }
     }
 
     private static void reportDroppedOutput(Path log) {
