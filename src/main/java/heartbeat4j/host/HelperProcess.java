@@ -168,7 +168,7 @@ public final class HelperProcess {
             boolean exited = false;
             boolean busy = false;
             while (!exited || busy) {
-                if (!exited && System.nanoTime() - start >= timeout.toNanos()) {
+                if (System.nanoTime() - start >= timeout.toNanos() && process.isAlive()) {
                     throw new IOException(
                             program + " timed out after " + timeout.toSeconds() + " s");
                 }
