@@ -5,6 +5,7 @@ import heartbeat4j.core.Moment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -26,6 +27,9 @@ final class StateWriter {
     /** Set by a write that fails, and cleared by one that succeeds. */
     private volatile boolean failed;
 
+    /** Set until a queued write begins. It writes the newest state, so one is enough. */
+    private final AtomicBoolean queued = new AtomicBoolean();
+
     private Moment retryAt = Moment.LONG_AGO;
 
     /** Only the first of a series of failures is passed to {@code errors}. */
@@ -36,7 +40,13 @@ final class StateWriter {
     }
 
     void writeAsync() {
-        executor.execute(this::writeNow);
+        if (!queued.getAndSet(true)) {
+            executor.execute(
+                    () -> {
+                        queued.set(false);
+                        writeNow();
+                    });
+        }
     }
 
     synchronized void writeNow() {
