@@ -140,7 +140,8 @@ public final class Threads {
     }
 
     /** Tests whether this many more threads can run at the same time. */
-    public static boolean areAvailable(int count) {
+    // Synchronized, because concurrent tests could cause the shortage that they look for.
+    public static synchronized boolean areAvailable(int count) {
         Semaphore end = new Semaphore(0);
         int started = 0;
         while (started < count && tryStart("reserve", end::acquireUninterruptibly).isPresent()) {

@@ -31,12 +31,19 @@ final class WorkerStarter implements ThreadFactory {
     private boolean retry(ThreadPoolExecutor executor) {
         postponed.set(false);
         for (int i = Math.max(1, executor.getQueue().size()); i > 0; i--) {
-            if (!tryAddWorker(executor)) {
+            if (!tryAddWorker(executor) || lacksWorker(executor)) {
                 // If another attempt has been postponed meanwhile, that one continues.
                 return postponed.getAndSet(true);
             }
         }
         return true;
+    }
+
+    /** While the executor makes an attempt of its own, it counts that worker and adds no other. */
+    private static boolean lacksWorker(ThreadPoolExecutor executor) {
+        return executor.getPoolSize() == 0
+                && !executor.getQueue().isEmpty()
+                && !executor.isShutdown();
     }
 
     private synchronized boolean tryAddWorker(ThreadPoolExecutor executor) {
