@@ -3,11 +3,14 @@ package heartbeat4j.sim;
 import heartbeat4j.auth.Method;
 import heartbeat4j.config.DefaultPolicy;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.groups.GroupRunner;
 import heartbeat4j.core.placement.PlacementFactory;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.policy.Timing;
 import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.Status;
 
 import java.time.Duration;
@@ -337,6 +340,7 @@ final class Simulation {
      * needs can outlast the recovery of the groups.
      */
     private void requireNoAlarm() {
+        awaitStopsOfRemovedResources();
         long end = world.now() + livenessBound();
         long risenAndReported = world.checks().risenAt() + timing.keepalive().toNanos();
         if (world.now() < risenAndReported) {
@@ -349,6 +353,24 @@ final class Simulation {
             awaitLiveness();
         }
         world.verifier().verdicts().requireNoAlarm();
+    }
+
+    /** A removed resource whose stop has failed runs until the retry, which is rightly reported. */
+    private void awaitStopsOfRemovedResources() {
+        long retry = GroupRunner.RETRY.plus(world.limits().status()).toNanos();
+        if (world.machines().stream()
+                .filter(it -> it.scripts().hasFailedSince(Verb.STOP, world.now() - retry))
+                .anyMatch(this::runsRemovedResource)) {
+            world.scheduler().runUntil(world.now() + retry);
+            awaitLiveness();
+        }
+    }
+
+    private boolean runsRemovedResource(Machine machine) {
+        List<Resource> configured =
+                world.groups().stream().flatMap(it -> it.resources().stream()).toList();
+        return machine.scripts().active().stream()
+                .anyMatch(slot -> configured.stream().noneMatch(slot.resource()::isSameAs));
     }
 
     private void requireServiceUnderOneWayCut() {
