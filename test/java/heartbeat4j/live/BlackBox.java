@@ -239,7 +239,7 @@ final class BlackBox implements AutoCloseable {
     /** Begins a clean shutdown of the daemon, if one runs. */
     void terminate(LabHost host) {
         shortages.excuseExit(host);
-        logIfFailed(host.run("sh", "-c", "read -r pid </run/lab-daemon.pid && kill $pid"));
+        cluster.daemonPid(host).ifPresent(pid -> logIfFailed(host.run("kill", pid)));
     }
 
     void restart(LabHost host) {

@@ -198,9 +198,14 @@ final class BlackBoxShortages implements AutoCloseable {
     }
 
     private void awaitHealthy(LabHost host) {
-        cluster.await(
-                "ha status reports OK on " + host.name(),
-                () -> host.command("ha", "status").exit() == 0);
+        try {
+            cluster.await(
+                    "ha status reports OK on " + host.name(),
+                    () -> host.command("ha", "status").exit() == 0);
+        } catch (Await.Never never) {
+            journal.accept(host.command("ha", "status").text());
+            throw never;
+        }
     }
 
     private void assertFencingWorks(LabHost host) {

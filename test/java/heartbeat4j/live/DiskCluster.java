@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -126,10 +127,12 @@ final class DiskCluster implements AutoCloseable {
 
     /** Starts no process, unlike {@link LabHost#daemonRuns}: every recovery polls it. */
     boolean daemonRuns(LabHost host) {
-        HostNamespaces inside = new HostNamespaces(lab.directory().resolve(host.name()));
-        return inside.read("/run/lab-daemon.pid")
-                .filter(pid -> inside.has("/proc/" + pid.strip() + "/cwd"))
-                .isPresent();
+        return daemonPid(host).isPresent();
+    }
+
+    /** The pid inside the host; also that of a daemon that {@code ha restart} has started. */
+    Optional<String> daemonPid(LabHost host) {
+        return new HostNamespaces(lab.directory().resolve(host.name())).daemon();
     }
 
     private boolean seesAll(LabHost host) {
