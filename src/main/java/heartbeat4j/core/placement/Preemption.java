@@ -205,6 +205,7 @@ public final class Preemption {
                 dampingReason.isEmpty()
                         ? health.optionalMoveObstacle(now, to)
                                 .or(() -> health.pingObstacle(to, MoveReason.FAILBACK))
+                                .or(() -> electionObstacle(to))
                                 .or(
                                         () ->
                                                 manualPlacement.isExpired()
@@ -220,6 +221,13 @@ public final class Preemption {
                                 ? "its placement on this node has expired"
                                 : "auto_failback: preferred node %s is available again"
                                         .formatted(to)));
+    }
+
+    /** The group would be down until the target's request times out, and then return here. */
+    private Optional<String> electionObstacle(NodeName to) {
+        return electorate
+                .findVoterOutOfReach(to)
+                .map(it -> "%s needs the vote of %s, which does not receive it".formatted(to, it));
     }
 
     private boolean isAutoFailbackOn() {

@@ -191,6 +191,26 @@ public final class Electorate {
                                 .isPresent());
     }
 
+    /**
+     * A peer whose vote the candidate requires but cannot get, because heartbeats pass only from
+     * that peer to the candidate. With quorum, the candidate itself reports a lack of votes.
+     */
+    public Optional<NodeName> findVoterOutOfReach(NodeName candidate) {
+        Optional<OwnershipReport> report = peer(candidate).ownershipReport();
+        if (majority.isRequired() || report.isEmpty()) {
+            return Optional.empty();
+        }
+        return peersByName.values().stream()
+                .filter(it -> it.isVoteRequired() && report.get().findEcho(it.name()).isPresent())
+                .filter(
+                        it ->
+                                it.ownershipReport()
+                                        .filter(own -> own.findEcho(candidate).isEmpty())
+                                        .isPresent())
+                .map(PeerOwnershipState::name)
+                .findFirst();
+    }
+
     /** The peers that vote for a node other than this one. */
     public Stream<PeerOwnershipState> peersVotingForOthers(GroupName group) {
         return peersByName.values().stream()
