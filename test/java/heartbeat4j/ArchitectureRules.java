@@ -142,6 +142,13 @@ final class ArchitectureRules {
                 .because("some releases of Java 25 leave a virtual thread blocked forever");
     }
 
+    static ArchRule noNativeCalls() {
+        return noClasses()
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("java.lang.foreign.."))
+                .because("a wrong native call corrupts memory, so all of them are in one place");
+    }
+
     /** ProcessLauncher passes its call of commons-exec to HelperProcess. */
     static ArchRule processesHaveOneOwner() {
         return noClasses()

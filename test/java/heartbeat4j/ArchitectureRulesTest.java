@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.lang.foreign.Linker;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -75,6 +76,11 @@ class ArchitectureRulesTest {
     @Test
     void virtualThreadsAreReported() {
         assertEveryMethodViolates(ArchitectureRules.noVirtualThreads(), VirtualThreads.class);
+    }
+
+    @Test
+    void nativeCallsAreReported() {
+        assertEveryMethodViolates(ArchitectureRules.noNativeCalls(), NativeAccess.class);
     }
 
     @Test
@@ -202,6 +208,12 @@ class ArchitectureRulesTest {
 
         Object executor() {
             return Executors.newVirtualThreadPerTaskExecutor();
+        }
+    }
+
+    static final class NativeAccess {
+        Object linker() {
+            return Linker.nativeLinker();
         }
     }
 

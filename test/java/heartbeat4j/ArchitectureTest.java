@@ -193,6 +193,12 @@ class ArchitectureTest {
     }
 
     @Test
+    void nativeCallsStayInTheSystemLayer() {
+        ArchitectureRules.noNativeCalls()
+                .check(product.that(resideOutsideOfPackage("heartbeat4j.host..")));
+    }
+
+    @Test
     void durationArithmeticAvoidsBigDecimal() {
         ArchitectureRules.noSlowDurationArithmetic().check(product);
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
+import heartbeat4j.host.Watchdog;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.host.Outcome;
+import heartbeat4j.host.Watchdog;
 
 import java.util.Optional;
 import java.util.function.Supplier;

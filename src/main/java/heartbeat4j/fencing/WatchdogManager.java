@@ -11,6 +11,7 @@ import heartbeat4j.core.policy.Timing;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.host.Outcome;
+import heartbeat4j.host.Watchdog;
 import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.runtime.SystemdNotifier;

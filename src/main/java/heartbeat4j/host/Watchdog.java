@@ -1,4 +1,4 @@
-package heartbeat4j.fencing;
+package heartbeat4j.host;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
@@ -6,10 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import heartbeat4j.core.Durations;
-import heartbeat4j.host.Libc;
-import heartbeat4j.host.NativeCallException;
-import heartbeat4j.host.NativeCalls;
-import heartbeat4j.host.Outcome;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -109,14 +105,14 @@ public final class Watchdog {
     }
 
     /** What a driver reports about itself in struct watchdog_info. */
-    record Driver(int flags, String identity) {}
+    public record Driver(int flags, String identity) {}
 
     public static Opened open(String device) {
         return open(device, Watchdog::queryDriver, Path.of("/sys"));
     }
 
     /** As above, with the sources of the driver's properties, which tests replace. */
-    static Opened open(String device, IntFunction<Driver> driverOfDescriptor, Path sysfs) {
+    public static Opened open(String device, IntFunction<Driver> driverOfDescriptor, Path sysfs) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment path = arena.allocateFrom(device);
             long descriptor =
@@ -198,7 +194,7 @@ public final class Watchdog {
     }
 
     /** Why the device may not reset the host when the daemon fails. It must still be fed. */
-    Optional<String> unreliableReason() {
+    public Optional<String> unreliableReason() {
         return defect;
     }
 
