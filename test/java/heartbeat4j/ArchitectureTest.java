@@ -38,6 +38,7 @@ class ArchitectureTest {
             core.step           core.*
             core.membership     core.*
             core.address        core.*
+            core.resourcechange core.*
             core.groups         core.*
             core.admin          core.*
             core.memberchange   core.*
@@ -207,7 +208,11 @@ class ArchitectureTest {
     @Test
     void placementGivesTheSafetyCoreOnlyHarmlessCommands() {
         var safetyCore =
-                resideInAnyPackage("..core.voting", "..core.fencing", "..core.memberchange");
+                resideInAnyPackage(
+                        "..core.voting",
+                        "..core.fencing",
+                        "..core.memberchange",
+                        "..core.resourcechange");
 
         Set<String> commands =
                 product.that(resideInAPackage("heartbeat4j.core.placement")).stream()

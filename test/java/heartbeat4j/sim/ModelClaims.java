@@ -2,7 +2,6 @@ package heartbeat4j.sim;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.message.AdminReport;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.ConfigDigest;
@@ -15,6 +14,7 @@ import heartbeat4j.core.resource.AddressArgument;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resourcechange.ConfigChecksums;
 import heartbeat4j.core.step.MemberState;
 
 import java.time.Duration;

@@ -5,7 +5,6 @@ import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.groups.GroupRunner;
 import heartbeat4j.core.ownership.ClusterSnapshot;
 import heartbeat4j.core.plan.Change;
@@ -24,6 +23,7 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
 import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.resourcechange.ConfigChecksums;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Event.OperatorCommand;
 

@@ -17,6 +17,8 @@ import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.HealthRules;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resourcechange.ConfigConsistency;
+import heartbeat4j.core.resourcechange.ResourceExclusion;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Outbox;
@@ -37,8 +39,11 @@ class ChecksTest {
             new ResourceTable(
                     Fixture.policy(Failback.ON),
                     List.of(),
-                    new ConfigConsistency(
-                            Fixture.policy(Failback.ON), List.of(), Fixture.OUR_GENERATION),
+                    new ResourceExclusion(
+                            new ConfigConsistency(
+                                    Fixture.policy(Failback.ON),
+                                    List.of(),
+                                    Fixture.OUR_GENERATION)),
                     outbox);
 
     private Checks newChecks(Check... checks) {

@@ -17,6 +17,8 @@ import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.resourcechange.ConfigConsistency;
+import heartbeat4j.core.resourcechange.ResourceExclusion;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Outbox;
@@ -38,7 +40,8 @@ class RoleNotifierTest {
             new ResourceTable(
                     policy,
                     List.of(),
-                    new ConfigConsistency(policy, List.of(), Fixture.OUR_GENERATION),
+                    new ResourceExclusion(
+                            new ConfigConsistency(policy, List.of(), Fixture.OUR_GENERATION)),
                     outbox);
     private final List<String> notifications = new ArrayList<>();
     private final Checks checks = new Checks(START, HealthRules.NONE, resources, outbox);

@@ -12,7 +12,6 @@ import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
@@ -25,6 +24,7 @@ import heartbeat4j.core.message.Message;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.ownership.BundleTable;
+import heartbeat4j.core.ownership.ConfigMismatches;
 import heartbeat4j.core.ownership.LocalCondition;
 import heartbeat4j.core.ownership.PhaseTracker;
 import heartbeat4j.core.ownership.RuleContext;
@@ -32,6 +32,8 @@ import heartbeat4j.core.placement.PlacementFactory;
 import heartbeat4j.core.placement.Ranking;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resourcechange.ConfigConsistency;
+import heartbeat4j.core.resourcechange.ResourceExclusion;
 import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
@@ -62,7 +64,8 @@ public final class VotingFixture {
         membership =
                 new Membership(policy, transmitter, outbox, now, Duration.ZERO, new TreeMap<>());
         consistency = new ConfigConsistency(policy, membership.peers(), OUR_GENERATION);
-        ResourceTable resources = new ResourceTable(policy, List.of(), consistency, outbox);
+        ResourceExclusion exclusion = new ResourceExclusion(consistency);
+        ResourceTable resources = new ResourceTable(policy, List.of(), exclusion, outbox);
         resources.evaluate(now);
         resources.onScriptsFinished(
                 now,
@@ -70,7 +73,7 @@ public final class VotingFixture {
                         .map(Fixture::scriptSucceeded)
                         .toList());
         resources.evaluate(now);
-        configDigest = consistency.buildHeartbeatDigest(resources);
+        configDigest = exclusion.buildHeartbeatDigest(resources);
         LocalCondition condition =
                 LocalCondition.of(
                         now,
@@ -86,6 +89,7 @@ public final class VotingFixture {
                         outbox,
                         resources,
                         consistency,
+                        new ConfigMismatches(consistency),
                         condition,
                         new PhaseTracker(transmitter, resources, outbox),
                         PlacementFactory.STANDARD);

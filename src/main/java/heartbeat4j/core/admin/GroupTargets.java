@@ -3,11 +3,11 @@ package heartbeat4j.core.admin;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.AdminSetting.Kind;
 import heartbeat4j.core.ControlCharacters;
-import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.core.resourcechange.ConfigChecksums;
 
 import java.util.ArrayList;
 import java.util.Collection;

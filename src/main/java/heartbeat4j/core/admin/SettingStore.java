@@ -6,8 +6,8 @@ import heartbeat4j.core.AdminSetting.SettingKey;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.SettingHistory;
-import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.message.AdminReport;
+import heartbeat4j.core.resourcechange.ConfigChecksums;
 
 import java.time.Duration;
 import java.util.Comparator;

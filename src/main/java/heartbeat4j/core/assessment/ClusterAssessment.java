@@ -3,13 +3,13 @@ package heartbeat4j.core.assessment;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.admin.Administration;
-import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.LocalServices;
 import heartbeat4j.core.memberchange.MemberChange;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PingMonitor;
 import heartbeat4j.core.message.ServiceReport;
+import heartbeat4j.core.ownership.ConfigMismatches;
 import heartbeat4j.core.ownership.OwnershipView;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.policy.Policy;
@@ -41,7 +41,7 @@ public final class ClusterAssessment {
     private final Membership membership;
     private final OwnershipView ownership;
     private final Administration admin;
-    private final ConfigConsistency consistency;
+    private final ConfigMismatches mismatches;
     private final MemberChange memberChange;
     private final LocalServices services;
     private final LocalReporter localReporter;
@@ -67,7 +67,7 @@ public final class ClusterAssessment {
         this.membership = membership;
         this.ownership = ownership;
         this.admin = context.condition().admin();
-        this.consistency = context.consistency();
+        this.mismatches = context.mismatches();
         this.memberChange = context.condition().memberChange();
         this.services = context.resources().localServices();
         this.localReporter = new LocalReporter(services, context.condition(), ownership, pings);
@@ -285,7 +285,7 @@ public final class ClusterAssessment {
     }
 
     private Optional<Finding> configDifferenceFinding(Peer peer, ServiceReport report) {
-        List<String> parts = new ArrayList<>(consistency.differingFiles(peer));
+        List<String> parts = new ArrayList<>(mismatches.differingFiles(peer));
         boolean bothRunGroups =
                 Collections.disjoint(
                         policy.quorum().witnesses(), List.of(policy.self(), peer.name()));

@@ -1,6 +1,5 @@
 package heartbeat4j.core.assessment;
 
-import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.message.ServiceReport;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.Monitor;
@@ -8,6 +7,7 @@ import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resourcechange.ConfigChecksums;
 
 import java.util.Comparator;
 import java.util.List;

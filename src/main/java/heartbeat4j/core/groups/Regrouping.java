@@ -8,6 +8,8 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
 import heartbeat4j.core.resource.ResourceKey;
+import heartbeat4j.core.resourcechange.ConfigConsistency;
+import heartbeat4j.core.resourcechange.ResourceExclusion;
 import heartbeat4j.core.status.Status.GroupState;
 
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ final class Regrouping {
     private static final String REASSIGNED = "haresources now assigns the group to another node";
 
     private final Map<GroupName, GroupRunner> runners;
+    private final ResourceExclusion exclusion;
     private final ConfigConsistency consistency;
     private final SharedResources shared;
     private final Map<GroupName, Group> lines = new LinkedHashMap<>();
@@ -68,11 +71,12 @@ final class Regrouping {
     Regrouping(
             Policy policy,
             Map<GroupName, GroupRunner> runners,
-            ConfigConsistency consistency,
+            ResourceExclusion exclusion,
             SharedResources shared) {
         this.policy = policy;
         this.runners = runners;
-        this.consistency = consistency;
+        this.exclusion = exclusion;
+        this.consistency = exclusion.consistency();
         this.shared = shared;
     }
 
@@ -142,7 +146,7 @@ final class Regrouping {
     Predicate<GroupRunner> peerConflictFilter() {
         return consistency.isAppliedEverywhere()
                 ? _ -> false
-                : runner -> runner.anyUnstartedResourceMatches(consistency::isActiveOnPeer);
+                : runner -> runner.anyUnstartedResourceMatches(exclusion::isActiveOnPeer);
     }
 
     /** Whether running resources have yet to be regrouped or stopped to match haresources. */
@@ -474,7 +478,7 @@ final class Regrouping {
             return Optional.of(resource + " must first be stopped in its previous group");
         }
         boolean waits = heldBack.containsKey(group) && consistency.mayBeRunningOnPeer(group);
-        return consistency
+        return exclusion
                 .startObstacle(resource)
                 .or(() -> waits ? Optional.of("another node must stop it first") : Optional.empty())
                 .map(reason -> "%s is not started: %s".formatted(resource, reason));

@@ -13,6 +13,8 @@ import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.resourcechange.LocalResources;
+import heartbeat4j.core.resourcechange.ResourceExclusion;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.status.Status.GroupState;
 import heartbeat4j.core.step.Action;
@@ -32,7 +34,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The runners of all resource groups on this node, addressable by name or by resource set. */
-public final class ResourceTable {
+public final class ResourceTable implements LocalResources {
     private final Map<GroupName, GroupRunner> runners = new LinkedHashMap<>();
     private final Regrouping regrouping;
     private final TreeSet<GroupName> removedGroups = new TreeSet<>();
@@ -57,12 +59,12 @@ public final class ResourceTable {
      * @param leftRunning those groups and their resources, according to their markers
      */
     public ResourceTable(
-            Policy policy, List<Group> leftRunning, ConfigConsistency consistency, Outbox outbox) {
+            Policy policy, List<Group> leftRunning, ResourceExclusion exclusion, Outbox outbox) {
         this.policy = policy;
         this.outbox = outbox;
         this.shared = new SharedResources(outbox, new Users());
         this.strayChecks = new StrayChecks(outbox, shared::submitScript);
-        this.regrouping = new Regrouping(policy, runners, consistency, shared);
+        this.regrouping = new Regrouping(policy, runners, exclusion, shared);
         for (Group group : leftRunning) {
             addRunner(group, /* leftRunning= */ true);
             // A reload may have put it there. Ownership reports are relayed only with fencing.
@@ -162,8 +164,8 @@ public final class ResourceTable {
 
     // ---- reported to peers during a haresources mismatch ----
 
-    /** Whether running resources have yet to be regrouped to match haresources. */
-    boolean isRegrouping() {
+    @Override
+    public boolean isRegrouping() {
         return regrouping.isInProgress();
     }
 
@@ -192,7 +194,7 @@ public final class ResourceTable {
         return regrouping.revision();
     }
 
-    /** The resources that may be running here. */
+    @Override
     public List<Resource> possiblyRunningResources() {
         return runners.values().stream()
                 .filter(
@@ -203,15 +205,15 @@ public final class ResourceTable {
                 .toList();
     }
 
-    /** The resources that may be running here in groups that are {@link #hasInheritedResources}. */
-    List<Resource> inheritedResources() {
+    @Override
+    public List<Resource> inheritedResources() {
         List<Resource> active = new ArrayList<>();
         regrouping.unconfirmedGroups().forEach(name -> active.addAll(activeResources(name)));
         return active;
     }
 
-    /** The resources of the groups that this node has not given up. */
-    List<Resource> wantedResources() {
+    @Override
+    public List<Resource> wantedResources() {
         return policy.groups().stream()
                 .filter(group -> runners.get(group.name()).isWanted())
                 .flatMap(group -> group.resources().stream())

@@ -3,7 +3,6 @@ package heartbeat4j.core.node;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.Checks;
-import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.groups.StopFailures;
 import heartbeat4j.core.membership.Membership;
@@ -15,6 +14,7 @@ import heartbeat4j.core.message.HealthReport;
 import heartbeat4j.core.ownership.HeartbeatSource;
 import heartbeat4j.core.ownership.LocalCondition;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resourcechange.ResourceExclusion;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -27,7 +27,7 @@ final class HeartbeatBuilder {
     private final LocalCondition condition;
     private final StopFailures stopFailures;
     private final PlannedRestart restart;
-    private final ConfigConsistency consistency;
+    private final ResourceExclusion exclusion;
     private final ResourceTable resources;
     private OptionalInt lease = OptionalInt.empty();
 
@@ -37,14 +37,14 @@ final class HeartbeatBuilder {
             LocalCondition condition,
             StopFailures stopFailures,
             PlannedRestart restart,
-            ConfigConsistency consistency,
+            ResourceExclusion exclusion,
             ResourceTable resources) {
         this.membership = membership;
         this.ownership = ownership;
         this.condition = condition;
         this.stopFailures = stopFailures;
         this.restart = restart;
-        this.consistency = consistency;
+        this.exclusion = exclusion;
         this.resources = resources;
     }
 
@@ -88,8 +88,8 @@ final class HeartbeatBuilder {
     /** A removed node stops a resource when it learns that the resource also runs here. */
     private ConfigDigest configDigest() {
         return condition.memberChange().isRemovedNodeRunningGroups()
-                ? consistency.buildDigestWithResources(resources)
-                : consistency.buildHeartbeatDigest(resources);
+                ? exclusion.buildDigestWithResources(resources)
+                : exclusion.buildHeartbeatDigest(resources);
     }
 
     private OptionalInt configuredLease(Policy policy) {
@@ -98,7 +98,8 @@ final class HeartbeatBuilder {
     }
 
     /** Records that a heartbeat was sent, which a lease renewal follows. */
-    void onHeartbeatSent(Policy policy) {
+    void onHeartbeatSent(Policy policy, Body.Status heartbeat, long sequence) {
+        exclusion.onHeartbeatSent(heartbeat.files(), sequence);
         lease = configuredLease(policy);
     }
 

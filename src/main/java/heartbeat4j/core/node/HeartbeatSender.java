@@ -126,9 +126,7 @@ final class HeartbeatSender {
                                                         .takeHeartbeatReport(now)))
                                 .withMembers(lastMembers)
                                 .withServices(assessment.localServiceReport(now)));
-        builder.onHeartbeatSent(policy);
-        context.consistency()
-                .onHeartbeatSent(heartbeat.files(), context.transmitter().lastSentSequence());
+        builder.onHeartbeatSent(policy, heartbeat, context.transmitter().lastSentSequence());
         stallDetector.onHeartbeatSent(now);
     }
 }

@@ -14,7 +14,6 @@ import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.address.ClusterView;
 import heartbeat4j.core.assessment.ClusterAssessment;
 import heartbeat4j.core.fencing.FenceLog;
-import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.Isolation;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.groups.RoleNotifier;
@@ -37,6 +36,7 @@ import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.ownership.ClusterSnapshot;
+import heartbeat4j.core.ownership.ConfigMismatches;
 import heartbeat4j.core.ownership.LocalCondition;
 import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.ownership.OwnershipState;
@@ -50,6 +50,8 @@ import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.BuiltInAddresses;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resourcechange.ConfigConsistency;
+import heartbeat4j.core.resourcechange.ResourceExclusion;
 import heartbeat4j.core.status.GroupPlacement;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Action;
@@ -86,6 +88,7 @@ public final class Node implements ClusterView {
     private final PingMonitor pingMonitor;
     private final Roster roster;
     private final ConfigConsistency consistency;
+    private final ResourceExclusion exclusion;
     private final ResourceTable resources;
     private final StopFailures stopFailures;
     private final RuleContext context;
@@ -155,7 +158,8 @@ public final class Node implements ClusterView {
         this.commonSilence = new CommonSilence(membership, pingMonitor, stallDetector);
         membership.setLocalHealth(stallDetector.localHealth());
         this.consistency = new ConfigConsistency(policy, membership.peers(), generation);
-        this.resources = new ResourceTable(policy, leftRunning, consistency, outbox);
+        this.exclusion = new ResourceExclusion(consistency);
+        this.resources = new ResourceTable(policy, leftRunning, exclusion, outbox);
         this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
         this.condition = newLocalCondition(now);
         condition.selfFence().restorePreviousState(leftRunning, former.takeoverWait());
@@ -167,6 +171,7 @@ public final class Node implements ClusterView {
                         outbox,
                         resources,
                         consistency,
+                        new ConfigMismatches(consistency),
                         condition,
                         phaseTracker,
                         placement);
@@ -228,7 +233,7 @@ public final class Node implements ClusterView {
                 condition,
                 stopFailures,
                 plannedRestart,
-                consistency,
+                exclusion,
                 resources);
     }
 
@@ -383,7 +388,7 @@ public final class Node implements ClusterView {
         if (!ownership.areHeartbeatsSuspended()) {
             silentNodes.logDiagnoses(now, membership.peers(), policy.timing());
         }
-        consistency.logMismatches(outbox);
+        context.mismatches().logChanges(outbox);
         membership.updateCommunicationUp();
         waits.trackAndLogLongWaits(now, Waits.currentWaits(membership, ownership));
         assessment.sampleIfDue(now);
@@ -563,7 +568,7 @@ public final class Node implements ClusterView {
         transmitter.setPolicy(changed);
         membership.setPolicy(changed);
         pingMonitor.setPolicy(now, changed.pings());
-        consistency.setPolicy(configured);
+        exclusion.setPolicy(configured);
         compactor.setPolicy(configured);
         resources.setPolicy(changed);
         stopFailures.setPolicy(changed);

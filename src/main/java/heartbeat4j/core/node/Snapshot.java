@@ -69,9 +69,7 @@ final class Snapshot {
                         health.score(),
                         health.describe(now, policy.timing()),
                         ownership.describeTiebreakers(),
-                        Stream.concat(
-                                        waits.stream(),
-                                        context.consistency().describeMismatches().stream())
+                        Stream.concat(waits.stream(), context.mismatches().describe().stream())
                                 .toList(),
                         silentNodes.diagnoses(),
                         Stream.concat(

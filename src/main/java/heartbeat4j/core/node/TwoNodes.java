@@ -3,7 +3,6 @@ package heartbeat4j.core.node;
 import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.heartbeat3.LegacyPeerAdapter;
 import heartbeat4j.core.membership.Membership.PeerChange;
 import heartbeat4j.core.membership.Peer;
@@ -17,6 +16,7 @@ import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.ownership.VotingOwnership;
 import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resourcechange.ConfigConsistency;
 import heartbeat4j.core.step.Event;
 
 import java.util.List;

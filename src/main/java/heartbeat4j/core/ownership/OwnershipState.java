@@ -73,7 +73,7 @@ public final class OwnershipState {
                 obstacles.add(name + " has no armed watchdog");
             }
         }
-        obstacles.addAll(context.consistency().describeMismatches());
+        obstacles.addAll(context.mismatches().describe());
         List<Claim> claims = new ArrayList<>();
         for (Candidacy candidacy : candidacies.all()) {
             claims.add(captureClaim(now, candidacy, obstacles));

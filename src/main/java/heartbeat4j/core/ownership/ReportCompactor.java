@@ -1,12 +1,12 @@
 package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resourcechange.ConfigChecksums;
 import heartbeat4j.core.voting.Bundle;
 
 import java.util.ArrayList;

@@ -2,13 +2,13 @@ package heartbeat4j.core.voting;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.Reclaim;
 import heartbeat4j.core.memberchange.MemberHeartbeat;
 import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.core.resourcechange.ConfigConsistency;
 
 import java.util.Collection;
 import java.util.Comparator;

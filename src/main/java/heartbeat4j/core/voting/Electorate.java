@@ -4,7 +4,6 @@ import heartbeat4j.core.Durations;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.memberchange.MemberChange;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.HealthPenalty;
@@ -14,6 +13,7 @@ import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.policy.VoteLease;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resourcechange.ConfigConsistency;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package heartbeat4j.core.voting;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.message.Connectivity;
 import heartbeat4j.core.message.Connectivity.Holder;
 import heartbeat4j.core.message.Connectivity.Report;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resourcechange.ConfigConsistency;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -124,9 +124,9 @@ public final class ReportRelay {
     }
 
     /**
-     * A node that may run any resource under another group name and cannot be asked; nothing new
-     * starts here meanwhile. With a peer that can be asked, {@link ConfigConsistency} compares each
-     * resource.
+     * Rule H6: a node that may run any resource under another group name and cannot be asked;
+     * nothing new starts here meanwhile. With a peer that can be asked, {@code ResourceExclusion}
+     * compares each resource.
      */
     public Optional<NodeName> findUnreachableHolder(Moment now) {
         for (PeerOwnershipState member : electorate.peers()) {

@@ -3,13 +3,13 @@ package heartbeat4j.core.voting;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.admin.Administration;
-import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.memberchange.MemberChange;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Connectivity;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resourcechange.ConfigConsistency;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.core.resourcechange;
 
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.message.ConfigDigest;
@@ -13,7 +13,9 @@ import heartbeat4j.core.resource.ResourceIdentity;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,6 +30,15 @@ import java.util.stream.Stream;
 public final class ConfigChecksums {
     /** Base64 characters per checksum: enough for a few thousand resources. */
     private static final int LENGTH = 6;
+
+    /** The modes by checksum; precomputed, because every step needs them. */
+    private static final Map<String, GroupMoves> MOVES = new LinkedHashMap<>();
+
+    static {
+        for (GroupMoves each : GroupMoves.values()) {
+            MOVES.put(checksum(each.name()), each);
+        }
+    }
 
     private ConfigChecksums() {}
 
@@ -76,9 +87,13 @@ public final class ConfigChecksums {
     }
 
     /** Whether only one of the nodes is configured as a pair, whose lines have other checksums. */
-    static boolean differInClusterSize(
-            SortedMap<String, String> one, SortedMap<String, String> other) {
-        return one.containsKey("quorum") != other.containsKey("quorum");
+    public static boolean differInClusterSize(ConfigDigest one, ConfigDigest other) {
+        return one.sums().containsKey("quorum") != other.sums().containsKey("quorum");
+    }
+
+    /** The mode of moving groups that the checksums advertise. */
+    static GroupMoves groupMovesIn(ConfigDigest files) {
+        return MOVES.getOrDefault(files.sums().get(ConfigDigest.MOVES), GroupMoves.AS_HEARTBEAT);
     }
 
     /** Peers of earlier releases hash exactly this text. */

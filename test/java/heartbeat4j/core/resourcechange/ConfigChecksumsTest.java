@@ -1,4 +1,4 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.core.resourcechange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
