@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /** Tests that adjacent addresses that the daemon manages itself start and stop in one batch. */
@@ -29,6 +30,7 @@ class BuiltInAddressesTest {
             new BuiltInAddresses(List.of("IPaddr"), List.of());
 
     private final Outbox outbox = new Outbox();
+    private final ResourceRecords records = new ResourceRecords(Fixture.LIMITS, outbox);
     private final TreeSet<String> running = new TreeSet<>();
     private final TreeSet<String> failing = new TreeSet<>();
 
@@ -42,7 +44,7 @@ class BuiltInAddressesTest {
             new GroupRunner(
                     Fixture.group(ALICE, "10.0.0.1", "10.0.0.2", "web", "10.0.0.3", "10.0.0.4"),
                     false,
-                    Fixture.LIMITS,
+                    records,
                     outbox,
                     () -> new JobId(++jobs),
                     outbox::add,
@@ -62,7 +64,8 @@ class BuiltInAddressesTest {
                                 + runs.stream().map(run -> run.resource().text()).toList());
             }
             // The jobs of a batch may finish in any order.
-            runs.reversed().forEach(run -> runner.onJobFinished(now, run.job(), result(run)));
+            runs.reversed()
+                    .forEach(run -> runner.onJobFinished(now, run.job(), Optional.of(result(run))));
             runner.evaluate(now);
             actions = outbox.drainActions();
         }

@@ -3,6 +3,7 @@ package heartbeat4j.core.groups;
 import static heartbeat4j.core.Fixture.ALICE;
 import static heartbeat4j.core.Fixture.START;
 import static heartbeat4j.core.Fixture.seconds;
+import static heartbeat4j.core.Invariants.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +13,7 @@ import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.policy.ResourceTimeout;
 import heartbeat4j.core.policy.ScriptLimits;
+import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.Resource;
@@ -30,11 +32,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 class GroupRunnerTest {
     private final Outbox outbox = new Outbox();
+    private final ResourceRecords records = new ResourceRecords(Fixture.LIMITS, outbox);
     private final List<String> calls = new ArrayList<>();
     private final List<Action> allActions = new ArrayList<>();
     private final TreeSet<String> running = new TreeSet<>();
@@ -48,7 +52,7 @@ class GroupRunnerTest {
         return new GroupRunner(
                 Fixture.group(ALICE, "ip", "web"),
                 leftRunning,
-                Fixture.LIMITS,
+                records,
                 outbox,
                 () -> new JobId(++jobs),
                 outbox::add,
@@ -65,11 +69,16 @@ class GroupRunnerTest {
         while (!actions.isEmpty()) {
             allActions.addAll(actions);
             for (Action.RunScript run : Fixture.scriptRuns(actions)) {
-                assertTrue(runner.onJobFinished(now, run.job(), result(run)));
+                assertTrue(runner.onJobFinished(now, run.job(), Optional.of(result(run))));
             }
             runner.evaluate(now);
             actions = outbox.drainActions();
         }
+    }
+
+    private void reload(Group line, ScriptLimits limits) {
+        records.setLines(List.of(line), limits);
+        runner.applyReloadedLine(line, List.of());
     }
 
     private ScriptResult result(Action.RunScript run) {
@@ -105,7 +114,8 @@ class GroupRunnerTest {
 
     @Test
     void runningSharedResourceDoesNotMakeTheGroupCountAsActive() {
-        runner.setFirstResourceShared(true);
+        Group other = Fixture.group(ALICE, "mail", "ip");
+        records.setLines(List.of(runner.group(), other), Fixture.LIMITS);
         running.add("ip");
         exitCodes.putAll(Map.of("stop web", 127, "status web", 127));
 
@@ -116,7 +126,7 @@ class GroupRunnerTest {
 
     @Test
     void storageWhoseProbeStopAndStatusFailIsNotReleased() {
-        runner.applyReloadedLine(Fixture.group(ALICE, "drbddisk::r0"), Fixture.LIMITS, List.of());
+        reload(Fixture.group(ALICE, "drbddisk::r0"), Fixture.LIMITS);
         exitCodes.putAll(Map.of("stop drbddisk::r0", 255, "status drbddisk::r0", 255));
 
         releaseWithAllRetries();
@@ -225,7 +235,7 @@ class GroupRunnerTest {
         assertEquals(1, allActions.stream().filter(new Action.AbortScript(start)::equals).count());
         assertEquals(List.of(), calls);
 
-        runner.onJobFinished(now, start, new ScriptResult(137, false, "", ""));
+        runner.onJobFinished(now, start, Optional.of(new ScriptResult(137, false, "", "")));
         driveTo(TargetState.UNDECIDED);
         assertEquals(List.of("stop web", "stop ip"), calls);
         assertEquals(GroupState.STOPPED, runner.state());
@@ -247,7 +257,9 @@ class GroupRunnerTest {
         Action.RunScript run = Fixture.scriptRuns(outbox.drainActions()).getLast();
         assertTrue(
                 runner.onJobFinished(
-                        now, run.job(), new ScriptResult(exitCode, false, output, "")));
+                        now,
+                        run.job(),
+                        Optional.of(new ScriptResult(exitCode, false, output, ""))));
     }
 
     @Test
@@ -274,7 +286,7 @@ class GroupRunnerTest {
     void groupMayBeRunningAfterAStatusTimeout() {
         runner.evaluate(now);
         Action.RunScript probe = Fixture.scriptRuns(outbox.drainActions()).getFirst();
-        runner.onJobFinished(now, probe.job(), new ScriptResult(0, true, "", ""));
+        runner.onJobFinished(now, probe.job(), Optional.of(new ScriptResult(0, true, "", "")));
         assertTrue(runner.mayBeRunning());
     }
 
@@ -285,7 +297,7 @@ class GroupRunnerTest {
         runner.evaluate(now);
         Action.RunScript check = Fixture.scriptRuns(outbox.drainActions()).getFirst();
         runner.setTarget(TargetState.UNDECIDED);
-        runner.onJobFinished(now, check.job(), new ScriptResult(0, false, "", ""));
+        runner.onJobFinished(now, check.job(), Optional.of(new ScriptResult(0, false, "", "")));
 
         assertEquals(GroupState.STOPPED, runner.state());
         assertFalse(runner.hasNoPendingWork(), "it is still to be decided");
@@ -461,19 +473,13 @@ class GroupRunnerTest {
     @ParameterizedTest
     @CsvSource({"nothing", "start route"})
     void dependentResourceIsRestartedAfterAnAddressChange(String failingCall) {
-        runner.applyReloadedLine(
-                Fixture.group(ALICE, "ip", "192.0.2.10/24", "route", "web"),
-                Fixture.LIMITS,
-                List.of());
+        reload(Fixture.group(ALICE, "ip", "192.0.2.10/24", "route", "web"), Fixture.LIMITS);
         driveTo(TargetState.WANTED);
         calls.clear();
         running.remove("route");
         failing.add(failingCall);
 
-        runner.applyReloadedLine(
-                Fixture.group(ALICE, "ip", "192.0.2.10/25", "route", "web"),
-                Fixture.LIMITS,
-                List.of());
+        reload(Fixture.group(ALICE, "ip", "192.0.2.10/25", "route", "web"), Fixture.LIMITS);
         driveTo(TargetState.WANTED);
 
         assertEquals(List.of("stop 192.0.2.10/24", "start 192.0.2.10/25", "start route"), calls);
@@ -511,7 +517,9 @@ class GroupRunnerTest {
 
     @Test
     void scriptResultOfAnotherGroupIsIgnored() {
-        assertFalse(runner.onJobFinished(now, new JobId(77), new ScriptResult(0, false, "", "")));
+        assertFalse(
+                runner.onJobFinished(
+                        now, new JobId(77), Optional.of(new ScriptResult(0, false, "", ""))));
     }
 
     private static ScriptLimits webTimeouts(int start, int stop) {
@@ -543,12 +551,11 @@ class GroupRunnerTest {
 
     @Test
     void eachCallHasTheTimeoutOfItsResourceAsOfTheLastReload() {
-        runner.applyReloadedLine(
-                Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90), List.of());
+        reload(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90));
         driveTo(TargetState.WANTED);
-        runner.applyReloadedLine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 7), List.of());
+        reload(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 7));
         driveTo(TargetState.UNWANTED);
-        runner.applyReloadedLine(Fixture.group(ALICE, "ip", "web"), Fixture.LIMITS, List.of());
+        reload(Fixture.group(ALICE, "ip", "web"), Fixture.LIMITS);
         driveTo(TargetState.WANTED);
 
         assertEquals(
@@ -564,11 +571,10 @@ class GroupRunnerTest {
 
     @Test
     void aResourceThatAReloadRemovesIsStoppedWithItsFormerTimeout() {
-        runner.applyReloadedLine(
-                Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90), List.of());
+        reload(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90));
         driveTo(TargetState.WANTED);
 
-        runner.applyReloadedLine(Fixture.group(ALICE, "ip"), Fixture.LIMITS, List.of());
+        reload(Fixture.group(ALICE, "ip"), Fixture.LIMITS);
         driveTo(TargetState.WANTED);
 
         assertEquals("stop web 90", callsWithTimeouts().getLast());

@@ -36,6 +36,7 @@ class ResourceMonitorsTest {
     private static final Group RESOURCES = Fixture.group(ALICE, "ip", "web", "log");
 
     private final Outbox outbox = new Outbox();
+    private final ResourceRecords records = new ResourceRecords(Fixture.LIMITS, outbox);
     private final List<String> calls = new ArrayList<>();
     private final TreeSet<String> running = new TreeSet<>();
     private final TreeSet<String> dying = new TreeSet<>();
@@ -48,7 +49,7 @@ class ResourceMonitorsTest {
             new GroupRunner(
                     RESOURCES,
                     false,
-                    Fixture.LIMITS,
+                    records,
                     outbox,
                     () -> new JobId(++jobs),
                     outbox::add,
@@ -64,7 +65,7 @@ class ResourceMonitorsTest {
                         fall,
                         rise,
                         restarts);
-        runner.applyReloadedLine(RESOURCES, Fixture.LIMITS, List.of(web));
+        runner.applyReloadedLine(RESOURCES, List.of(web));
     }
 
     private void advance(TargetState target, Duration time) {
@@ -85,7 +86,7 @@ class ResourceMonitorsTest {
                 !actions.isEmpty();
                 actions = outbox.drainActions()) {
             for (Action.RunScript run : Fixture.scriptRuns(actions)) {
-                assertTrue(runner.onJobFinished(now, run.job(), result(run)));
+                assertTrue(runner.onJobFinished(now, run.job(), Optional.of(result(run))));
             }
             runner.evaluate(now);
         }
@@ -146,7 +147,7 @@ class ResourceMonitorsTest {
                         1,
                         Duration.ZERO,
                         method);
-        runner.applyReloadedLine(RESOURCES, Fixture.LIMITS, List.of(rule));
+        runner.applyReloadedLine(RESOURCES, List.of(rule));
     }
 
     /** In LSB, the exit code 3 and this output would mean "stopped". */
@@ -383,7 +384,7 @@ class ResourceMonitorsTest {
         runner.setTarget(TargetState.UNWANTED);
         runner.evaluate(now);
         assertEquals(List.of(), Fixture.scriptRuns(outbox.drainActions()));
-        runner.onJobFinished(now, status.job(), result(status));
+        runner.onJobFinished(now, status.job(), Optional.of(result(status)));
         advance(TargetState.UNWANTED, Duration.ZERO);
         assertEquals(GroupState.STOPPED, runner.state());
     }
@@ -391,7 +392,7 @@ class ResourceMonitorsTest {
     @Test
     void groupMonitorChecksAllResourcesFromLeftToRight() {
         Monitor all = new Monitor(GROUP, Optional.empty(), seconds(5), seconds(3), 2, 1, 1);
-        runner.applyReloadedLine(RESOURCES, Fixture.LIMITS, List.of(all));
+        runner.applyReloadedLine(RESOURCES, List.of(all));
         startAndConfirm();
         advance(TargetState.WANTED, seconds(5));
         assertEquals(List.of("status ip", "status web", "status log"), calls);
@@ -400,7 +401,7 @@ class ResourceMonitorsTest {
     @Test
     void removingAMonitorByReloadClearsItsFailure() {
         nodeIsUnhealthyWhenItsRestartsAreExhausted();
-        runner.applyReloadedLine(RESOURCES, Fixture.LIMITS, List.of());
+        runner.applyReloadedLine(RESOURCES, List.of());
         calls.clear();
         advance(TargetState.WANTED, seconds(100));
         assertEquals(List.of(), calls);
@@ -409,7 +410,7 @@ class ResourceMonitorsTest {
 
     @Test
     void serviceAddedByAReloadIsMonitored() {
-        runner.applyReloadedLine(Fixture.group(ALICE, "ip"), Fixture.LIMITS, List.of());
+        runner.applyReloadedLine(Fixture.group(ALICE, "ip"), List.of());
         start();
         monitor(2, 1, 1);
         start();
@@ -435,7 +436,7 @@ class ResourceMonitorsTest {
                         1,
                         seconds(graceSeconds),
                         Monitor.Method.STATUS);
-        runner.applyReloadedLine(RESOURCES, Fixture.LIMITS, List.of(web));
+        runner.applyReloadedLine(RESOURCES, List.of(web));
     }
 
     private long restarts() {

@@ -11,28 +11,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A read-only view of a {@link GroupRunner}, from which the status is derived.
- *
- * @param lost a resource has gone, and has yet to be started again
- */
+/** A read-only view of a {@link GroupRunner}, from which the status is derived. */
 record GroupInspection(
         GroupLine line,
         GroupRunState runState,
         GroupScripts scripts,
         ResourceMonitors monitors,
         GroupReclaims reclaims,
-        TargetState target,
-        boolean lost) {
+        ResourceRecords records) {
     Status.GroupView view() {
         Group group = line.current();
         return new Status.GroupView(
                 group.name(),
                 group.preferredNode(),
-                target == TargetState.WANTED
-                        || (target == TargetState.UNMANAGED && runState.mayBeRunning()),
+                runState.target() == TargetState.WANTED
+                        || (runState.target() == TargetState.UNMANAGED && runState.mayBeRunning()),
                 runState.state(),
-                target == TargetState.ISOLATED
+                runState.target() == TargetState.ISOLATED
                         ? GroupRunner.ISOLATED_REASON
                         : monitors.unhealthyReason()
                                 .filter(_ -> runState.mayBeRunning())
@@ -47,7 +42,7 @@ record GroupInspection(
         return new Status.ResourceView(
                 resource.text(),
                 service.flatMap(MonitoredService::applicationProblem)
-                        .orElseGet(() -> scripts.describeLastRun(resource)),
+                        .orElseGet(() -> records.of(resource).lastRun()),
                 service.map(MonitoredService::method));
     }
 
@@ -60,13 +55,13 @@ record GroupInspection(
 
     /** Whether the status call or the application check of a resource was inconclusive. */
     boolean hasUnknownStatus() {
-        return !scripts.resourceStates().resourcesWithUnknownStatus().isEmpty()
+        return !line.resourcesWithUnknownStatus().isEmpty()
                 || monitors.hasUnknownApplicationStatus();
     }
 
     boolean mayBeActive(Resource resource) {
         return runState.mayBeRunning()
-                && (scripts.resourceStates().isPossiblyActive(resource)
+                && (line.uses(resource)
                         || runningTransitionScript()
                                 .filter(it -> it.resource().isSameAs(resource))
                                 .isPresent());
@@ -125,20 +120,20 @@ record GroupInspection(
         if (!allStarted && !wanted.stream().allMatch(this::wasStarted)) {
             return GroupCondition.PARTIAL;
         }
-        if (target == TargetState.UNMANAGED) {
+        if (runState.target() == TargetState.UNMANAGED) {
             // In maintenance, only the probes at a daemon's start and at the end call scripts.
             boolean foundDown =
                     !runState.areAllResourcesStarted()
-                            && wanted.stream().anyMatch(scripts.resourceStates()::wasReportedDown);
+                            && wanted.stream().anyMatch(it -> records.of(it).wasReportedDown());
             return foundDown ? GroupCondition.PARTIAL : GroupCondition.RUNNING;
         }
-        if (lost) {
+        if (runState.hasLostResource()) {
             return GroupCondition.PARTIAL;
         }
         boolean confirmed =
                 runState.areAllResourcesStarted()
                         && !reclaims.hasFailed()
-                        && scripts.resourceStates().unknownNeverSeenRunning().isEmpty();
+                        && line.unprovenResources().isEmpty();
         return confirmed ? monitoredCondition(now) : GroupCondition.UNCONFIRMED;
     }
 
@@ -160,8 +155,7 @@ record GroupInspection(
         for (Resource resource : line.current().resources()) {
             if (resource.isSameAs(wanted)) {
                 return !line.isUnstarted(resource)
-                        && (runState.areAllResourcesStarted()
-                                || scripts.resourceStates().isPossiblyActive(resource));
+                        && (runState.areAllResourcesStarted() || line.uses(resource));
             }
         }
         return false;

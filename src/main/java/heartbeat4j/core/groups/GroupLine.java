@@ -6,12 +6,15 @@ import heartbeat4j.core.resource.AddressArgument;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,9 +30,11 @@ import java.util.stream.Stream;
  * </pre>
  */
 final class GroupLine {
+    private final ResourceRecords records;
+    private final Outbox outbox;
+    private final Consumer<List<Resource>> listener;
     private Group current;
     private Group wanted;
-    private List<Resource> added = List.of();
     private boolean changed;
 
     /** Members of {@link #current} whose start failed or was held back while the rest runs on. */
@@ -47,9 +52,18 @@ final class GroupLine {
     private Moment stopNotBefore = Moment.LONG_AGO;
     private Moment startNotBefore = Moment.LONG_AGO;
 
-    GroupLine(Group line) {
-        current = line;
-        wanted = line;
+    /**
+     * Creates the line of a group that has not changed.
+     *
+     * @param listener receives the members whenever those of the running group change
+     */
+    GroupLine(
+            Group line, ResourceRecords records, Outbox outbox, Consumer<List<Resource>> listener) {
+        this.current = line;
+        this.wanted = line;
+        this.records = records;
+        this.outbox = outbox;
+        this.listener = listener;
     }
 
     /** The current line, for which the scripts are run. */
@@ -60,6 +74,41 @@ final class GroupLine {
     /** The line that haresources now specifies. */
     Group wanted() {
         return wanted;
+    }
+
+    /** Whether the resource may be active for this group. */
+    boolean uses(Resource resource) {
+        return records.of(resource).isUsedBy(current.name());
+    }
+
+    /** From now on only a successful stop or status proves that this resource is inactive. */
+    void assumeActive(Resource resource) {
+        records.of(resource).assumeActive(current.name());
+    }
+
+    /** See {@link ResourceRecords#withUnknownStatus}. */
+    List<Resource> resourcesWithUnknownStatus() {
+        return records.withUnknownStatus(current);
+    }
+
+    /** Those with an unknown status of which no start or status has ever shown that they run. */
+    List<Resource> unprovenResources() {
+        List<Resource> unknown = resourcesWithUnknownStatus();
+        return unknown.isEmpty()
+                ? unknown
+                : unknown.stream().filter(it -> !records.of(it).isStarted()).toList();
+    }
+
+    /** Writes the marker from which the next daemon learns what to stop, and in which order. */
+    void markHeld() {
+        outbox.add(new Action.GroupHeld(current));
+    }
+
+    /** None of the group's resources runs here any longer. */
+    void markReleased() {
+        outbox.add(new Action.GroupReleased(current.name()));
+        records.releaseAllExcept(current.name(), List.of());
+        replaceImmediately(wanted);
     }
 
     /** Sets the wanted line while resources of the current one may run here. */
@@ -76,7 +125,6 @@ final class GroupLine {
     void replaceImmediately(Group line) {
         recordWanted(line);
         current = line;
-        added = List.of();
         unstarted.clear();
         inserted.clear();
         updateChangedFlag();
@@ -130,22 +178,10 @@ final class GroupLine {
         startNotBefore = from;
     }
 
-    /** Makes the next {@link #beginAddingResources} start the resource as if it had been added. */
-    void markUnstarted(Resource resource) {
-        unstarted.add(resource);
+    /** Makes the next {@link #beginAddition} check and start these members. */
+    void markUnstarted(List<Resource> resources) {
+        unstarted.addAll(resources);
         updateChangedFlag();
-    }
-
-    /**
-     * Defers the current additions to the next {@link #beginAddingResources}; returns false if
-     * there are none.
-     */
-    boolean postponeAddingResources() {
-        boolean wasAdding = isAddingResources();
-        unstarted.addAll(added);
-        added = List.of();
-        updateChangedFlag();
-        return wasAdding;
     }
 
     /** The members that have been started, now or before. */
@@ -188,6 +224,13 @@ final class GroupLine {
     List<Integer> indexesDownTo(int index) {
         int last = current.resources().size() - 1;
         return IntStream.rangeClosed(index, last).mapToObj(i -> last - (i - index)).toList();
+    }
+
+    /** See {@link ResourceRecord#isWithdrawn}. */
+    void setAddressesWithdrawn(boolean withdrawn) {
+        current.resources().stream()
+                .filter(GroupLine::isAddress)
+                .forEach(it -> records.of(it).setWithdrawn(withdrawn));
     }
 
     /** The indexes of the addresses, right to left. */
@@ -240,70 +283,58 @@ final class GroupLine {
     }
 
     /**
-     * Adopts the wanted order and adds the missing resources; returns whether there are any.
+     * Adopts the wanted order and adds the missing resources, if that is due.
      *
-     * @param unproven members that may never have been started: nothing is added on top of them
+     * @return the members to check and start. Nothing is added on top of a member that may never
+     *     have been started, so such members are included
      */
-    boolean beginAddingResources(Moment now, List<Resource> unproven) {
-        if (!changed
-                || !now.hasReached(startNotBefore)
-                || keptLength() < current.resources().size()) {
-            return false;
+    List<Resource> beginAddition(Moment now) {
+        List<Resource> before = current.resources();
+        if (!changed || !now.hasReached(startNotBefore) || keptLength() < before.size()) {
+            return List.of();
         }
-        List<Resource> missing = missingResources();
-        added =
-                missing.isEmpty()
-                        ? missing
-                        : Stream.concat(missing.stream(), unproven.stream()).toList();
+        List<Resource> added = new ArrayList<>(missingResources());
+        added.stream().filter(it -> !contains(current, it)).forEach(inserted::add);
+        if (!added.isEmpty()) {
+            added.addAll(unprovenResources());
+        }
         unstarted.removeAll(added);
-        missing.stream().filter(it -> !contains(current, it)).forEach(inserted::add);
         List<Resource> next = new ArrayList<>();
         for (Resource resource : wanted.resources()) {
-            next.add(
-                    current.resources().stream()
-                            .filter(resource::isSameAs)
-                            .findFirst()
-                            .orElse(resource));
+            next.add(before.stream().filter(resource::isSameAs).findFirst().orElse(resource));
         }
         // A resource that failed to stop stays in the line.
-        current.resources().stream().filter(r -> !contains(wanted, r)).forEach(next::add);
-        current = new Group(current.name(), current.order(), next);
-        updateChangedFlag();
-        return isAddingResources();
-    }
-
-    /** Whether resources are being added, so that only those are checked and started. */
-    boolean isAddingResources() {
-        return !added.isEmpty();
-    }
-
-    /** Ends the addition: later checks and starts cover the whole line. */
-    void finishAddingResources() {
-        addressRemoved = false;
-        added = List.of();
-    }
-
-    /** The next index to check, starting at the given one; the line's size if there is none. */
-    int nextIndexToCheck(int from) {
-        int index = from;
-        while (index < current.resources().size()
-                && isUnaffectedByAddition(index)
-                && !followsReplacedAddress(index)) {
-            index++;
+        before.stream().filter(it -> !contains(wanted, it)).forEach(next::add);
+        setMembers(next, current.order());
+        if (!next.stream().filter(before::contains).toList().equals(before)) {
+            markHeld();
         }
-        return index;
+        return added;
     }
 
-    /** Resources are being added to the running group, and this is not one of them. */
-    boolean isUnaffectedByAddition(int index) {
-        return isAddingResources() && !added.contains(current.resources().get(index));
+    private void setMembers(List<Resource> members, List<NodeName> order) {
+        current = new Group(current.name(), order, members);
+        updateChangedFlag();
+        listener.accept(current.resources());
     }
 
-    private boolean followsReplacedAddress(int index) {
-        return addressRemoved
-                && !isAddress(current.resources().get(index))
-                && current.resources().subList(0, index).stream()
-                        .anyMatch(it -> added.contains(it) && isAddress(it));
+    /** The indexes of the added members, and of those that depend on a replaced address. */
+    List<Integer> indexesAffectedBy(List<Resource> added) {
+        List<Integer> indexes = new ArrayList<>();
+        boolean followsReplacedAddress = false;
+        for (int i = 0; i < current.resources().size(); i++) {
+            Resource member = current.resources().get(i);
+            if (added.contains(member) || (followsReplacedAddress && !isAddress(member))) {
+                indexes.add(i);
+                followsReplacedAddress |= addressRemoved && isAddress(member);
+            }
+        }
+        return indexes;
+    }
+
+    /** A start has checked every member that it had to. */
+    void onStartCompleted() {
+        addressRemoved = false;
     }
 
     private static boolean isAddress(Resource resource) {
@@ -329,16 +360,16 @@ final class GroupLine {
      * @param last the highest index of the failed batch
      * @return the indexes to stop, right to left
      */
-    List<Integer> abandonAddition(int last) {
+    List<Integer> abandonAddition(List<Resource> added, int last) {
         List<Resource> members = current.resources();
         int first = last;
         while (first > 0 && !ResourceIdentity.isDependency(members.get(first - 1))) {
             first--;
         }
-        added = members.stream().skip(first).filter(added::contains).toList();
+        markUnstarted(members.stream().skip(first).filter(added::contains).toList());
         if (ResourceIdentity.isDependency(members.get(last))) {
             // Its stop may harm these, so the next addition checks them.
-            unstarted.addAll(usersOf(last));
+            markUnstarted(usersOf(last));
         }
         return indexesDownTo(first).stream()
                 .filter(i -> i <= last && added.contains(members.get(i)))
@@ -346,30 +377,26 @@ final class GroupLine {
     }
 
     /**
-     * Removes resources that have stopped or moved to another group, and cancels the other
-     * additions. If none is left, adopts the wanted line and returns false.
+     * Removes resources that have stopped or moved to another group, and the additions that have
+     * never run. Returns false, and removes nothing, if no member would be left.
      *
      * @param stuck the resources that failed to stop
      */
-    boolean removeResources(
-            List<Resource> gone, List<Resource> stuck, Predicate<Resource> mayBeActive) {
+    boolean removeResources(List<Resource> gone, List<Resource> stuck) {
         List<Resource> rest = new ArrayList<>(current.resources());
         rest.removeAll(gone);
+        rest.removeIf(it -> inserted.contains(it) && !stuck.contains(it) && !uses(it));
+        if (rest.isEmpty()) {
+            return false;
+        }
         addressRemoved |= gone.stream().anyMatch(GroupLine::isAddress);
-        rest.removeIf(
-                it ->
-                        added.contains(it)
-                                && inserted.contains(it)
-                                && !stuck.contains(it)
-                                && !mayBeActive.test(it));
-        unstarted.addAll(added);
         unstarted.addAll(stuck);
         unstarted.retainAll(rest);
         inserted.retainAll(rest);
-        added = List.of();
-        current = rest.isEmpty() ? wanted : new Group(current.name(), current.order(), rest);
-        updateChangedFlag();
-        return !rest.isEmpty();
+        records.releaseAllExcept(current.name(), rest);
+        setMembers(rest, current.order());
+        markHeld();
+        return true;
     }
 
     /**
@@ -384,7 +411,7 @@ final class GroupLine {
             all.add((int) all.stream().takeWhile(follows.negate()).count(), resource);
         }
         inserted.removeIf(resource::isSameAs);
-        applyAdoptedResources(all, current.order());
+        adopt(resource, all, current.order());
     }
 
     /** Selects the resources that the line has to the right of this one. */
@@ -395,14 +422,15 @@ final class GroupLine {
 
     /** Adopts a running resource from another line, with that line's nodes. */
     void adoptAsOnlyResource(Resource resource, List<NodeName> order) {
-        applyAdoptedResources(List.of(resource), order);
+        adopt(resource, List.of(resource), order);
     }
 
-    private void applyAdoptedResources(List<Resource> all, List<NodeName> order) {
+    private void adopt(Resource resource, List<Resource> members, List<NodeName> order) {
         // Changing the first address of a line renames the group. The old address is stopped with
         // the old group, so the resources that move here may have lost it.
         addressRemoved = true;
-        current = new Group(current.name(), order, all);
-        updateChangedFlag();
+        assumeActive(resource);
+        setMembers(members, order);
+        markHeld();
     }
 }

@@ -7,42 +7,65 @@ import heartbeat4j.core.resource.ResourceIdentity;
 import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.StatusText;
+import heartbeat4j.core.status.Status.GroupState;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Calls the status of every resource of a group, one after the other, after maintenance. */
 final class GroupProbe {
+    private final GroupLine line;
+    private final GroupRunState runState;
     private final GroupScripts scripts;
+    private final GroupStarts starts;
+    private final GroupStops stops;
+    private final ResourceMonitors monitors;
     private final Map<Resource, ResourceStatus> results = new LinkedHashMap<>();
     private Optional<Predicate<Resource>> requested = Optional.empty();
+
+    /** The resources with an inconclusive status that count as active until a stop succeeds. */
     private final List<Resource> doubtful = new ArrayList<>();
+
+    /** The resources that were left out, because they are stateless or another group has them. */
     private final List<Resource> skipped = new ArrayList<>();
+
     private List<Resource> configured = List.of();
-    private Consumer<Resource> adopt = _ -> {};
+
+    /** The calls so far belong to the current request. */
     private boolean begun;
+
+    /** A status call has explicitly reported a running resource. */
     private boolean found;
+
+    /** A status call has reported neither running nor stopped. */
     private boolean inconclusive;
 
-    GroupProbe(GroupScripts scripts) {
+    GroupProbe(
+            GroupLine line,
+            GroupRunState runState,
+            GroupScripts scripts,
+            GroupStarts starts,
+            GroupStops stops,
+            ResourceMonitors monitors) {
+        this.line = line;
+        this.runState = runState;
         this.scripts = scripts;
+        this.starts = starts;
+        this.stops = stops;
+        this.monitors = monitors;
     }
 
     /**
      * The result of a call that is still running is not used.
      *
-     * @param line the resources in haresources; a reload may have added some that the group lacks
-     * @param additional receives those of them that may be running, when the probe ends
+     * @param resources those in haresources; a reload may have added some that the group lacks
      */
-    void request(List<Resource> line, Predicate<Resource> included, Consumer<Resource> additional) {
-        configured = line;
-        adopt = additional;
+    void request(List<Resource> resources, Predicate<Resource> included) {
+        configured = resources;
         requested = Optional.of(included.and(it -> !isOfKind(it, ResourceIdentity.Kind.STATELESS)));
         begun = false;
     }
@@ -56,42 +79,79 @@ final class GroupProbe {
         return requested.isPresent();
     }
 
-    /** Whether the calls so far belong to the current request. */
-    boolean hasBegun() {
-        return begun;
-    }
-
-    /** Whether the request includes resources that this line lacks. */
-    boolean hasResourcesBeyond(Group line) {
-        return withConfiguredResources(line).resources().size() > line.resources().size();
-    }
-
-    /** Returns false if there is nothing to call. */
-    boolean begin(Group line, Duration timeout) {
+    /**
+     * Begins the requested probe, unless a stop is due. A stop leaves nothing to find, so the probe
+     * is dropped; it is only deferred if the group is wanted again or a reload has extended the
+     * line.
+     */
+    void begin() {
+        boolean stopping = runState.is(GroupState.STOPPING) || isStopDue();
+        boolean extended = !configured.stream().allMatch(this::isMember);
+        if (runState.is(GroupState.UNKNOWN) || (stopping && (runState.isWanted() || extended))) {
+            return;
+        }
         begun = true;
         found = false;
         inconclusive = false;
         results.clear();
         doubtful.clear();
         skipped.clear();
-        return runNextStatus(withConfiguredResources(line), 0, timeout);
+        if (stopping || !runNextStatus(0)) {
+            clearRequest();
+        }
     }
 
-    private Group withConfiguredResources(Group line) {
-        List<Resource> all = new ArrayList<>(line.resources());
-        configured.stream().filter(it -> !GroupLine.contains(line, it)).forEach(all::add);
-        return new Group(line.name(), line.order(), all);
+    private boolean isStopDue() {
+        return runState.mayBeRunning() && !runState.isWanted();
     }
 
-    /** Records the call that has ended; returns false if it was the last. */
-    boolean recordResultAndProbeNext(Group current, Duration timeout) {
-        Group line = withConfiguredResources(current);
-        int index = scripts.lastBatchResults().firstKey();
-        ScriptResult result = scripts.lastBatchResults().get(index);
-        Resource resource = line.resources().get(index);
+    private boolean isMember(Resource resource) {
+        return GroupLine.contains(line.current(), resource);
+    }
+
+    /** Returns false if there is nothing more to call. */
+    private boolean runNextStatus(int from) {
+        Group probed = withConfiguredResources();
+        for (int index = from; index < probed.resources().size(); index++) {
+            if (requested.orElseThrow().test(probed.resources().get(index))) {
+                scripts.run(probed, Work.SURVEY, index);
+                return true;
+            }
+            skipped.add(probed.resources().get(index));
+        }
+        return false;
+    }
+
+    private Group withConfiguredResources() {
+        List<Resource> all = new ArrayList<>(line.current().resources());
+        configured.stream().filter(it -> !isMember(it)).forEach(all::add);
+        return new Group(line.current().name(), line.current().order(), all);
+    }
+
+    /** Handles the result of a call; after the last, takes the results as the group's state. */
+    void onStatusChecked() {
+        if (!begun || isStopDue()) {
+            return;
+        }
+        int index = scripts.singleResult().getKey();
+        recordResult(index, scripts.singleResult().getValue());
+        if (runNextStatus(index + 1)) {
+            return;
+        }
+        clearRequest();
+        results.keySet().stream().filter(it -> !isMember(it)).forEach(this::adoptManuallyStarted);
+        if (runState.mayBeRunning()) {
+            applyToRunningGroup();
+        } else {
+            applyToStoppedGroup();
+        }
+    }
+
+    private void recordResult(int index, ScriptResult result) {
+        Resource resource = withConfiguredResources().resources().get(index);
         boolean absent =
                 scripts.lastStatusAt(index) == ResourceStatus.STOPPED || result.isSetupError();
-        if (GroupLine.contains(current, resource) || !absent) {
+        if (isMember(resource) || !absent) {
             results.put(resource, scripts.lastStatusAt(index));
         }
         if (StatusText.reportsRunning(result)) {
@@ -102,11 +162,6 @@ final class GroupProbe {
                 doubtful.add(resource);
             }
         }
-        if (runNextStatus(line, index + 1, timeout)) {
-            return true;
-        }
-        results.keySet().stream().filter(it -> !GroupLine.contains(current, it)).forEach(adopt);
-        return false;
     }
 
     /** On a standby, a script often fails only because its files are on a disk to its left. */
@@ -116,48 +171,33 @@ final class GroupProbe {
                 .anyMatch(it -> it.getValue() == ResourceStatus.STOPPED);
     }
 
-    private boolean runNextStatus(Group line, int from, Duration timeout) {
-        for (int index = from; index < line.resources().size(); index++) {
-            if (requested.orElseThrow().test(line.resources().get(index))) {
-                scripts.run(line, Work.SURVEY, index, timeout);
-                return true;
-            }
-            skipped.add(line.resources().get(index));
-        }
-        return false;
-    }
-
     private static boolean isOfKind(Resource resource, ResourceIdentity.Kind kind) {
         return ResourceIdentity.of(resource).kind() == kind;
     }
 
-    /** Whether the resource was left out, because it is stateless or another group has it. */
-    boolean hasSkipped(Resource resource) {
-        return skipped.contains(resource);
+    /** Adopts a resource of the line that an operator has started, so that a stop includes it. */
+    private void adoptManuallyStarted(Resource resource) {
+        line.adoptResource(resource, GroupLine.toTheRightOf(resource, configured));
+        runState.setAllResourcesStarted(false);
     }
 
-    /** Whether a status call explicitly reported a running resource. */
-    boolean hasFoundRunning() {
-        return found;
-    }
-
-    /** Whether a status call reported neither running nor stopped. */
-    boolean isInconclusive() {
-        return inconclusive;
-    }
-
-    /** The resources with an inconclusive status that count as active until a stop succeeds. */
-    List<Resource> inconclusiveResources() {
-        return List.copyOf(doubtful);
-    }
-
-    boolean areAllStopped() {
-        return !results.isEmpty()
-                && results.values().stream().allMatch(ResourceStatus.STOPPED::equals);
+    private void applyToRunningGroup() {
+        Optional<Resource> down = firstStoppedOrFailed();
+        if (down.isPresent()
+                && results.values().stream().allMatch(ResourceStatus.STOPPED::equals)) {
+            // The stop scripts still run, since a status may be wrong.
+            stops.stopGroup(GroupState.STOPPED, "it was stopped during maintenance");
+        } else if (down.isPresent()) {
+            starts.scheduleRestore("Resource", down.get().text(), "it stopped during maintenance");
+        } else if (monitors.unhealthyReason().isPresent()) {
+            monitors.clearFailures();
+        } else {
+            monitors.suspend();
+        }
     }
 
     /** The leftmost resource that is known not to work. */
-    Optional<Resource> firstStoppedOrFailed() {
+    private Optional<Resource> firstStoppedOrFailed() {
         return results.entrySet().stream()
                 .filter(
                         it ->
@@ -165,5 +205,24 @@ final class GroupProbe {
                                         || it.getValue() == ResourceStatus.FAILED)
                 .map(Map.Entry::getKey)
                 .findFirst();
+    }
+
+    /** The cluster did not start the group here, but an operator may have. */
+    private void applyToStoppedGroup() {
+        if (found) {
+            line.current().resources().stream()
+                    .filter(it -> !skipped.contains(it))
+                    .forEach(line::assumeActive);
+            runState.transitionTo(GroupState.RUNNING, "it was found running after maintenance");
+        } else if (inconclusive) {
+            doubtful.forEach(line::assumeActive);
+            stops.stopGroup(GroupState.STOPPED, "its status after maintenance is inconclusive");
+        } else {
+            runState.transitionTo(GroupState.STOPPED, "it was not running after maintenance");
+        }
+        runState.setFoundRunning(runState.mayBeRunning());
+        if (runState.mayBeRunning()) {
+            line.markHeld();
+        }
     }
 }

@@ -1,32 +1,65 @@
 package heartbeat4j.core.groups;
 
+import static heartbeat4j.core.Invariants.check;
+
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.status.Status.GroupState;
-import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.StateChange;
 
-/** The state of one group on this node, the reason for it, and the time of the next retry. */
+import java.util.List;
+
+/** The target and actual state of one group on this node, and the time of the next retry. */
 final class GroupRunState {
     static final String OWNED = "this node is its owner";
     static final String RELEASED = "this node is releasing it";
     static final String STOPPED = "all its resources have stopped";
+
+    /** What is known about the members of a group that may be running. */
+    private enum Members {
+        /** A start has yet to check all of them. */
+        UNCHECKED,
+        /** All were started or found running, and none has been lost since. */
+        STARTED,
+        /** One has gone, and has yet to be started again. */
+        LOST
+    }
 
     private final GroupLine line;
     private final Outbox outbox;
     private GroupState state = GroupState.UNKNOWN;
     private String reason = "it has not been probed yet";
     private Moment enteredAt = Moment.LONG_AGO;
-    private boolean knownToRun;
-    private boolean complete;
     private Moment retryAt = Moment.NEVER;
+    private TargetState target = TargetState.UNDECIDED;
+    private Members members = Members.UNCHECKED;
 
-    GroupRunState(GroupLine line, Outbox outbox) {
+    /** The previous daemon left the group running, and no start has checked its resources since. */
+    private boolean leftRunning;
+
+    /** Set when a probe finds resources that the cluster did not start; cleared by their stop. */
+    private boolean foundRunning;
+
+    GroupRunState(GroupLine line, boolean leftRunning, Outbox outbox) {
+        this.leftRunning = leftRunning;
         this.line = line;
         this.outbox = outbox;
+    }
+
+    TargetState target() {
+        return target;
+    }
+
+    void setTarget(TargetState next) {
+        target = next;
+    }
+
+    /** Whether the group has not been given up; its start may still be held back. */
+    boolean isWanted() {
+        return target != TargetState.UNWANTED;
     }
 
     GroupState state() {
@@ -54,13 +87,21 @@ final class GroupRunState {
         return state.mayBeRunning();
     }
 
-    /** Whether resources were started and not all of them have been stopped. */
-    boolean isKnownToRun() {
-        return knownToRun;
+    /** As {@link #mayBeRunning}; before the first probe, the previous daemon's marker decides. */
+    boolean mayHoldResources() {
+        return mayBeRunning() || (leftRunning && is(GroupState.UNKNOWN));
     }
 
-    void markKnownToRun() {
-        knownToRun = true;
+    boolean isLeftRunning() {
+        return leftRunning;
+    }
+
+    boolean wasFoundRunning() {
+        return foundRunning;
+    }
+
+    void setFoundRunning(boolean found) {
+        foundRunning = found;
     }
 
     /** Logs a start or stop. The cause of a change of owner is the ownership protocol's to log. */
@@ -83,25 +124,50 @@ final class GroupRunState {
     }
 
     void transitionTo(GroupState next, String newReason) {
+        check(
+                mayEnter(next),
+                "group %s is %s, and cannot become %s",
+                line.current().name(),
+                state,
+                next);
         state = next;
         enteredAt = outbox.now();
         reason = newReason;
+        retryAt = Moment.NEVER;
         switch (next) {
-            case RUNNING, BLOCKED -> knownToRun = true;
-            case STOPPED, FAILED -> {
-                knownToRun = false;
-                outbox.add(new Action.GroupReleased(line.current().name()));
-                line.replaceImmediately(line.wanted());
+            case STARTING -> {
+                leftRunning = false;
+                members = Members.UNCHECKED;
             }
-            case UNKNOWN, STARTING, STOPPING -> {}
+            case STOPPED, FAILED -> {
+                members = Members.UNCHECKED;
+                line.markReleased();
+            }
+            case UNKNOWN, RUNNING, STOPPING, BLOCKED -> {}
         }
-        if (next != GroupState.FAILED && next != GroupState.BLOCKED) {
-            retryAt = Moment.NEVER;
+    }
+
+    /** In particular, a group whose stop has failed is released only by another stop. */
+    private boolean mayEnter(GroupState next) {
+        return switch (next) {
+            case UNKNOWN -> false;
+            case STARTING ->
+                    !is(GroupState.UNKNOWN) && !is(GroupState.STARTING) && !is(GroupState.STOPPING);
+            case RUNNING, STOPPED -> !is(GroupState.BLOCKED);
+            case STOPPING -> !is(GroupState.STOPPING);
+            case FAILED, BLOCKED -> is(GroupState.STOPPING);
+        };
+    }
+
+    /** Removes members that have stopped or moved; a group without any is stopped. */
+    void removeResources(List<Resource> gone, List<Resource> stuck, String reasonIfEmpty) {
+        if (!line.removeResources(gone, stuck)) {
+            transitionTo(GroupState.STOPPED, reasonIfEmpty);
         }
     }
 
     /** Sets the state from the first probe after daemon startup. */
-    void applyInitialProbe(boolean leftRunning, boolean running) {
+    void applyInitialProbe(boolean running) {
         if (leftRunning) {
             transitionTo(GroupState.RUNNING, "it was running when the previous daemon exited");
         } else if (running) {
@@ -112,13 +178,24 @@ final class GroupRunState {
         }
     }
 
-    /** Whether all resources were started or found running. */
+    /** Whether all resources were started or found running, and none has been lost since. */
     boolean areAllResourcesStarted() {
-        return complete;
+        return members == Members.STARTED;
     }
 
+    /** Has no effect after a loss, which only a check of the whole line clears. */
     void setAllResourcesStarted(boolean allStarted) {
-        complete = allStarted;
+        if (!hasLostResource()) {
+            members = allStarted ? Members.STARTED : Members.UNCHECKED;
+        }
+    }
+
+    boolean hasLostResource() {
+        return members == Members.LOST;
+    }
+
+    void setResourceLost(boolean lost) {
+        members = lost ? Members.LOST : Members.UNCHECKED;
     }
 
     void scheduleRetry(Moment from) {

@@ -1,6 +1,5 @@
 package heartbeat4j.core.groups;
 
-import static heartbeat4j.core.Notice.Level.CRIT;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
@@ -8,7 +7,6 @@ import static heartbeat4j.core.Notice.Level.WARN;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.GroupScripts.Work;
 import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.policy.ScriptLimits;
 import heartbeat4j.core.resource.AddressArgument;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
@@ -26,8 +24,6 @@ import heartbeat4j.core.step.Outbox;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -53,9 +49,6 @@ public final class GroupRunner {
     /** The interval between attempts to start a failed group or to stop a blocked one. */
     public static final Duration RETRY = Duration.ofSeconds(60);
 
-    /** An address that failed to stop is no longer renewed, so it soon expires by itself. */
-    private static final Duration ADDRESS_STOP_RETRY = Duration.ofSeconds(10);
-
     /** Between status calls for an unmonitored resource whose status is unknown. */
     static final Duration RECHECK = Duration.ofSeconds(10);
 
@@ -63,42 +56,22 @@ public final class GroupRunner {
     static final String ISOLATED_REASON = "its interface is down and no peer is reachable";
 
     private final Outbox outbox;
-    private final boolean leftRunning;
+    private final ResourceRecords records;
     private final GroupScripts scripts;
     private final ResourceMonitors resourceMonitors;
     private final GroupLine line;
     private final GroupRunState runState;
     private final GroupStarts starts;
     private final GroupStops stops;
-    private final GroupChange change;
     private final GroupProbe probe;
     private final StatusRechecks rechecks;
-    private final WithdrawnAddresses withdrawn;
     private final GroupReclaims reclaims;
-    private boolean discovered;
 
-    /** The previous generation left it running, and no start has checked its resources since. */
-    private boolean unconfirmed;
-
-    private ScriptLimits limits;
-    private TargetState target = TargetState.UNDECIDED;
-    private boolean resourceLost;
+    /** Set when the addresses are removed for an isolation; cleared when one is started again. */
     private boolean addressesWithdrawn;
-
-    /** Part of the line is held back, because a node with another haresources may run it. */
-    private boolean truncated;
-
-    /** The whole line has run since the group was acquired; anything more came from a reload. */
-    private boolean established = true;
 
     /** The resources that have run together here without the group being given up since. */
     private List<Resource> resourcesRun = List.of();
-
-    /**
-     * Another line also names this group's first resource, so finding it running does not show that
-     * the rest of this group runs.
-     */
-    private boolean firstShared;
 
     /** This node owns the group, so the stops of a reload proceed even while starts must wait. */
     private boolean mayStopSurplus;
@@ -108,36 +81,32 @@ public final class GroupRunner {
      */
     private boolean initialProbeMisleads;
 
-    /** A stop has left a resource running; cleared by the next stop that completes. */
-    private boolean stopFailed;
-
     GroupRunner(
             Group group,
             boolean leftRunning,
-            ScriptLimits limits,
+            ResourceRecords records,
             Outbox outbox,
             Supplier<JobId> jobIds,
             Consumer<Action.RunScript> calls,
             Predicate<Resource> builtIn) {
-        this.leftRunning = leftRunning;
-        this.unconfirmed = leftRunning;
-        this.line = new GroupLine(group);
-        this.limits = limits;
+        this.records = records;
         this.outbox = outbox;
-        this.scripts = new GroupScripts(outbox, jobIds, calls, builtIn);
-        this.runState = new GroupRunState(line, outbox);
-        this.starts = new GroupStarts(scripts, outbox, line, limits);
-        this.stops = new GroupStops(scripts, outbox, group, limits);
-        this.withdrawn = new WithdrawnAddresses(line);
-        this.reclaims = new GroupReclaims(outbox);
-        this.probe = new GroupProbe(scripts);
         this.resourceMonitors = new ResourceMonitors(group.name(), outbox);
-        this.rechecks = new StatusRechecks(scripts, resourceMonitors);
-        this.change =
-                new GroupChange(leftRunning, line, runState, scripts, resourceMonitors, outbox);
+        this.line = new GroupLine(group, records, outbox, resourceMonitors::setResources);
+        this.runState = new GroupRunState(line, leftRunning, outbox);
+        this.scripts = new GroupScripts(records, outbox, jobIds, calls, builtIn);
+        this.stops = new GroupStops(line, runState, scripts, records, outbox);
+        this.starts = new GroupStarts(line, runState, scripts, stops, resourceMonitors, outbox);
+        this.probe = new GroupProbe(line, runState, scripts, starts, stops, resourceMonitors);
+        this.rechecks = new StatusRechecks(line, records, scripts, resourceMonitors);
+        this.reclaims = new GroupReclaims(outbox);
         if (leftRunning) {
-            group.resources().forEach(scripts.resourceStates()::assumeActive);
+            group.resources().forEach(line::assumeActive);
         }
+    }
+
+    GroupLine line() {
+        return line;
     }
 
     Group group() {
@@ -150,7 +119,7 @@ public final class GroupRunner {
 
     /** As {@link #state}, but a group of which a resource is gone does not count as running. */
     GroupState effectiveState() {
-        return resourceLost && isWanted() && runState.is(GroupState.RUNNING)
+        return runState.hasLostResource() && isWanted() && runState.is(GroupState.RUNNING)
                 ? GroupState.STOPPED
                 : state();
     }
@@ -163,6 +132,16 @@ public final class GroupRunner {
         return runState.mayBeRunning();
     }
 
+    /** See {@link GroupRunState#mayHoldResources}. */
+    boolean mayHoldResources() {
+        return runState.mayHoldResources();
+    }
+
+    /** Whether the resource is a member of a group that may be running here. */
+    boolean runs(Resource resource) {
+        return mayBeRunning() && GroupLine.contains(group(), resource);
+    }
+
     /** It may run here, or the first status call has yet to show that it does not. */
     boolean mayBeRunningOrIsProbing() {
         return mayBeRunning() || (isScriptRunning() && runState.is(GroupState.UNKNOWN));
@@ -172,11 +151,11 @@ public final class GroupRunner {
     boolean hasNoPendingWork() {
         return switch (runState.state()) {
             case RUNNING ->
-                    target != TargetState.UNWANTED
-                            && (isFullyStarted() || target != TargetState.WANTED);
+                    target() != TargetState.UNWANTED
+                            && (isFullyStarted() || target() != TargetState.WANTED);
             case STOPPED ->
-                    target != TargetState.WANTED
-                            && target != TargetState.UNDECIDED
+                    target() != TargetState.WANTED
+                            && target() != TargetState.UNDECIDED
                             && !isScriptRunning();
             case FAILED, BLOCKED -> !isScriptRunning();
             case UNKNOWN, STARTING, STOPPING -> false;
@@ -185,14 +164,16 @@ public final class GroupRunner {
 
     /** Whether all resources were started or found running, and none has been lost since. */
     boolean isFullyStarted() {
-        return runState.areAllResourcesStarted() && !resourceLost && !line.hasPendingChange();
+        return runState.areAllResourcesStarted() && !line.hasPendingChange();
     }
 
     /** Schedules a lost address to be restored, with any other resource that has stopped. */
     void onAddressLost(String address, String cause, boolean expired) {
-        withdrawn.onLost(resourcesWithKey(address), expired);
-        resourcesWithKey(address).forEach(scripts.resourceStates()::markLost);
-        scheduleRestore("Address", address, cause);
+        for (Resource resource : resourcesWithKey(address)) {
+            records.of(resource).setWithdrawn(expired);
+            records.of(resource).markLost();
+        }
+        starts.scheduleRestore("Address", address, cause);
     }
 
     /** A loop, because every stop calls this for every group. */
@@ -206,43 +187,26 @@ public final class GroupRunner {
         return matches;
     }
 
-    private void scheduleRestore(String kind, String name, String cause) {
-        boolean staysUp = runState.is(GroupState.STOPPING) && stops.kind() == GroupStops.Kind.PART;
-        if (staysUp || runState.is(GroupState.STARTING) || runState.is(GroupState.RUNNING)) {
-            resourceLost = true;
-            runState.setAllResourcesStarted(false);
-            starts.requestFullRecheck();
-            runState.setReason(
-                    "its %s %s was lost: %s".formatted(kind.toLowerCase(Locale.ROOT), name, cause));
-            outbox.logDecision(WARN, "%s %s was lost".formatted(kind, name), cause);
-        }
-    }
-
     /** Another group has stopped a resource; this one may name it too, even while it stops. */
     void onStoppedByOtherGroup(GroupName other, Resource resource) {
         List<Resource> shared = resourcesWithKey(resource.key().what());
-        shared.forEach(scripts.resourceStates()::markLost);
+        shared.forEach(it -> records.of(it).markLost());
         if (shared.isEmpty() || !isWanted()) {
             return;
         }
         String cause = "it was stopped with group " + other;
         if (AddressArgument.of(resource).isPresent()) {
-            scheduleRestore("Address", resource.key().what(), cause);
+            starts.scheduleRestore("Address", resource.key().what(), cause);
         } else {
-            scheduleRestore("Resource", resource.text(), cause);
+            starts.scheduleRestore("Resource", resource.text(), cause);
         }
-    }
-
-    /** From now on only a successful stop or status proves that this resource is inactive. */
-    void assumeActive(Resource resource) {
-        group().resources().stream()
-                .filter(resource::isSameAs)
-                .forEach(scripts.resourceStates()::assumeActive);
     }
 
     /** Retries a failed start immediately if the group is still wanted. */
     void retryFailedStart(String reason) {
-        if (runState.is(GroupState.FAILED) && target == TargetState.WANTED && !isScriptRunning()) {
+        if (runState.is(GroupState.FAILED)
+                && target() == TargetState.WANTED
+                && !isScriptRunning()) {
             outbox.logDecision(
                     INFO, "Retrying the start of group %s".formatted(group().name()), reason);
             runState.makeRetryDue();
@@ -251,14 +215,18 @@ public final class GroupRunner {
 
     /** Whether the group has not been given up; its start may still be held back. */
     boolean isWanted() {
-        return target != TargetState.UNWANTED;
+        return runState.isWanted();
+    }
+
+    private TargetState target() {
+        return runState.target();
     }
 
     void setTarget(TargetState next) {
-        if (target != next) {
+        if (target() != next) {
             runState.makeRetryDue();
         }
-        target = next;
+        runState.setTarget(next);
     }
 
     /** Other groups, here or on a peer, may be waiting for the resources that this one gives up. */
@@ -273,53 +241,91 @@ public final class GroupRunner {
 
     /** Whether neither maintenance nor a failed stop postpones the stops of a reload. */
     boolean stopsPromptly() {
-        return target != TargetState.UNMANAGED && !stopFailed;
+        return target() != TargetState.UNMANAGED && !stops.hasFailed();
     }
 
     /** Checks once whether all of a group that the previous generation left here still runs. */
     void recheckIfLeftRunning() {
-        boolean needsCheck =
-                runState.is(GroupState.RUNNING)
-                        && !runState.areAllResourcesStarted()
-                        && !isScriptRunning();
-        if (needsCheck && target == TargetState.UNDECIDED && unconfirmed) {
+        if (isPartlyStarted()
+                && runState.isLeftRunning()
+                && target() == TargetState.UNDECIDED
+                && !isScriptRunning()) {
             beginStarting("it was left running");
         }
     }
 
     /** Starts nothing more until the next {@link #setTarget}. */
     void suspendStarts() {
-        target = target == TargetState.WANTED ? TargetState.UNDECIDED : target;
+        if (target() == TargetState.WANTED) {
+            runState.setTarget(TargetState.UNDECIDED);
+        }
     }
 
     /** Aborts a call that delays the stop; the whole group is stopped when the call has ended. */
     void abortRunningScript(String reason) {
-        if (change.mayHoldResources()) {
+        if (mayHoldResources()) {
             scripts.abort(reason);
         }
     }
 
-    /** Applies a reload. */
-    void applyReloadedLine(Group changed, ScriptLimits changedLimits, List<Monitor> monitors) {
-        limits = changedLimits.withRemovedResourceTimeouts(limits, group(), changed);
-        change.setWantedLine(changed, monitors);
+    /** Applies a reload: at once to a stopped, idle group; otherwise when the group is idle. */
+    void applyReloadedLine(Group changed, List<Monitor> monitors) {
+        if (!changed.equals(line.wanted())) {
+            runState.makeRetryDue();
+        }
+        if (mayHoldResources() || isScriptRunning()) {
+            line.setWanted(changed);
+        } else {
+            line.replaceImmediately(changed);
+        }
+        resourceMonitors.setRules(group().resources(), monitors);
     }
 
-    /** Keeps the timeouts of resources that come from that group only to be stopped here. */
-    void inheritTimeouts(GroupRunner from, Group configured) {
-        limits = limits.withRemovedResourceTimeouts(from.limits, from.group(), configured);
+    /** Whether no operation is in progress, so that a resource may move to another group. */
+    boolean isIdle() {
+        return switch (runState.state()) {
+            case RUNNING, STOPPED, FAILED, BLOCKED -> !isScriptRunning();
+            case UNKNOWN -> !isScriptRunning() && !runState.isLeftRunning();
+            case STARTING, STOPPING -> false;
+        };
+    }
+
+    /** Whether the group is running, but a start has yet to check some of its resources. */
+    boolean isPartlyStarted() {
+        return runState.is(GroupState.RUNNING) && !runState.areAllResourcesStarted();
+    }
+
+    /**
+     * Adopts a running resource from another group.
+     *
+     * @param follows selects the members that belong to its right
+     */
+    void adopt(Resource resource, GroupRunner from, Predicate<Resource> follows) {
+        boolean started =
+                from.runState.areAllResourcesStarted() && !from.line.isUnstarted(resource);
+        if (mayBeRunning()) {
+            line.adoptResource(resource, follows);
+            started &= runState.areAllResourcesStarted();
+        } else {
+            line.adoptAsOnlyResource(resource, from.group().order());
+            runState.transitionTo(
+                    GroupState.RUNNING, "its resources were already running here in another group");
+        }
+        runState.setAllResourcesStarted(started);
+        reclaims.adopt(resource, from.reclaims);
+    }
+
+    /** Removes running resources that another group has adopted. */
+    void removeMovedResources(List<Resource> moved) {
+        runState.removeResources(moved, List.of(), "its resources now belong to another group");
     }
 
     void setLineTruncated(boolean heldBack) {
-        truncated = heldBack;
+        starts.setLineTruncated(heldBack);
     }
 
     void distrustInitialProbe() {
         initialProbeMisleads = true;
-    }
-
-    void setFirstResourceShared(boolean shared) {
-        firstShared = shared;
     }
 
     /** See {@link ResourceTable#hasStartedAllSinceAcquired}. */
@@ -335,10 +341,6 @@ public final class GroupRunner {
 
     boolean wasScriptAborted() {
         return scripts.isAborted();
-    }
-
-    GroupChange groupChange() {
-        return change;
     }
 
     ResourceMonitors monitors() {
@@ -369,56 +371,58 @@ public final class GroupRunner {
 
     /** True once after a probe has found resources that the cluster did not start. */
     boolean consumeFoundRunningFlag() {
-        boolean wasDiscovered = discovered;
-        discovered = false;
-        return wasDiscovered;
+        boolean found = runState.wasFoundRunning();
+        runState.setFoundRunning(false);
+        return found;
     }
 
     /** Starts the next script, if one is due. */
     void evaluate(Moment now) {
         resourceMonitors.expireFailures(now, mayBeRunning());
-        if (target == TargetState.UNDECIDED || target == TargetState.ISOLATED) {
+        if (target() == TargetState.UNDECIDED || target() == TargetState.ISOLATED) {
             resourceMonitors.recordMissedChecks(now);
         }
-        if (!isWanted() || runState.is(GroupState.FAILED) || (truncated && !mayBeRunning())) {
+        if (!isWanted()
+                || runState.is(GroupState.FAILED)
+                || (starts.isLineTruncated() && !mayBeRunning())) {
             resourcesRun = List.of();
         } else if (runState.is(GroupState.RUNNING) && runState.areAllResourcesStarted()) {
             resourcesRun = line.startedResources(resourcesRun);
         }
         if (!isWanted() || runState.is(GroupState.FAILED)) {
             reclaims.cancel();
-        } else if (target != TargetState.WANTED) {
+        } else if (target() != TargetState.WANTED) {
             reclaims.postpone();
         }
         if (!isWanted() && isReclaiming()) {
             scripts.abort(GroupRunState.RELEASED);
         }
         if (!isScriptRunning() && probe.isPending()) {
-            beginProbe();
+            probe.begin();
         }
         if (isScriptRunning()) {
             return;
         }
         switch (runState.state()) {
-            case UNKNOWN -> scripts.run(group(), Work.PROBE, 0, limits.timeoutFor(Verb.STATUS));
+            case UNKNOWN -> scripts.run(group(), Work.PROBE, 0);
             case STOPPED -> {
-                if (target == TargetState.WANTED) {
+                if (target() == TargetState.WANTED) {
                     beginStarting(GroupRunState.OWNED);
                 }
             }
             case RUNNING -> {
-                if (target == TargetState.WANTED && isFullyStarted()) {
+                if (target() == TargetState.WANTED && isFullyStarted()) {
                     // Whatever caused the last start or partial stop is over.
                     runState.setReason(GroupRunState.OWNED);
                 }
-                if (target == TargetState.UNWANTED) {
-                    beginStoppingGroup(GroupState.STOPPED, GroupRunState.RELEASED);
-                } else if (target == TargetState.WANTED) {
+                if (target() == TargetState.UNWANTED) {
+                    stops.stopGroup(GroupState.STOPPED, GroupRunState.RELEASED);
+                } else if (target() == TargetState.WANTED) {
                     reconcileRunningGroup(now);
-                } else if (target == TargetState.ISOLATED && !addressesWithdrawn) {
+                } else if (target() == TargetState.ISOLATED && !addressesWithdrawn) {
                     withdrawAddresses();
-                } else if (target == TargetState.UNMANAGED) {
-                    withdrawn.pollIndexToRestore().ifPresent(this::restoreAddress);
+                } else if (target() == TargetState.UNMANAGED) {
+                    restoreWithdrawnAddress();
                 } else if (mayStopSurplus) {
                     stopSurplusResources(now);
                 }
@@ -431,78 +435,25 @@ public final class GroupRunner {
         }
     }
 
-    /**
-     * Begins the requested probe, unless a stop is due. A stop leaves nothing to find, so the probe
-     * is dropped; it is only deferred if the group is wanted again or a reload has extended the
-     * line.
-     */
-    private void beginProbe() {
-        boolean stopping = runState.is(GroupState.STOPPING) || (mayBeRunning() && !isWanted());
-        if (runState.is(GroupState.UNKNOWN)
-                || (stopping && (isWanted() || probe.hasResourcesBeyond(group())))) {
-            return;
+    /** Starts the leftmost withdrawn address; each is tried once. */
+    private void restoreWithdrawnAddress() {
+        for (int index = 0; index < group().resources().size() && !isScriptRunning(); index++) {
+            ResourceRecord record = records.of(group().resources().get(index));
+            if (record.isWithdrawn()) {
+                record.setWithdrawn(false);
+                addressesWithdrawn = false;
+                scripts.run(group(), Work.RESTORE, index);
+            }
         }
-        if (stopping || !probe.begin(group(), limits.status())) {
-            probe.clearRequest();
-        }
-    }
-
-    private void onProbeStepEnded() {
-        if (!probe.hasBegun()
-                || (mayBeRunning() && !isWanted())
-                || probe.recordResultAndProbeNext(group(), limits.status())) {
-            return;
-        }
-        probe.clearRequest();
-        if (!mayBeRunning()) {
-            onProbedWhileStopped();
-        } else if (probe.areAllStopped()) {
-            // The stop scripts still run, since a status may be wrong.
-            beginStoppingGroup(GroupState.STOPPED, "it was stopped during maintenance");
-        } else if (probe.firstStoppedOrFailed().isPresent()) {
-            scheduleRestore(
-                    "Resource",
-                    probe.firstStoppedOrFailed().get().text(),
-                    "it stopped during maintenance");
-        } else if (resourceMonitors.unhealthyReason().isPresent()) {
-            resourceMonitors.clearFailures();
-        } else {
-            resourceMonitors.suspend();
-        }
-    }
-
-    /** The cluster did not start the group here, but an operator may have. */
-    private void onProbedWhileStopped() {
-        if (probe.hasFoundRunning()) {
-            group().resources().stream()
-                    .filter(it -> !probe.hasSkipped(it))
-                    .forEach(scripts.resourceStates()::assumeActive);
-            runState.setAllResourcesStarted(false);
-            runState.transitionTo(GroupState.RUNNING, "it was found running after maintenance");
-        } else if (probe.isInconclusive()) {
-            probe.inconclusiveResources().forEach(scripts.resourceStates()::assumeActive);
-            beginStoppingGroup(GroupState.STOPPED, "its status after maintenance is inconclusive");
-        } else {
-            runState.transitionTo(GroupState.STOPPED, "it was not running after maintenance");
-        }
-        discovered = mayBeRunning();
-        if (discovered) {
-            outbox.add(new Action.GroupHeld(group()));
-        }
-    }
-
-    private void restoreAddress(int index) {
-        addressesWithdrawn = false;
-        scripts.run(group(), Work.RESTORE, List.of(index), limits);
     }
 
     private void onAddressRestored() {
-        if (!singleResult().getValue().succeeded()) {
+        if (!scripts.singleResult().getValue().succeeded()) {
             outbox.logDecision(
                     ERROR,
                     "An address of group %s stays down until maintenance ends"
                             .formatted(group().name()),
-                    singleResult().getValue().describeForLog(Verb.START));
+                    scripts.singleResult().getValue().describeForLog(Verb.START));
         }
     }
 
@@ -510,28 +461,29 @@ public final class GroupRunner {
         if (stopSurplusResources(now)) {
             return;
         }
-        if (!runState.areAllResourcesStarted() || resourceLost) {
-            line.finishAddingResources();
+        if (isPartlyStarted()) {
             beginStarting(
-                    resourceLost ? runState.reason() : "its first resource was found running");
-        } else if (change.beginAddingResources(now)) {
-            beginStarting(LINE_CHANGED_REASON);
-        } else {
-            reclaims.advance(now, group())
-                    .ifPresentOrElse(this::reclaimAddress, () -> runMonitors(now));
+                    runState.hasLostResource()
+                            ? runState.reason()
+                            : "its first resource was found running");
+            return;
         }
-    }
-
-    private void reclaimAddress(int index) {
-        scripts.run(group(), Work.RECLAIM, List.of(index), limits);
+        List<Resource> added = line.beginAddition(now);
+        if (added.isEmpty()) {
+            reclaims.advance(now, group())
+                    .ifPresentOrElse(
+                            index -> scripts.run(group(), Work.RECLAIM, index),
+                            () -> runMonitors(now));
+        } else {
+            beginStarting(added, LINE_CHANGED_REASON);
+        }
     }
 
     /** Returns whether a stop was due. */
     private boolean stopSurplusResources(Moment now) {
         List<Integer> surplus = line.indexesToStop(now);
         if (!surplus.isEmpty()) {
-            beginStopSequence(
-                    GroupStops.Kind.PART, GroupState.RUNNING, surplus, LINE_CHANGED_REASON);
+            stops.stopAndRemove(surplus, LINE_CHANGED_REASON);
         }
         return !surplus.isEmpty();
     }
@@ -540,12 +492,11 @@ public final class GroupRunner {
     private void withdrawAddresses() {
         addressesWithdrawn = true;
         List<Integer> indexes = line.addressIndexes();
-        withdrawn.markAllWithdrawn();
+        line.setAddressesWithdrawn(true);
         if (!indexes.isEmpty()) {
             outbox.logDecision(
                     WARN, "Removing the virtual IPs of group " + group().name(), ISOLATED_REASON);
-            beginStopSequence(
-                    GroupStops.Kind.RESTART, GroupState.RUNNING, indexes, ISOLATED_REASON);
+            stops.stopResources(indexes, GroupState.RUNNING, ISOLATED_REASON);
         }
     }
 
@@ -560,8 +511,8 @@ public final class GroupRunner {
                     .ifPresent(it -> scripts.run(group(), it.nextWork(), it.index(), it.timeout()));
         }
         if (!isScriptRunning()) {
-            rechecks.dueResourceIndex(now, group())
-                    .ifPresent(index -> scripts.run(group(), Work.RECHECK, index, limits.status()));
+            rechecks.dueResourceIndex(now)
+                    .ifPresent(index -> scripts.run(group(), Work.RECHECK, index));
         }
     }
 
@@ -585,63 +536,41 @@ public final class GroupRunner {
     private void restartFrom(int index) {
         Resource failedResource = group().resources().get(index);
         GroupState nextState = index == 0 ? GroupState.STOPPED : GroupState.RUNNING;
-        beginStopSequence(
-                GroupStops.Kind.RESTART,
-                nextState,
-                line.indexesDownTo(index),
-                failedResource + " had to be restarted");
+        stops.stopResources(
+                line.indexesDownTo(index), nextState, failedResource + " had to be restarted");
     }
 
     private void evaluateFailed(Moment now) {
-        if (target == TargetState.UNWANTED) {
+        if (target() == TargetState.UNWANTED) {
             runState.transitionTo(GroupState.STOPPED, "this node released it after a failed start");
-        } else if (target == TargetState.WANTED && runState.isRetryDue(now)) {
+        } else if (target() == TargetState.WANTED && runState.isRetryDue(now)) {
             beginStarting("its failed start is being retried");
         }
     }
 
     private void evaluateBlocked(Moment now) {
-        if (target == TargetState.WANTED) {
+        if (target() == TargetState.WANTED) {
             beginStarting("this node owns it after a failed stop");
-        } else if (target == TargetState.UNWANTED && runState.isRetryDue(now)) {
-            beginStoppingGroup(GroupState.STOPPED, "its failed stop is being retried");
+        } else if (target() == TargetState.UNWANTED && runState.isRetryDue(now)) {
+            stops.stopGroup(GroupState.STOPPED, "its failed stop is being retried");
         }
     }
 
     private void beginStarting(String reason) {
-        runState.logTransition("Acquiring resource group: ", reason);
-        runState.setAllResourcesStarted(false);
-        resourceLost = false;
-        established &= mayBeRunning();
-        unconfirmed = false;
+        beginStarting(List.of(), reason);
+    }
+
+    private void beginStarting(List<Resource> added, String reason) {
         addressesWithdrawn = false;
-        withdrawn.clear();
-        change.syncMonitorsWithLine();
-        resourceMonitors.suspend();
-        runState.transitionTo(GroupState.STARTING, reason);
-        starts.begin(limits);
+        starts.begin(added, reason);
     }
 
-    private void beginStoppingGroup(GroupState nextState, String reason) {
-        if (nextState == GroupState.STOPPED && target == TargetState.UNWANTED) {
-            runState.logTransition("Releasing resource group: ", reason);
-        }
-        line.finishAddingResources();
-        withdrawn.clear();
-        discovered = false;
-        beginStopSequence(GroupStops.Kind.WHOLE, nextState, line.indexesDownTo(0), reason);
-    }
-
-    private void beginStopSequence(
-            GroupStops.Kind kind, GroupState nextState, List<Integer> indexes, String reason) {
-        runState.setAllResourcesStarted(
-                runState.areAllResourcesStarted() && kind == GroupStops.Kind.PART);
-        runState.transitionTo(GroupState.STOPPING, reason);
-        stops.begin(kind, nextState, group(), indexes, limits);
-    }
-
-    /** Returns false when the job is not this group's. */
-    boolean onJobFinished(Moment now, JobId job, ScriptResult result) {
+    /**
+     * Returns false when the job is not this group's.
+     *
+     * @param result empty if the call was skipped
+     */
+    boolean onJobFinished(Moment now, JobId job, Optional<ScriptResult> result) {
         if (!scripts.isRunning(job)) {
             return false;
         }
@@ -651,7 +580,7 @@ public final class GroupRunner {
 
     private void onBatchFinished(Moment now, Work finishedWork) {
         if (scripts.isAborted()) {
-            beginStoppingGroup(
+            stops.stopGroup(
                     GroupState.STOPPED,
                     finishedWork == Work.RECLAIM
                             ? GroupRunState.RELEASED
@@ -661,23 +590,26 @@ public final class GroupRunner {
         switch (finishedWork) {
             case PROBE -> onInitialProbe();
             case RECHECK -> rechecks.onRecheckFinished(now, runState);
-            case SURVEY -> onProbeStepEnded();
+            case SURVEY -> probe.onStatusChecked();
             case RESTORE -> onAddressRestored();
-            case RECLAIM -> reclaims.onStartFinished(now, singleResult().getValue());
-            case CHECK -> onStatusChecked();
-            case START -> onStartProgress(now);
-            case STOP -> onStopProgress(now, stops.onStopsFinished(now));
-            case CHECK_STOPPED -> onStopProgress(now, stops.onStatusChecked());
+            case RECLAIM -> reclaims.onStartFinished(now, scripts.singleResult().getValue());
+            case CHECK -> starts.onStatusChecked();
+            case START -> starts.onStartsFinished(now);
+            case STOP -> stops.onStopsFinished(now);
+            case CHECK_STOPPED -> stops.onStatusChecked(now);
             case MONITOR, APPLICATION_CHECK ->
                     resourceMonitors.recordResult(
-                            now, finishedWork, singleResult().getKey(), singleResult().getValue());
+                            now,
+                            finishedWork,
+                            scripts.singleResult().getKey(),
+                            scripts.singleResult().getValue());
         }
     }
 
     /** Skips the first probe of an unchanged line: the previous generation knows its state. */
     void continueFrom(GroupRunner previous) {
         if (previous.group().resources().equals(group().resources())) {
-            runState.applyInitialProbe(leftRunning, previous.mayBeRunning());
+            runState.applyInitialProbe(previous.mayBeRunning());
             reclaims.continueFrom(previous.reclaims);
         }
     }
@@ -688,189 +620,36 @@ public final class GroupRunner {
      */
     private void onInitialProbe() {
         if (initialProbeMisleads) {
-            runState.applyInitialProbe(leftRunning, /* running= */ false);
+            runState.applyInitialProbe(/* running= */ false);
             return;
         }
-        ScriptResult result = singleResult().getValue();
+        ScriptResult result = scripts.singleResult().getValue();
         boolean running = StatusText.reportsRunning(result);
         boolean failed = scripts.lastStatusAt(0) == ResourceStatus.FAILED && !result.isSetupError();
-        if (running && !firstShared) {
-            group().resources().forEach(scripts.resourceStates()::assumeActive);
-            outbox.add(new Action.GroupHeld(group()));
-        }
         Resource first = group().resources().getFirst();
+        // If another line names it too, it does not show that the rest of this group runs.
+        if (running && records.of(first).lines().size() <= 1) {
+            group().resources().forEach(line::assumeActive);
+            line.markHeld();
+        }
         if (failed && ResourceIdentity.of(first).kind() == ResourceIdentity.Kind.STORAGE) {
-            scripts.resourceStates().assumeActive(first);
+            line.assumeActive(first);
         }
-        runState.applyInitialProbe(leftRunning, running || failed);
-    }
-
-    private Map.Entry<Integer, ScriptResult> singleResult() {
-        return scripts.lastBatchResults().firstEntry();
-    }
-
-    private void onStatusChecked() {
-        if (target == TargetState.UNWANTED) {
-            beginStoppingGroup(GroupState.STOPPED, "it was released while it was starting");
-        } else {
-            onStartProgress(starts.onStatusChecked(target == TargetState.WANTED));
-        }
-    }
-
-    private void onStartProgress(GroupStarts.Progress progress) {
-        resourceLost &= progress == GroupStarts.Progress.HELD_BACK;
-        switch (progress) {
-            case IN_PROGRESS -> {}
-            case HELD_BACK -> {
-                runState.setAllResourcesStarted(line.postponeAddingResources());
-                // A status may be wrong, so it does not prove that a started resource stopped.
-                boolean active =
-                        runState.isKnownToRun()
-                                || group().resources().stream()
-                                        .anyMatch(scripts.resourceStates()::isPossiblyActive);
-                boolean unmanaged = target == TargetState.UNMANAGED;
-                if (active) {
-                    runState.transitionTo(
-                            GroupState.RUNNING,
-                            (unmanaged ? "it is in maintenance" : "another node may run it")
-                                    + "; no further resource is started here");
-                } else {
-                    // In the past tense, because this reason stays until the next start.
-                    runState.transitionTo(
-                            GroupState.STOPPED,
-                            "its start was cancelled "
-                                    + (unmanaged
-                                            ? "for maintenance"
-                                            : "while another node could run it"));
-                }
-            }
-            case DONE -> {
-                runState.setAllResourcesStarted(true);
-                established |= !truncated && !line.hasPendingChange();
-                runState.transitionTo(
-                        GroupState.RUNNING,
-                        target == TargetState.WANTED
-                                ? GroupRunState.OWNED
-                                : "all its resources have started");
-            }
-        }
-    }
-
-    private void onStartProgress(Moment now) {
-        scripts.lastBatchResults()
-                .keySet()
-                .forEach(
-                        index ->
-                                resourceMonitors.onResourceStarted(
-                                        now, group().resources().get(index)));
-        Optional<Map.Entry<Integer, ScriptResult>> failed =
-                scripts.lastBatchResults().entrySet().stream()
-                        .filter(each -> !each.getValue().succeeded())
-                        .findFirst();
-        if (failed.isPresent()) {
-            Resource resource = group().resources().get(failed.get().getKey());
-            String reason = failed.get().getValue().describeForLog(Verb.START);
-            outbox.log(ERROR, reason + " from " + resource.script() + " start");
-            if (!line.isUnaffectedByAddition(failed.get().getKey())) {
-                outbox.logDecision(
-                        CRIT, "Giving up resources due to failure of " + resource.text(), reason);
-                rollBackFailedStart(
-                        now, failed.get().getValue().describeFailure(Verb.START, resource));
-                return;
-            }
-            // If an unchanged resource that depends on a replaced address fails to start, it is
-            // retried later, and the group keeps its new address.
-            line.markUnstarted(resource);
-            line.retryStartAt(now.plus(RETRY));
-        }
-        if (target == TargetState.UNWANTED) {
-            beginStoppingGroup(GroupState.STOPPED, "it was released while it was starting");
-        } else {
-            runState.markKnownToRun();
-            onStartProgress(starts.continueWithNextBatch());
-        }
-    }
-
-    /** An error in a changed line must not stop running resources: only the addition is undone. */
-    private void rollBackFailedStart(Moment now, String reason) {
-        if (line.isAddingResources() && established) {
-            runState.setAllResourcesStarted(!resourceLost);
-            line.retryStartAt(now.plus(RETRY));
-            int last = scripts.lastBatchResults().lastKey();
-            if (line.hasUsers(last)) {
-                // It ran before this addition, and cannot stop under the resources to its right.
-                line.postponeAddingResources();
-                runState.transitionTo(GroupState.RUNNING, reason);
-            } else {
-                beginStopSequence(
-                        GroupStops.Kind.PART,
-                        GroupState.RUNNING,
-                        line.abandonAddition(last),
-                        reason);
-            }
-        } else {
-            beginStoppingGroup(GroupState.FAILED, reason);
-        }
-    }
-
-    private void onStopProgress(Moment now, GroupStops.Progress progress) {
-        switch (progress) {
-            case IN_PROGRESS -> {}
-            case BLOCKED -> {
-                stopFailed = true;
-                runState.transitionTo(
-                        GroupState.BLOCKED, stops.currentResource() + " failed to stop");
-                runState.scheduleRetry(now.plus(stopRetryDelay(List.of(stops.currentResource()))));
-            }
-            case DONE -> {
-                stopFailed = !stops.stuckResources().isEmpty();
-                if (stops.kind() == GroupStops.Kind.PART) {
-                    onPartialStopEnded(now);
-                } else {
-                    onStopProgress(now, stops.stateAfterStop());
-                }
-            }
-        }
-    }
-
-    private void onStopProgress(Moment now, GroupState nextState) {
-        // The resources to the left keep running; the rest must be started again.
-        resourceLost |= nextState == GroupState.RUNNING;
-        runState.transitionTo(
-                nextState,
-                nextState == GroupState.STOPPED ? GroupRunState.STOPPED : runState.reason());
-        if (nextState == GroupState.FAILED) {
-            runState.scheduleRetry(now.plus(RETRY));
-        }
-    }
-
-    private void onPartialStopEnded(Moment now) {
-        if (!stops.stuckResources().isEmpty()) {
-            line.retryStopAt(now.plus(stopRetryDelay(stops.stuckResources())));
-        }
-        runState.transitionTo(GroupState.RUNNING, runState.reason());
-        change.onPartialStopEnded(stops.stoppedResources(), stops.stuckResources());
-    }
-
-    private static Duration stopRetryDelay(List<Resource> stuck) {
-        return stuck.stream().allMatch(it -> AddressArgument.of(it).isPresent())
-                ? ADDRESS_STOP_RETRY
-                : RETRY;
+        runState.applyInitialProbe(running || failed);
     }
 
     Moment wakeAt() {
         if (isScriptRunning()) {
             return Moment.NEVER;
         }
-        boolean wanted = runState.is(GroupState.RUNNING) && target == TargetState.WANTED;
-        Moment changeAt =
-                wanted ? Moment.earlier(line.wakeAt(), rechecks.wakeAt(group())) : Moment.NEVER;
+        boolean wanted = runState.is(GroupState.RUNNING) && target() == TargetState.WANTED;
+        Moment changeAt = wanted ? Moment.earlier(line.wakeAt(), rechecks.wakeAt()) : Moment.NEVER;
         if (mayStopSurplus && runState.is(GroupState.RUNNING)) {
             changeAt = Moment.earlier(changeAt, line.nextStopAt());
         }
         // There is no retry while the target state is undecided.
         Moment retryAt =
-                target == TargetState.WANTED || target == TargetState.UNWANTED
+                target() == TargetState.WANTED || target() == TargetState.UNWANTED
                         ? runState.retryAt()
                         : Moment.NEVER;
         Moment retry = runState.is(GroupState.STOPPING) ? stops.wakeAt() : retryAt;
@@ -882,7 +661,6 @@ public final class GroupRunner {
     }
 
     GroupInspection inspect() {
-        return new GroupInspection(
-                line, runState, scripts, resourceMonitors, reclaims, target, resourceLost);
+        return new GroupInspection(line, runState, scripts, resourceMonitors, reclaims, records);
     }
 }

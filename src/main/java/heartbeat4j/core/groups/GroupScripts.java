@@ -2,20 +2,17 @@ package heartbeat4j.core.groups;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.policy.ScriptLimits;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.StatusText;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Action.RunScript.Purpose;
 import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -26,10 +23,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * Runs the scripts of one group, one at a time, and records the last result of each. Adjacent
- * built-in addresses run as one batch.
- */
+/** Runs the scripts of one group, one at a time. Adjacent built-in addresses run as one batch. */
 final class GroupScripts {
     /** The purpose of a script run. */
     enum Work {
@@ -71,24 +65,28 @@ final class GroupScripts {
         }
     }
 
+    private static final ScriptResult SKIPPED = new ScriptResult(0, /* timedOut= */ false, "", "");
+
     private final Outbox outbox;
     private final Supplier<JobId> jobIds;
     private final Consumer<Action.RunScript> calls;
     private final Predicate<Resource> builtIn;
-    private final Map<Resource, String> lastRun = new LinkedHashMap<>();
-    private final ResourceStates states;
+    private final ResourceRecords records;
     private Optional<Work> work = Optional.empty();
-    private List<Resource> resources = List.of();
     private Moment launchedAt = Moment.LONG_AGO;
     private boolean aborted;
 
     /** The resource index of each running job. */
     private final Map<JobId, Integer> runningJobs = new TreeMap<>();
 
+    /** The calls of the last batch, by resource index. */
+    private final Map<Integer, Action.RunScript> batch = new TreeMap<>();
+
     /** The results of the finished jobs, by resource index. */
     private final NavigableMap<Integer, ScriptResult> results = new TreeMap<>();
 
     GroupScripts(
+            ResourceRecords records,
             Outbox outbox,
             Supplier<JobId> jobIds,
             Consumer<Action.RunScript> calls,
@@ -97,16 +95,12 @@ final class GroupScripts {
         this.jobIds = jobIds;
         this.calls = calls;
         this.builtIn = builtIn;
-        this.states = new ResourceStates(outbox);
-    }
-
-    ResourceStates resourceStates() {
-        return states;
+        this.records = records;
     }
 
     /** The result of the status call that has just ended for the resource at that index. */
     ResourceStatus lastStatusAt(int index) {
-        return ResourceStatus.of(resources.get(index), results.get(index));
+        return ResourceStatus.of(batch.get(index).resource(), results.get(index));
     }
 
     boolean isBusy() {
@@ -122,13 +116,18 @@ final class GroupScripts {
         if (work.isEmpty()) {
             return Optional.empty();
         }
-        Resource resource = resources.get(runningJobs.values().iterator().next());
-        return Optional.of(new RunningScript(resource, work.get().verb(), launchedAt));
+        Action.RunScript call = batch.get(runningJobs.values().iterator().next());
+        return Optional.of(new RunningScript(call.resource(), call.verb(), launchedAt));
     }
 
     /** The results of the last batch, left to right. */
     NavigableMap<Integer, ScriptResult> lastBatchResults() {
         return results;
+    }
+
+    /** The index and result of the last call, which was not part of a larger batch. */
+    Map.Entry<Integer, ScriptResult> singleResult() {
+        return results.firstEntry();
     }
 
     /** The size of the next batch: the leading built-in addresses with no script between, or 1. */
@@ -146,6 +145,10 @@ final class GroupScripts {
                 .allMatch(builtIn);
     }
 
+    void run(Group group, Work next, int index) {
+        run(group, next, List.of(index));
+    }
+
     void run(Group group, Work next, int index, Duration timeout) {
         run(group, next, List.of(index), _ -> timeout);
     }
@@ -155,14 +158,14 @@ final class GroupScripts {
      *
      * @param indexes one index, or several that may run {@link #nextBatchSize}
      */
-    void run(Group group, Work next, List<Integer> indexes, ScriptLimits limits) {
-        run(group, next, indexes, resource -> limits.timeoutFor(resource, next.verb()));
+    void run(Group group, Work next, List<Integer> indexes) {
+        run(group, next, indexes, resource -> records.timeoutFor(resource, next.verb()));
     }
 
     private void run(
             Group group, Work next, List<Integer> indexes, Function<Resource, Duration> timeout) {
         work = Optional.of(next);
-        resources = group.resources();
+        batch.clear();
         launchedAt = outbox.now();
         aborted = false;
         runningJobs.clear();
@@ -170,8 +173,9 @@ final class GroupScripts {
         for (int index : indexes) {
             JobId job = jobIds.get();
             runningJobs.put(job, index);
-            Resource resource = resources.get(index);
-            calls.accept(
+            Resource resource = group.resources().get(index);
+            batch.put(
+                    index,
                     new Action.RunScript(
                             job,
                             group.name(),
@@ -179,6 +183,7 @@ final class GroupScripts {
                             next.verb(),
                             timeout.apply(resource),
                             next.purpose()));
+            calls.accept(batch.get(index));
         }
     }
 
@@ -189,7 +194,7 @@ final class GroupScripts {
         }
         aborted = true;
         String verb = work.orElseThrow().verb().word();
-        Resource first = resources.get(runningJobs.values().iterator().next());
+        Resource first = runningScript().orElseThrow().resource();
         outbox.logDecision(Notice.Level.WARN, "Aborting %s of %s".formatted(verb, first), reason);
         runningJobs.keySet().forEach(job -> outbox.add(new Action.AbortScript(job)));
     }
@@ -204,56 +209,20 @@ final class GroupScripts {
         return runningJobs.containsKey(job);
     }
 
-    /** Records a result; returns the batch's purpose once all its jobs have ended. */
-    Optional<Work> onJobEnded(JobId job, ScriptResult result) {
+    /**
+     * Records a result; returns the batch's purpose once all its jobs have ended.
+     *
+     * @param result empty if the call was skipped, which counts as a success for this group
+     */
+    Optional<Work> onJobEnded(JobId job, Optional<ScriptResult> result) {
         int index = runningJobs.remove(job);
-        results.put(index, result);
-        Optional<Work> done = work;
-        Verb verb = done.orElseThrow().verb();
-        // Only the resource's own script can tell whether it is active.
-        if (done.orElseThrow() != Work.APPLICATION_CHECK) {
-            lastRun.put(resources.get(index), describeResult(verb, index));
-            // A cloud address still runs here if its repeated start has failed.
-            if (done.orElseThrow() != Work.RECLAIM && (!aborted || verb != Verb.STATUS)) {
-                states.recordScriptResult(resources.get(index), verb, result);
-            }
-        }
+        results.put(index, result.orElse(SKIPPED));
+        result.ifPresent(it -> records.recordResult(batch.get(index), it, aborted));
         if (!runningJobs.isEmpty()) {
             return Optional.empty();
         }
+        Optional<Work> done = work;
         work = Optional.empty();
         return done;
-    }
-
-    private String describeResult(Verb verb, int index) {
-        ScriptResult result = results.get(index);
-        if (aborted) {
-            return verb.word() + ": aborted";
-        }
-        if (verb != Verb.STATUS) {
-            return result.succeeded() ? verb.word() + ": ok" : result.describeForLog(verb);
-        }
-        ResourceStatus status = lastStatusAt(index);
-        return switch (status) {
-            // Exit code 0 alone is not taken as proof for a resource that nobody started.
-            case RUNNING ->
-                    StatusText.reportsRunning(result)
-                                    || states.isPossiblyActive(resources.get(index))
-                            ? status.text()
-                            : ResourceStatus.STOPPED.text();
-            case STOPPED -> status.text();
-            case FAILED, UNKNOWN -> status.text() + ", " + result.describeForLog(verb);
-        };
-    }
-
-    /** The operation and result of the resource's last script; empty before the first. */
-    String describeLastRun(Resource resource) {
-        return lastRun.getOrDefault(resource, "");
-    }
-
-    /** Forgets the resources that have left the line. */
-    void retainResources(List<Resource> resources) {
-        lastRun.keySet().retainAll(resources);
-        states.retainResources(resources);
     }
 }

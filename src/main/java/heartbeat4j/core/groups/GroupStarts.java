@@ -1,16 +1,24 @@
 package heartbeat4j.core.groups;
 
+import static heartbeat4j.core.Notice.Level.CRIT;
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.GroupScripts.Work;
-import heartbeat4j.core.policy.ScriptLimits;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.StatusText;
-import heartbeat4j.core.step.Action;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.status.Status.GroupState;
 import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -19,101 +27,151 @@ import java.util.OptionalInt;
  * running one is skipped. Adjacent built-in addresses are checked and started as one batch.
  */
 final class GroupStarts {
-    /** The progress of the start sequence. */
-    enum Progress {
-        IN_PROGRESS,
-        /** All resources are running. */
-        DONE,
-        /** The next resource is not running and must not be started now. */
-        HELD_BACK
-    }
-
-    private final GroupScripts scripts;
-    private final Outbox outbox;
     private final GroupLine line;
-    private ScriptLimits limits;
+    private final GroupRunState runState;
+    private final GroupScripts scripts;
+    private final GroupStops stops;
+    private final ResourceMonitors monitors;
+    private final Outbox outbox;
+
+    /** The members that this start adds to the running group; empty if it covers the whole line. */
+    private List<Resource> added = List.of();
+
+    /** The indexes that this start checks, left to right. */
+    private List<Integer> scope = List.of();
+
     private Optional<Group> markedLine = Optional.empty();
-    private boolean recheckRequested;
 
     /** The first resource that was skipped as unknown without proof that it was ever started. */
     private OptionalInt firstUnproven = OptionalInt.empty();
 
     private boolean skipUnproven;
 
-    GroupStarts(GroupScripts scripts, Outbox outbox, GroupLine line, ScriptLimits limits) {
-        this.scripts = scripts;
-        this.outbox = outbox;
+    /** The group may have been running when this start began. */
+    private boolean wasRunning;
+
+    /** Part of the line is held back, because a node with another haresources may run it. */
+    private boolean truncated;
+
+    /** The whole line has run since the group was acquired; anything more came from a reload. */
+    private boolean established = true;
+
+    GroupStarts(
+            GroupLine line,
+            GroupRunState runState,
+            GroupScripts scripts,
+            GroupStops stops,
+            ResourceMonitors monitors,
+            Outbox outbox) {
         this.line = line;
-        this.limits = limits;
+        this.runState = runState;
+        this.scripts = scripts;
+        this.stops = stops;
+        this.monitors = monitors;
+        this.outbox = outbox;
     }
 
-    void begin(ScriptLimits scriptLimits) {
-        limits = scriptLimits;
+    boolean isLineTruncated() {
+        return truncated;
+    }
+
+    void setLineTruncated(boolean heldBack) {
+        truncated = heldBack;
+    }
+
+    /** Has the whole line checked and started again, because one of its resources has gone. */
+    void scheduleRestore(String kind, String name, String cause) {
+        if (stops.isRemovingResources()
+                || runState.is(GroupState.STARTING)
+                || runState.is(GroupState.RUNNING)) {
+            runState.setResourceLost(true);
+            runState.setReason(
+                    "its %s %s was lost: %s".formatted(kind.toLowerCase(Locale.ROOT), name, cause));
+            outbox.logDecision(WARN, "%s %s was lost".formatted(kind, name), cause);
+        }
+    }
+
+    /**
+     * Begins a start.
+     *
+     * @param addition the members to add to the running group; empty for the whole line
+     */
+    void begin(List<Resource> addition, String reason) {
+        runState.logTransition("Acquiring resource group: ", reason);
+        wasRunning = runState.mayBeRunning();
+        established &= wasRunning;
         markedLine = Optional.empty();
         firstUnproven = OptionalInt.empty();
         skipUnproven = true;
-        recheckRequested = false;
-        checkStatus(line.nextIndexToCheck(0));
+        line.setAddressesWithdrawn(false);
+        monitors.setResources(line.current().resources());
+        monitors.suspend();
+        runState.transitionTo(GroupState.STARTING, reason);
+        select(addition);
+        checkStatusFrom(0);
     }
 
-    /** Checks the status of the resource at that index and of the rest of its batch. */
-    private void checkStatus(int index) {
-        List<Integer> indexes = new ArrayList<>();
-        for (int i = index;
-                i < line.current().resources().size();
-                i = line.nextIndexToCheck(i + 1)) {
-            indexes.add(i);
-        }
-        runScripts(Work.CHECK, indexes.subList(0, scripts.nextBatchSize(line.current(), indexes)));
+    private void select(List<Resource> addition) {
+        added = addition;
+        scope = added.isEmpty() ? line.indexesDownTo(0).reversed() : line.indexesAffectedBy(added);
     }
 
-    private void runScripts(Work next, List<Integer> indexes) {
-        if (next == Work.START) {
-            markGroupHeld();
-        }
-        scripts.run(line.current(), next, indexes, limits);
-    }
-
-    private void markGroupHeld() {
-        Group current = line.current();
-        if (!markedLine.equals(Optional.of(current))) {
-            markedLine = Optional.of(current);
-            outbox.add(new Action.GroupHeld(current));
+    /** Checks the status of the next batch; ends the start if there is none. */
+    private void checkStatusFrom(int first) {
+        List<Integer> indexes = scope.stream().filter(it -> it >= first).toList();
+        if (indexes.isEmpty()) {
+            finish();
+        } else {
+            int batchSize = scripts.nextBatchSize(line.current(), indexes);
+            scripts.run(line.current(), Work.CHECK, indexes.subList(0, batchSize));
         }
     }
 
-    /** Has all resources checked again, because a started one may have been lost. */
-    void requestFullRecheck() {
-        recheckRequested = true;
-    }
-
-    Progress onStatusChecked(boolean mayStart) {
+    /** Handles the results of a batch of status calls. */
+    void onStatusChecked() {
+        if (tryStopIfReleased()) {
+            return;
+        }
         List<Integer> missing = new ArrayList<>();
         for (int index : scripts.lastBatchResults().keySet()) {
             boolean running =
                     StatusText.reportsRunning(scripts.lastBatchResults().get(index))
-                            || (line.isUnaffectedByAddition(index)
+                            || (isUnaffectedByAddition(index)
                                     && scripts.lastStatusAt(index) == ResourceStatus.RUNNING);
             if (!running && !trySkipUnknownResource(index)) {
                 missing.add(index);
             }
         }
-        if (missing.isEmpty() || recheckRequested) {
-            return continueWithNextBatch();
-        }
-        if (!mayStart) {
-            return Progress.HELD_BACK;
-        }
-        if (skipUnproven
+        if (missing.isEmpty() || runState.hasLostResource()) {
+            continueWithNextBatch();
+        } else if (runState.target() != TargetState.WANTED) {
+            holdBack();
+        } else if (skipUnproven
                 && firstUnproven.isPresent()
                 && scripts.lastStatusAt(missing.getFirst()) != ResourceStatus.RUNNING) {
             // Nothing is started on top of a resource that may never have been started.
             skipUnproven = false;
-            checkStatus(Math.min(firstUnproven.getAsInt(), missing.getFirst()));
+            checkStatusFrom(Math.min(firstUnproven.getAsInt(), missing.getFirst()));
         } else {
-            runScripts(Work.START, missing);
+            markGroupHeld();
+            scripts.run(line.current(), Work.START, missing);
         }
-        return Progress.IN_PROGRESS;
+    }
+
+    private boolean tryStopIfReleased() {
+        if (!runState.isWanted()) {
+            stops.stopGroup(GroupState.STOPPED, "it was released while it was starting");
+        }
+        return !runState.isWanted();
+    }
+
+    /** Resources are being added to the running group, and this is not one of them. */
+    private boolean isUnaffectedByAddition(int index) {
+        return !added.isEmpty() && !added.contains(resourceAt(index));
+    }
+
+    private Resource resourceAt(int index) {
+        return line.current().resources().get(index);
     }
 
     /**
@@ -121,34 +179,106 @@ final class GroupStarts {
      * would probably fail the start too, which would stop a working group.
      */
     private boolean trySkipUnknownResource(int index) {
-        Resource resource = line.current().resources().get(index);
-        if (!scripts.resourceStates().resourcesWithUnknownStatus().contains(resource)) {
-            return false;
-        }
-        if (scripts.resourceStates().isStarted(resource)) {
-            return true;
+        if (!line.unprovenResources().contains(resourceAt(index))) {
+            return line.resourcesWithUnknownStatus().contains(resourceAt(index));
         }
         firstUnproven = OptionalInt.of(firstUnproven.orElse(index));
         return skipUnproven;
     }
 
-    /** Continues after a batch that was started or found running. */
-    Progress continueWithNextBatch() {
+    private void markGroupHeld() {
+        if (!markedLine.equals(Optional.of(line.current()))) {
+            markedLine = Optional.of(line.current());
+            line.markHeld();
+        }
+    }
+
+    /** Handles the results of a batch of starts. */
+    void onStartsFinished(Moment now) {
+        Map<Integer, ScriptResult> results = scripts.lastBatchResults();
+        results.keySet().forEach(index -> monitors.onResourceStarted(now, resourceAt(index)));
+        Optional<Integer> failed =
+                results.keySet().stream().filter(it -> !results.get(it).succeeded()).findFirst();
+        if (failed.isPresent()) {
+            Resource resource = resourceAt(failed.get());
+            ScriptResult result = results.get(failed.get());
+            String reason = result.describeForLog(Verb.START);
+            outbox.log(ERROR, reason + " from " + resource.script() + " start");
+            if (!isUnaffectedByAddition(failed.get())) {
+                outbox.logDecision(
+                        CRIT, "Giving up resources due to failure of " + resource.text(), reason);
+                rollBack(now, result.describeFailure(Verb.START, resource));
+                return;
+            }
+            // If an unchanged resource that depends on a replaced address fails to start, it is
+            // retried later, and the group keeps its new address.
+            line.markUnstarted(List.of(resource));
+            line.retryStartAt(now.plus(GroupRunner.RETRY));
+        }
+        if (!tryStopIfReleased()) {
+            continueWithNextBatch();
+        }
+    }
+
+    /** An error in a changed line must not stop running resources: only the addition is undone. */
+    private void rollBack(Moment now, String reason) {
+        if (added.isEmpty() || !established) {
+            stops.stopGroup(GroupState.FAILED, reason);
+            return;
+        }
+        runState.setAllResourcesStarted(true);
+        line.retryStartAt(now.plus(GroupRunner.RETRY));
+        int last = scripts.lastBatchResults().lastKey();
+        if (line.hasUsers(last)) {
+            // It ran before this addition, and cannot stop under the resources to its right.
+            line.markUnstarted(added);
+            runState.transitionTo(GroupState.RUNNING, reason);
+        } else {
+            stops.stopAndRemove(line.abandonAddition(added, last), reason);
+        }
+    }
+
+    /** Continues after a batch that was started or found running; after a loss, from the left. */
+    private void continueWithNextBatch() {
         scripts.lastBatchResults().keySet().forEach(line::markStarted);
-        int index =
-                recheckRequested
-                        ? 0
-                        : line.nextIndexToCheck(scripts.lastBatchResults().lastKey() + 1);
-        if (recheckRequested) {
-            line.finishAddingResources();
+        if (runState.hasLostResource()) {
+            runState.setResourceLost(false);
+            select(List.of());
+            checkStatusFrom(0);
+        } else {
+            checkStatusFrom(scripts.lastBatchResults().lastKey() + 1);
         }
-        recheckRequested = false;
-        if (index < line.current().resources().size()) {
-            checkStatus(index);
-            return Progress.IN_PROGRESS;
+    }
+
+    /** The next resource is not running and must not be started now. */
+    private void holdBack() {
+        line.markUnstarted(added);
+        runState.setAllResourcesStarted(!added.isEmpty());
+        boolean unmanaged = runState.target() == TargetState.UNMANAGED;
+        // A status may be wrong, so it does not prove that a started resource stopped.
+        if (wasRunning || line.current().resources().stream().anyMatch(line::uses)) {
+            runState.transitionTo(
+                    GroupState.RUNNING,
+                    (unmanaged ? "it is in maintenance" : "another node may run it")
+                            + "; no further resource is started here");
+        } else {
+            // In the past tense, because this reason stays until the next start.
+            runState.transitionTo(
+                    GroupState.STOPPED,
+                    "its start was cancelled "
+                            + (unmanaged ? "for maintenance" : "while another node could run it"));
         }
-        line.finishAddingResources();
+    }
+
+    private void finish() {
+        line.onStartCompleted();
         markGroupHeld();
-        return Progress.DONE;
+        established |= !truncated && !line.hasPendingChange();
+        runState.setAllResourcesStarted(true);
+        runState.transitionTo(
+                GroupState.RUNNING,
+                runState.target() == TargetState.WANTED
+                        ? GroupRunState.OWNED
+                        : "all its resources have started");
     }
 }

@@ -6,8 +6,7 @@ import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.GroupScripts.Work;
-import heartbeat4j.core.policy.ScriptLimits;
-import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.AddressArgument;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
 import heartbeat4j.core.resource.ResourceStatus;
@@ -16,6 +15,7 @@ import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.Status.GroupState;
 import heartbeat4j.core.step.Outbox;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,31 +25,22 @@ import java.util.Map;
  * failed stop is retried a few times; then a status call decides whether the resource still runs.
  */
 final class GroupStops {
-    /** The reason for the stop. */
-    enum Kind {
-        /** The group is released, or failed to start. */
-        WHOLE,
-        /** A resource has failed or is unusable for now; the resources will be started again. */
-        RESTART,
-        /** The resources leave the line, for good or until they are added again. */
-        PART
-    }
+    /** An address that failed to stop is no longer renewed, so it soon expires by itself. */
+    private static final Duration ADDRESS_STOP_RETRY = Duration.ofSeconds(10);
 
-    /** The progress of the stop sequence. */
-    enum Progress {
-        IN_PROGRESS,
-        /** All resources have stopped, or a partial stop has ended with some that failed to. */
-        DONE,
-        /** A resource still runs, so those to its left are not stopped. */
-        BLOCKED
-    }
-
+    private final GroupLine line;
+    private final GroupRunState runState;
     private final GroupScripts scripts;
+    private final ResourceRecords records;
     private final Outbox outbox;
-    private Kind kind = Kind.WHOLE;
     private GroupState nextState = GroupState.STOPPED;
-    private Group line;
-    private ScriptLimits limits;
+
+    /** The resources leave the line, for good or until they are added again. */
+    private boolean removing;
+
+    /** A stop has left a resource running; cleared by the next stop that completes. */
+    private boolean failed;
+
     private final List<Integer> remaining = new ArrayList<>();
     private final List<Resource> stopped = new ArrayList<>();
     private final List<Resource> stuck = new ArrayList<>();
@@ -60,29 +51,49 @@ final class GroupStops {
     private int failures;
     private Moment retryAt = Moment.NEVER;
 
-    GroupStops(GroupScripts scripts, Outbox outbox, Group line, ScriptLimits limits) {
-        this.scripts = scripts;
-        this.outbox = outbox;
+    GroupStops(
+            GroupLine line,
+            GroupRunState runState,
+            GroupScripts scripts,
+            ResourceRecords records,
+            Outbox outbox) {
         this.line = line;
-        this.limits = limits;
+        this.runState = runState;
+        this.scripts = scripts;
+        this.records = records;
+        this.outbox = outbox;
+    }
+
+    /** Stops the whole group, which is then in the given state. */
+    void stopGroup(GroupState next, String reason) {
+        if (next == GroupState.STOPPED && !runState.isWanted()) {
+            runState.logTransition("Releasing resource group: ", reason);
+        }
+        line.setAddressesWithdrawn(false);
+        runState.setFoundRunning(false);
+        stopResources(line.indexesDownTo(0), next, reason);
     }
 
     /**
-     * Begins the sequence with the first batch.
+     * Stops members that stay in the line.
      *
-     * @param next the group's state afterwards
-     * @param indexes the indexes in the line, right to left
+     * @param indexes right to left
      */
-    void begin(
-            Kind stopKind,
-            GroupState next,
-            Group group,
-            List<Integer> indexes,
-            ScriptLimits scriptLimits) {
-        kind = stopKind;
+    void stopResources(List<Integer> indexes, GroupState next, String reason) {
+        removing = false;
         nextState = next;
-        line = group;
-        limits = scriptLimits;
+        runState.setAllResourcesStarted(false);
+        begin(indexes, reason);
+    }
+
+    /** Stops members and removes them from the line; the others keep running. */
+    void stopAndRemove(List<Integer> indexes, String reason) {
+        removing = true;
+        begin(indexes, reason);
+    }
+
+    private void begin(List<Integer> indexes, String reason) {
+        runState.transitionTo(GroupState.STOPPING, reason);
         remaining.clear();
         remaining.addAll(indexes);
         stopped.clear();
@@ -92,29 +103,22 @@ final class GroupStops {
 
     private void stopNextBatch() {
         failures = 0;
-        batchSize = scripts.nextBatchSize(line, remaining);
+        batchSize = scripts.nextBatchSize(line.current(), remaining);
         runCurrentBatch(Work.STOP);
     }
 
     private void runCurrentBatch(Work work) {
         retryAt = Moment.NEVER;
-        scripts.run(line, work, List.copyOf(remaining.subList(0, batchSize)), limits);
+        scripts.run(line.current(), work, List.copyOf(remaining.subList(0, batchSize)));
     }
 
-    Kind kind() {
-        return kind;
+    /** Whether only resources that leave the line are being stopped. */
+    boolean isRemovingResources() {
+        return removing && runState.is(GroupState.STOPPING);
     }
 
-    GroupState stateAfterStop() {
-        return nextState;
-    }
-
-    List<Resource> stoppedResources() {
-        return stopped;
-    }
-
-    List<Resource> stuckResources() {
-        return stuck;
+    boolean hasFailed() {
+        return failed;
     }
 
     /** Retries a failed stop when it is due. */
@@ -129,23 +133,21 @@ final class GroupStops {
     }
 
     /** Handles the results of a batch of stops. */
-    Progress onStopsFinished(Moment now) {
+    void onStopsFinished(Moment now) {
         for (Map.Entry<Integer, ScriptResult> each : scripts.lastBatchResults().entrySet()) {
             if (each.getValue().succeeded()) {
                 removeFromBatch(each.getKey(), stopped);
             }
         }
         if (batchSize == 0) {
-            return continueWithNextBatch();
-        }
-        if (failures < limits.stopRetries()) {
+            continueWithNextBatch(now);
+        } else if (failures < records.limits().stopRetries()) {
             failures++;
-            retryAt = now.plus(limits.stopRetryDelay());
+            retryAt = now.plus(records.limits().stopRetryDelay());
             remaining.subList(0, batchSize).forEach(this::logRetry);
         } else {
             runCurrentBatch(Work.CHECK_STOPPED);
         }
-        return Progress.IN_PROGRESS;
     }
 
     private void logRetry(int index) {
@@ -157,13 +159,8 @@ final class GroupStops {
                                 scripts.lastBatchResults().get(index).describeForLog(Verb.STOP)));
     }
 
-    /** The resource whose stop is running or has failed. */
-    Resource currentResource() {
-        return resourceAt(remaining.getFirst());
-    }
-
     private Resource resourceAt(int index) {
-        return line.resources().get(index);
+        return line.current().resources().get(index);
     }
 
     private void removeFromBatch(Integer index, List<Resource> outcomeList) {
@@ -172,7 +169,7 @@ final class GroupStops {
         batchSize--;
     }
 
-    private Progress continueWithNextBatch() {
+    private void continueWithNextBatch(Moment now) {
         if (!stuck.isEmpty()
                 && remaining.stream()
                         .map(this::resourceAt)
@@ -180,17 +177,46 @@ final class GroupStops {
             remaining.clear();
         }
         if (remaining.isEmpty()) {
-            return Progress.DONE;
+            finish(now);
+        } else {
+            stopNextBatch();
         }
-        stopNextBatch();
-        return Progress.IN_PROGRESS;
+    }
+
+    private void finish(Moment now) {
+        failed = !stuck.isEmpty();
+        if (removing) {
+            if (failed) {
+                line.retryStopAt(now.plus(retryDelay(stuck)));
+            }
+            runState.transitionTo(GroupState.RUNNING, runState.reason());
+            runState.removeResources(
+                    stopped,
+                    stuck,
+                    "none of its running resources remains in its haresources line");
+            return;
+        }
+        runState.transitionTo(
+                nextState,
+                nextState == GroupState.STOPPED ? GroupRunState.STOPPED : runState.reason());
+        // The resources to the left keep running; the rest must be started again.
+        runState.setResourceLost(nextState == GroupState.RUNNING);
+        if (nextState == GroupState.FAILED) {
+            runState.scheduleRetry(now.plus(GroupRunner.RETRY));
+        }
+    }
+
+    private static Duration retryDelay(List<Resource> resources) {
+        return resources.stream().allMatch(it -> AddressArgument.of(it).isPresent())
+                ? ADDRESS_STOP_RETRY
+                : GroupRunner.RETRY;
     }
 
     /** Handles the status calls that follow the last failed retry. */
-    Progress onStatusChecked() {
+    void onStatusChecked(Moment now) {
         for (int index : List.copyOf(remaining.subList(0, batchSize))) {
             if (isInactive(index)) {
-                scripts.resourceStates().markStopped(resourceAt(index));
+                records.markStopped(line.current().name(), resourceAt(index));
                 outbox.log(
                         ERROR,
                         "Resource script for %s probably not LSB-compliant. It MUST succeed on a"
@@ -207,13 +233,21 @@ final class GroupStops {
                                     scripts.lastStatusAt(index) == ResourceStatus.RUNNING
                                             ? "still runs"
                                             : "may still run",
-                                    line.name()),
-                    scripts.describeLastRun(resourceAt(index)));
-            if (kind == Kind.PART) {
+                                    line.current().name()),
+                    records.of(resourceAt(index)).lastRun());
+            if (removing) {
                 removeFromBatch(index, stuck);
             }
         }
-        return batchSize == 0 ? continueWithNextBatch() : Progress.BLOCKED;
+        if (batchSize == 0) {
+            continueWithNextBatch(now);
+            return;
+        }
+        // The resources to its left are not stopped.
+        Resource running = resourceAt(remaining.getFirst());
+        failed = true;
+        runState.transitionTo(GroupState.BLOCKED, running + " failed to stop");
+        runState.scheduleRetry(now.plus(retryDelay(List.of(running))));
     }
 
     /**
@@ -222,7 +256,7 @@ final class GroupStops {
      */
     private boolean isInactive(int index) {
         return scripts.lastStatusAt(index) == ResourceStatus.STOPPED
-                || !(scripts.resourceStates().isPossiblyActive(resourceAt(index))
+                || !(line.uses(resourceAt(index))
                         || scripts.lastBatchResults().get(index).timedOut());
     }
 }

@@ -19,19 +19,19 @@ public final class LocalServices {
     private final Map<GroupName, GroupRunner> runners;
     private final Regrouping regrouping;
     private final StrayChecks strayChecks;
-    private final FailedStarts failedStarts;
+    private final ResourceRecords records;
     private final Supplier<JobId> jobIds;
 
     LocalServices(
             Map<GroupName, GroupRunner> runners,
             Regrouping regrouping,
             StrayChecks strayChecks,
-            FailedStarts failedStarts,
+            ResourceRecords records,
             Supplier<JobId> jobIds) {
         this.runners = runners;
         this.regrouping = regrouping;
         this.strayChecks = strayChecks;
-        this.failedStarts = failedStarts;
+        this.records = records;
         this.jobIds = jobIds;
     }
 
@@ -45,10 +45,10 @@ public final class LocalServices {
         if (!condition.isActive() && strayChecks.hasFoundAny(line.resources())) {
             return GroupCondition.STRAY;
         }
-        if (condition == GroupCondition.READY && failedStarts.includesAny(wanted)) {
+        if (condition == GroupCondition.READY && records.hasAnyStartFailed(wanted)) {
             return GroupCondition.FAILED;
         }
-        if (condition == GroupCondition.PARTIAL && failedStarts.includesAny(wanted)) {
+        if (condition == GroupCondition.PARTIAL && records.hasAnyStartFailed(wanted)) {
             return GroupCondition.PARTLY_FAILED;
         }
         return condition;

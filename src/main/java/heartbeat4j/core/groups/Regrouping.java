@@ -7,7 +7,6 @@ import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
-import heartbeat4j.core.resource.ResourceKey;
 import heartbeat4j.core.resourcechange.ConfigConsistency;
 import heartbeat4j.core.resourcechange.ResourceExclusion;
 import heartbeat4j.core.status.Status.GroupState;
@@ -16,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -37,9 +35,8 @@ final class Regrouping {
     private final Map<GroupName, GroupRunner> runners;
     private final ResourceExclusion exclusion;
     private final ConfigConsistency consistency;
-    private final SharedResources shared;
+    private final ResourceRecords records;
     private final Map<GroupName, Group> lines = new LinkedHashMap<>();
-    private final Map<ResourceKey, GroupName> groupByResource = new LinkedHashMap<>();
     private final Set<GroupName> moving = new TreeSet<>();
     private final Map<GroupName, List<Monitor>> monitors = new TreeMap<>();
     private final Map<GroupName, String> heldBack = new TreeMap<>();
@@ -72,25 +69,19 @@ final class Regrouping {
             Policy policy,
             Map<GroupName, GroupRunner> runners,
             ResourceExclusion exclusion,
-            SharedResources shared) {
+            ResourceRecords records) {
         this.policy = policy;
         this.runners = runners;
         this.exclusion = exclusion;
         this.consistency = exclusion.consistency();
-        this.shared = shared;
+        this.records = records;
     }
 
     void setPolicy(Policy changed) {
         policy = changed;
         revision++;
         lines.clear();
-        groupByResource.clear();
-        for (Group group : changed.groups()) {
-            lines.put(group.name(), group);
-            group.resources()
-                    .forEach(each -> groupByResource.putIfAbsent(each.key(), group.name()));
-        }
-        markSharedFirstResources();
+        changed.groups().forEach(group -> lines.put(group.name(), group));
         monitors.clear();
         for (Monitor monitor : changed.health().monitors()) {
             monitors.computeIfAbsent(monitor.group(), _ -> new ArrayList<>()).add(monitor);
@@ -105,18 +96,6 @@ final class Regrouping {
         }
     }
 
-    private void markSharedFirstResources() {
-        Map<ResourceKey, Integer> uses = new LinkedHashMap<>();
-        for (Group line : lines.values()) {
-            line.resources().forEach(each -> uses.merge(each.key(), 1, Integer::sum));
-        }
-        lines.forEach(
-                (name, line) ->
-                        runners.get(name)
-                                .setFirstResourceShared(
-                                        uses.get(line.resources().getFirst().key()) > 1));
-    }
-
     /** The resources of the group's line in haresources, including those that are held back. */
     List<Resource> configuredResources(GroupName group) {
         return lines.containsKey(group) ? lines.get(group).resources() : List.of();
@@ -129,9 +108,11 @@ final class Regrouping {
 
     /** The lines to which haresources assigns the resources of this former line. */
     Stream<GroupName> linesWithResourcesOf(Group former) {
-        return former.resources().stream()
-                .map(it -> groupByResource.get(it.key()))
-                .filter(Objects::nonNull);
+        return former.resources().stream().flatMap(it -> firstLineWith(it).stream());
+    }
+
+    private Optional<GroupName> firstLineWith(Resource resource) {
+        return records.of(resource).lines().stream().findFirst();
     }
 
     /** Whether no resource of the group may be started. */
@@ -181,7 +162,7 @@ final class Regrouping {
         unconfirmed.removeIf(
                 it ->
                         !runners.containsKey(it)
-                                || !runners.get(it).groupChange().mayHoldResources()
+                                || !runners.get(it).mayHoldResources()
                                 || owned.test(it));
     }
 
@@ -200,7 +181,7 @@ final class Regrouping {
     boolean awaitsRunningStop(GroupName group) {
         return pendingMoves.getOrDefault(group, List.of()).stream()
                 .map(move -> runners.get(move.from()))
-                .anyMatch(from -> from != null && !from.groupChange().isIdle());
+                .anyMatch(from -> from != null && !from.isIdle());
     }
 
     /** The runner in which a resource is still active that a reload has assigned to that group. */
@@ -276,24 +257,24 @@ final class Regrouping {
             boolean released =
                     kept < members.size()
                             && !lines.containsKey(present)
-                            && from.groupChange().isDependency(resource)
+                            && from.line().isDependency(resource)
                             && destination.filter(it -> holds(it, resource)).isPresent();
             boolean stops = i >= kept || destination.isEmpty() || released;
             GroupName target = stops ? groupOfDependency : destination.get();
-            if (!stops && from.groupChange().isDependency(resource)) {
+            if (!stops && from.line().isDependency(resource)) {
                 groupOfDependency = target;
             }
             if (target.equals(present)) {
                 continue;
             }
             GroupRunner to = runners.get(target);
-            if (!from.groupChange().isIdle() || !to.groupChange().isIdle()) {
+            if (!from.isIdle() || !to.isIdle()) {
                 receiving.add(target);
                 done = false;
                 continue;
             }
             if (stops) {
-                to.inheritTimeouts(from, lines.get(target));
+
                 adopt(resource, from, to, _ -> false);
             } else {
                 adoptWithSharedDependencies(members.subList(0, i + 1), from, to);
@@ -301,7 +282,7 @@ final class Regrouping {
             moved.add(resource);
         }
         if (!moved.isEmpty()) {
-            from.groupChange().removeMovedResources(moved);
+            from.removeMovedResources(moved);
         }
         return done;
     }
@@ -319,7 +300,7 @@ final class Regrouping {
             if (resource.equals(resources.getLast())
                     || (!holds(line.name(), resource)
                             && GroupLine.contains(line, resource)
-                            && from.groupChange().isDependency(resource))) {
+                            && from.line().isDependency(resource))) {
                 adopt(
                         resource,
                         from,
@@ -331,27 +312,24 @@ final class Regrouping {
 
     private void adopt(
             Resource resource, GroupRunner from, GroupRunner to, Predicate<Resource> follows) {
-        to.groupChange().adoptFromOtherGroup(resource, from.groupChange(), follows);
-        to.reclaims().adopt(resource, from.reclaims());
-        shared.addUser(resource, to.group().name());
+        to.adopt(resource, from, follows);
         markOwnershipUnconfirmed(to.group().name());
     }
 
     /** Whether the group may run a resource that its line no longer names. */
     private boolean hasLeavingResources(GroupRunner runner) {
-        return runner.groupChange().mayHoldResources()
+        return runner.mayHoldResources()
                 && !runner.group().resources().stream()
                         .allMatch(it -> isInLine(runner.group().name(), it));
     }
 
     private boolean holds(GroupName group, Resource resource) {
         GroupRunner runner = runners.get(group);
-        return runner.groupChange().mayHoldResources()
-                && GroupLine.contains(runner.group(), resource);
+        return runner.mayHoldResources() && GroupLine.contains(runner.group(), resource);
     }
 
     private boolean isInLine(GroupName group, Resource resource) {
-        return lines.containsKey(group) && GroupLine.contains(lines.get(group), resource);
+        return records.of(resource).lines().contains(group);
     }
 
     /**
@@ -362,7 +340,7 @@ final class Regrouping {
         GroupName present = runner.group().name();
         List<Resource> members = runner.group().resources();
         for (int i = 0; i < members.size(); i++) {
-            if (!runner.groupChange().isDependency(members.get(i))) {
+            if (!runner.line().isDependency(members.get(i))) {
                 continue;
             }
             Optional<GroupName> destination = destinationOf(present, members.get(i));
@@ -383,7 +361,7 @@ final class Regrouping {
     /** Whether a resource that goes from that runner to this line is about to leave this node. */
     private boolean isOnAnotherNode(GroupName line, GroupRunner from) {
         GroupRunner to = runners.get(line);
-        GroupRunner holder = to.groupChange().mayHoldResources() ? to : from;
+        GroupRunner holder = to.mayHoldResources() ? to : from;
         NodeName preferred = lines.get(line).preferredNode();
         boolean reassigned =
                 !preferred.equals(holder.group().preferredNode())
@@ -396,8 +374,7 @@ final class Regrouping {
 
     /** The group whose line names the resource; the present group if it does. */
     private Optional<GroupName> destinationOf(GroupName present, Resource resource) {
-        return Optional.ofNullable(
-                isInLine(present, resource) ? present : groupByResource.get(resource.key()));
+        return isInLine(present, resource) ? Optional.of(present) : firstLineWith(resource);
     }
 
     private void applyLineToRunner(GroupRunner runner, Group line) {
@@ -407,7 +384,7 @@ final class Regrouping {
         for (Resource resource : enabledResources(line)) {
             boolean runsHere = holds(line.name(), resource);
             if (runsHere
-                    && (runner.groupChange().isCompleteOrNotRunning()
+                    && (!runner.isPartlyStarted()
                             || startObstacle(line.name(), resource).isEmpty())) {
                 allowed.add(resource);
             } else if (runsHere) {
@@ -426,7 +403,7 @@ final class Regrouping {
                 }
             }
         }
-        reassignmentPending |= stays && runner.groupChange().mayHoldResources();
+        reassignmentPending |= stays && runner.mayHoldResources();
         unfinished |= stays || reason.isPresent();
         reason.ifPresentOrElse(
                 it -> heldBack.put(line.name(), it), () -> heldBack.remove(line.name()));
@@ -436,7 +413,7 @@ final class Regrouping {
         List<NodeName> order = stays ? runner.group().order() : line.order();
         if (!order.equals(runner.group().order())) {
             revision++;
-            if (runner.groupChange().mayHoldResources()) {
+            if (runner.mayHoldResources()) {
                 markOwnershipUnconfirmed(line.name());
             }
         }
@@ -447,8 +424,7 @@ final class Regrouping {
             runner.distrustInitialProbe();
         }
         runner.setLineTruncated(reason.isPresent());
-        runner.applyReloadedLine(
-                wanted, policy.limits(), monitors.getOrDefault(line.name(), List.of()));
+        runner.applyReloadedLine(wanted, monitors.getOrDefault(line.name(), List.of()));
     }
 
     /** The resources to the left of the first disabled one. */
@@ -465,12 +441,10 @@ final class Regrouping {
     private boolean keepsOldNodes(GroupRunner runner, Group line) {
         boolean changes = !runner.group().order().equals(line.order());
         boolean awaitsPeers =
-                runner.groupChange().mayHoldResources()
+                runner.mayHoldResources()
                         ? !consistency.isHaresourcesAgreed()
                         : consistency.anyPeerLacksChecksums();
-        return changes
-                && awaitsPeers
-                && (policy.nodes().size() <= 2 || runner.groupChange().mayHoldResources());
+        return changes && awaitsPeers && (policy.nodes().size() <= 2 || runner.mayHoldResources());
     }
 
     private Optional<String> startObstacle(GroupName group, Resource resource) {
@@ -499,7 +473,7 @@ final class Regrouping {
         predecessors.clear();
         replaced.clear();
         for (GroupRunner runner : runners.values()) {
-            runner.groupChange().setDeparting(Optional.empty());
+            runner.line().setDeparting(Optional.empty());
             if (hasLeavingResources(runner)) {
                 GroupName name = runner.group().name();
                 runner.group().resources().stream()
@@ -514,7 +488,7 @@ final class Regrouping {
         GroupName name = runner.group().name();
         List<Resource> members = runner.group().resources();
         List<Resource> stopping = members.subList(keptLength(runner), members.size());
-        runner.groupChange().setDeparting(stopping.stream().findFirst());
+        runner.line().setDeparting(stopping.stream().findFirst());
         for (Resource resource : stopping) {
             Optional<GroupName> destination = destinationOf(name, resource);
             destination
@@ -528,11 +502,11 @@ final class Regrouping {
 
     private void recordLeavingResource(GroupName from, Resource resource) {
         leavingResources.add(ResourceIdentity.of(resource).name());
-        GroupName to = groupByResource.get(resource.key());
-        if (to != null) {
-            pendingMoves
-                    .computeIfAbsent(to, _ -> new ArrayList<>())
-                    .add(new PendingMove(from, resource));
-        }
+        firstLineWith(resource)
+                .ifPresent(
+                        to ->
+                                pendingMoves
+                                        .computeIfAbsent(to, _ -> new ArrayList<>())
+                                        .add(new PendingMove(from, resource)));
     }
 }

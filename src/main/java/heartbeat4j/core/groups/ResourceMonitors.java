@@ -31,6 +31,7 @@ import java.util.Optional;
 final class ResourceMonitors {
     private final GroupName group;
     private final Outbox outbox;
+    private List<Monitor> rules = List.of();
     private List<MonitoredService> services = List.of();
 
     /**
@@ -49,9 +50,15 @@ final class ResourceMonitors {
 
     /** Sets the monitors; one whose rule is unchanged keeps its history. */
     void setRules(List<Resource> resources, List<Monitor> monitors) {
+        rules = monitors;
+        setResources(resources);
+    }
+
+    /** Applies the rules to the changed members of the group. */
+    void setResources(List<Resource> resources) {
         List<MonitoredService> next = new ArrayList<>();
         for (int i = 0; i < resources.size(); i++) {
-            Optional<Monitor> monitor = Monitor.ruleFor(group, resources.get(i), monitors);
+            Optional<Monitor> monitor = Monitor.ruleFor(group, resources.get(i), rules);
             if (monitor.isPresent()) {
                 var service = new MonitoredService(i, resources.get(i), monitor.get());
                 next.add(

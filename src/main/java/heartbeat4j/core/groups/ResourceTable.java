@@ -12,6 +12,7 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.StatusText;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.resourcechange.LocalResources;
 import heartbeat4j.core.resourcechange.ResourceExclusion;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -44,7 +44,7 @@ public final class ResourceTable implements LocalResources {
     private final SharedResources shared;
     private final SharedRestarts sharedRestarts = new SharedRestarts(runners);
     private final StrayChecks strayChecks;
-    private final FailedStarts failedStarts = new FailedStarts();
+    private final ResourceRecords records;
     private Policy policy;
     private Predicate<GroupName> isolatedGroups = _ -> false;
     private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
@@ -62,9 +62,10 @@ public final class ResourceTable implements LocalResources {
             Policy policy, List<Group> leftRunning, ResourceExclusion exclusion, Outbox outbox) {
         this.policy = policy;
         this.outbox = outbox;
-        this.shared = new SharedResources(outbox, new Users());
+        this.records = new ResourceRecords(policy.limits(), outbox);
+        this.shared = new SharedResources(runners, records, sharedRestarts, outbox);
         this.strayChecks = new StrayChecks(outbox, shared::submitScript);
-        this.regrouping = new Regrouping(policy, runners, exclusion, shared);
+        this.regrouping = new Regrouping(policy, runners, exclusion, records);
         for (Group group : leftRunning) {
             addRunner(group, /* leftRunning= */ true);
             // A reload may have put it there. Ownership reports are relayed only with fencing.
@@ -80,54 +81,12 @@ public final class ResourceTable implements LocalResources {
                 new GroupRunner(
                         group,
                         leftRunning,
-                        policy.limits(),
+                        records,
                         outbox,
                         this::allocateJobId,
                         this::submitScript,
                         resource -> builtIn.includes(resource));
         runners.put(group.name(), runner);
-    }
-
-    private final class Users implements SharedResources.Groups {
-        @Override
-        public boolean holdsResource(GroupName group, Resource resource) {
-            return findRunner(group)
-                    .filter(it -> it.mayBeRunning() && GroupLine.contains(it.group(), resource))
-                    .isPresent();
-        }
-
-        @Override
-        public boolean isReleasing(GroupName group) {
-            return !isWanted(group);
-        }
-
-        @Override
-        public boolean isAborted(GroupName group) {
-            return runners.get(group).wasScriptAborted();
-        }
-
-        @Override
-        public void inheritResource(GroupName group, Resource resource) {
-            runners.get(group).assumeActive(resource);
-        }
-
-        @Override
-        public SortedSet<GroupName> groupsWithUsersOf(Resource resource) {
-            SortedSet<GroupName> names = new TreeSet<>();
-            for (GroupRunner runner : runners.values()) {
-                if (runner.mayBeRunning()
-                        && GroupLine.contains(runner.group(), resource)
-                        && runner.inspect().mayBeActiveWithUsers(resource)) {
-                    names.add(runner.group().name());
-                }
-            }
-            return names;
-        }
-
-        @Override
-        public void requestRestart(GroupName group, Resource resource) {
-            sharedRestarts.request(group, resource);
-        }
     }
 
     private JobId allocateJobId() {
@@ -152,9 +111,9 @@ public final class ResourceTable implements LocalResources {
         changed.groups().stream()
                 .filter(group -> !runners.containsKey(group.name()))
                 .forEach(group -> addRunner(group, /* leftRunning= */ false));
+        records.setLines(changed.groups(), changed.limits());
         regrouping.setPolicy(changed);
         strayChecks.setPolicy(changed);
-        failedStarts.retainResourcesOf(changed.groups());
     }
 
     /** Runs each of these lines only up to that resource. Call before {@link #setTargetStates}. */
@@ -197,10 +156,7 @@ public final class ResourceTable implements LocalResources {
     @Override
     public List<Resource> possiblyRunningResources() {
         return runners.values().stream()
-                .filter(
-                        runner ->
-                                runner.groupChange().mayHoldResources()
-                                        || runner.state() == GroupState.UNKNOWN)
+                .filter(runner -> runner.mayHoldResources() || runner.state() == GroupState.UNKNOWN)
                 .flatMap(runner -> runner.group().resources().stream())
                 .toList();
     }
@@ -315,7 +271,7 @@ public final class ResourceTable implements LocalResources {
     public void continueFrom(ResourceTable previous) {
         lastJob = previous.lastJob;
         strayChecks.continueFrom(previous.strayChecks);
-        failedStarts.continueFrom(previous.failedStarts);
+        records.continueFrom(previous.records);
     }
 
     /**
@@ -402,7 +358,7 @@ public final class ResourceTable implements LocalResources {
                 .filter(
                         runner ->
                                 !regrouping.hasIncomingResources(runner.group().name())
-                                        || runner.groupChange().mayHoldResources())
+                                        || runner.mayHoldResources())
                 .forEach(runner -> runner.evaluate(now));
         finishSkippedStops(now);
         // A stop may just have begun. Hold back the groups that share its address now, because
@@ -413,10 +369,18 @@ public final class ResourceTable implements LocalResources {
                     .forEach(GroupRunner::suspendStarts);
         }
         if (!removedGroups.isEmpty()) {
-            runners.values()
-                    .removeIf(r -> !isConfigured(r) && !r.mayBeRunning() && !r.isScriptRunning());
-            removedGroups.retainAll(runners.keySet());
+            removedGroups.removeIf(this::forgetIfStopped);
         }
+    }
+
+    private boolean forgetIfStopped(GroupName removed) {
+        GroupRunner runner = runners.get(removed);
+        if (runner.mayBeRunning() || runner.isScriptRunning()) {
+            return false;
+        }
+        runners.remove(removed);
+        records.releaseAllExcept(removed, List.of());
+        return true;
     }
 
     public void onScriptsFinished(Moment now, List<Event.ScriptFinished> all) {
@@ -430,9 +394,9 @@ public final class ResourceTable implements LocalResources {
         check(job.number() <= lastJob, "job %d was never started", job.number());
         if (strayChecks.isRunning(job)) {
             strayChecks.onCheckFinished(now, result);
-        } else {
-            shared.takeFinishedStop(job).ifPresent(this::restoreForOtherGroups);
-            shared.onJobFinished(job, result, () -> deliverResultToRunner(now, job, result));
+        } else if (jobs.containsKey(job)) {
+            shared.onJobFinished(
+                    jobs.get(job), () -> deliverResultToRunner(now, job, Optional.of(result)));
         }
         finishSkippedStops(now);
     }
@@ -449,32 +413,26 @@ public final class ResourceTable implements LocalResources {
                 && !end.refused()
                 && (end.result().succeeded() || !runners.get(call.group()).wasScriptAborted())) {
             strayChecks.recordIfSeenStopped(call, end.result());
-            failedStarts.recordScriptResult(call, end.result());
+            if (call.verb() == Verb.START) {
+                records.of(call.resource()).setStartFailed(!end.result().succeeded());
+            } else if (call.verb() == Verb.STATUS && StatusText.reportsRunning(end.result())) {
+                records.of(call.resource()).setStartFailed(false);
+            }
         }
     }
 
     /** The state of the groups as the status needs it. */
     public LocalServices localServices() {
-        return new LocalServices(
-                runners, regrouping, strayChecks, failedStarts, this::allocateJobId);
-    }
-
-    private void restoreForOtherGroups(Action.RunScript stop) {
-        for (GroupRunner other : runners.values()) {
-            if (!other.group().name().equals(stop.group())) {
-                other.onStoppedByOtherGroup(stop.group(), stop.resource());
-            }
-        }
+        return new LocalServices(runners, regrouping, strayChecks, records, this::allocateJobId);
     }
 
     private void finishSkippedStops(Moment now) {
         for (var job = shared.pollSkippedJob(); job.isPresent(); job = shared.pollSkippedJob()) {
-            deliverResultToRunner(
-                    now, job.get(), new ScriptResult(0, /* timedOut= */ false, "", ""));
+            deliverResultToRunner(now, job.get(), Optional.empty());
         }
     }
 
-    private void deliverResultToRunner(Moment now, JobId job, ScriptResult result) {
+    private void deliverResultToRunner(Moment now, JobId job, Optional<ScriptResult> result) {
         Action.RunScript call = jobs.remove(job);
         if (call == null) {
             return;
@@ -502,7 +460,7 @@ public final class ResourceTable implements LocalResources {
     /** Clears a group's failures on this node; refused if there is no such group. */
     public CommandResult clearFailures(GroupName name) {
         findRunner(name).ifPresent(GroupRunner::clearFailures);
-        failedStarts.clear(regrouping.configuredResources(name));
+        regrouping.configuredResources(name).forEach(it -> records.of(it).setStartFailed(false));
         strayChecks.clearStrays(regrouping.configuredResources(name));
         return runners.containsKey(name)
                 ? CommandResult.accepted()
@@ -531,8 +489,7 @@ public final class ResourceTable implements LocalResources {
                                 runner.mayBeRunning()
                                         ? GroupLine.contains(runner.group(), it)
                                                 || !(regrouping.isLeaving(it) && isInUse(it))
-                                        : !isInUse(it),
-                        it -> runner.groupChange().adoptManuallyStarted(it, configured));
+                                        : !isInUse(it));
     }
 
     /** Whether a resource of the group's line is about to leave another group. */
@@ -541,8 +498,7 @@ public final class ResourceTable implements LocalResources {
     }
 
     private boolean isInUse(Resource resource) {
-        return runners.values().stream()
-                .anyMatch(it -> it.mayBeRunning() && GroupLine.contains(it.group(), resource));
+        return runners.values().stream().anyMatch(it -> it.runs(resource));
     }
 
     public void cancelProbes() {
@@ -671,7 +627,7 @@ public final class ResourceTable implements LocalResources {
     /** Whether a resource of the group was started or found here and has not stopped yet. */
     public boolean mayHoldResourcesOf(GroupName name) {
         GroupRunner runner = runners.get(name);
-        return runner != null && runner.groupChange().mayHoldResources();
+        return runner != null && runner.mayHoldResources();
     }
 
     /** A reload or restart has left active resources in it, and this node does not own it yet. */

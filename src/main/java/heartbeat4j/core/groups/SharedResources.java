@@ -7,9 +7,6 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
-import heartbeat4j.core.resource.ResourceKey;
-import heartbeat4j.core.resource.ResourceStatus;
-import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
@@ -18,14 +15,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Reference counting for resources that several groups on this node use. Calls for one resource run
@@ -33,61 +25,28 @@ import java.util.TreeSet;
  * stops while another group runs resources to its right.
  */
 final class SharedResources {
-
-    /** The groups on this node. */
-    interface Groups {
-        /** It is active here, and will stop the resource when it is released. */
-        boolean holdsResource(GroupName group, Resource resource);
-
-        /** It has been given up, so it stops all its resources. */
-        boolean isReleasing(GroupName group);
-
-        /** Its current calls have been aborted. */
-        boolean isAborted(GroupName group);
-
-        /** Another group has left the active resource to this one. */
-        void inheritResource(GroupName group, Resource resource);
-
-        /** The groups that may run both the resource and others to its right. */
-        SortedSet<GroupName> groupsWithUsersOf(Resource resource);
-
-        /** The resource has failed, so the group must stop it in the order of its line. */
-        void requestRestart(GroupName group, Resource resource);
-    }
-
-    private static final class Usage {
-        final TreeSet<GroupName> users = new TreeSet<>();
-
-        /** At most one call per group. */
-        final Deque<Action.RunScript> waiting = new ArrayDeque<>();
-
-        boolean busy;
-
-        /** The group whose start of it is running. */
-        Optional<GroupName> starter = Optional.empty();
-
-        /**
-         * As last reported. A failed resource is really stopped, so that a restart works, unless
-         * another group is about to stop it in the order of its line.
-         */
-        boolean healthy;
-    }
-
+    private final Map<GroupName, GroupRunner> runners;
+    private final ResourceRecords records;
+    private final SharedRestarts restarts;
     private final Outbox outbox;
-    private final Groups groups;
-    private final Map<ResourceKey, Usage> usages = new LinkedHashMap<>();
-    private final Map<JobId, Action.RunScript> running = new TreeMap<>();
-    private final Map<JobId, Action.RunScript> stops = new TreeMap<>();
+
+    /** The calls that wait for another group's call of the same resource; one per group at most. */
+    private final List<Action.RunScript> waiting = new ArrayList<>();
+
+    private final Deque<JobId> skipped = new ArrayDeque<>();
 
     /** The stops of addresses by address, because every group looks up its own in every step. */
     private final Map<String, List<Action.RunScript>> addressStops = new LinkedHashMap<>();
 
-    private final Set<Usage> congested = new LinkedHashSet<>();
-    private final Deque<JobId> skipped = new ArrayDeque<>();
-
-    SharedResources(Outbox outbox, Groups groups) {
+    SharedResources(
+            Map<GroupName, GroupRunner> runners,
+            ResourceRecords records,
+            SharedRestarts restarts,
+            Outbox outbox) {
+        this.runners = runners;
+        this.records = records;
+        this.restarts = restarts;
         this.outbox = outbox;
-        this.groups = groups;
     }
 
     /** Runs the call, queues it, or skips it; see {@link #pollSkippedJob}. */
@@ -97,137 +56,116 @@ final class SharedResources {
         // the address, and the other groups then restore it.
         boolean address = AddressArgument.of(resource).isPresent();
         if (address && call.verb() == Verb.STOP) {
-            stops.put(call.job(), call);
             addressStops.computeIfAbsent(resource.key().what(), _ -> new ArrayList<>()).add(call);
         }
-        if (address || ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.STATELESS) {
+        if (address || isStateless(resource)) {
             outbox.add(call);
-            return;
-        }
-        Usage usage = usages.computeIfAbsent(resource.key(), _ -> new Usage());
-        if (usage.busy) {
-            usage.waiting.add(call);
-            congested.add(usage);
-        } else {
-            runOrSkipScript(call, usage);
+        } else if (records.of(resource).job().isPresent()) {
+            waiting.add(call);
+        } else if (!trySkip(call)) {
+            records.of(resource).setJob(Optional.of(call));
+            outbox.add(call);
         }
     }
 
-    private void runOrSkipScript(Action.RunScript call, Usage usage) {
-        if (groups.isAborted(call.group())) {
-            skipped.add(call.job());
-            return;
-        }
-        if (call.verb() == Verb.STOP) {
-            usage.users.removeIf(
-                    it -> it.equals(call.group()) || !groups.holdsResource(it, call.resource()));
-            if (usage.users.stream().anyMatch(it -> usage.healthy || groups.isReleasing(it))) {
-                skipStopForOtherUsers(call, usage.users);
-                return;
-            }
-            if (trySkipStopUnderOtherGroups(call, usage)) {
-                return;
-            }
-            stops.put(call.job(), call);
-        }
-        usage.busy = true;
-        usage.starter = Optional.of(call.group()).filter(_ -> call.verb() == Verb.START);
-        running.put(call.job(), call);
-        outbox.add(call);
+    private static boolean isStateless(Resource resource) {
+        return ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.STATELESS;
     }
 
-    /**
-     * A group that is a known user gets here only if the resource has failed. Any other has yet to
-     * check its line, as after a daemon restart.
-     */
-    private boolean trySkipStopUnderOtherGroups(Action.RunScript stop, Usage usage) {
-        SortedSet<GroupName> others = groups.groupsWithUsersOf(stop.resource());
-        others.remove(stop.group());
-        if (others.isEmpty()) {
-            return false;
-        }
-        others.stream()
-                .filter(usage.users::contains)
-                .forEach(it -> groups.requestRestart(it, stop.resource()));
-        skipStopForOtherUsers(stop, others);
-        return true;
-    }
-
-    private void skipStopForOtherUsers(Action.RunScript stop, SortedSet<GroupName> users) {
-        outbox.logDecision(
-                Notice.Level.INFO,
-                "Not stopping %s with group %s".formatted(stop.resource(), stop.group()),
-                "group %s still uses it".formatted(users.first()));
-        users.forEach(it -> groups.inheritResource(it, stop.resource()));
-        skipped.add(stop.job());
-    }
-
-    /**
-     * A group that has to stop must not wait for another group's start, which may hang while a
-     * second node runs the rest of its line. Returns true if the queued call is skipped.
-     */
-    private boolean trySkipQueuedCall(Action.RunScript call, Usage usage) {
-        if (groups.isAborted(call.group())) {
+    private boolean trySkip(Action.RunScript call) {
+        if (runners.get(call.group()).wasScriptAborted()) {
             skipped.add(call.job());
             return true;
         }
-        Optional<GroupName> successor =
-                usage.starter.filter(it -> call.verb() == Verb.STOP && !groups.isAborted(it));
-        if (successor.isPresent()) {
-            usage.users.remove(call.group());
-            skipStopForOtherUsers(call, new TreeSet<>(List.of(successor.get())));
+        List<GroupName> heirs = call.verb() == Verb.STOP ? findHeirs(call) : List.of();
+        if (heirs.isEmpty()) {
+            return false;
         }
-        return successor.isPresent();
+        outbox.logDecision(
+                Notice.Level.INFO,
+                "Not stopping %s with group %s".formatted(call.resource(), call.group()),
+                "group %s still uses it".formatted(heirs.getFirst()));
+        ResourceRecord record = records.of(call.resource());
+        heirs.forEach(record::assumeActive);
+        record.release(call.group());
+        skipped.add(call.job());
+        return true;
     }
 
     /**
-     * Records the result of a call.
-     *
-     * @param deliver passes it to the group. That comes before the waiting calls, so nothing gets
-     *     between a status and the start that follows from it
+     * The groups to which a stop leaves its resource. A failed resource is really stopped, so that
+     * a restart works, unless another group is about to stop it in the order of its line.
      */
-    void onJobFinished(JobId job, ScriptResult result, Runnable deliver) {
-        Action.RunScript call = running.remove(job);
-        if (call == null) {
-            deliver.run();
-            return;
+    private List<GroupName> findHeirs(Action.RunScript stop) {
+        Resource resource = stop.resource();
+        ResourceRecord record = records.of(resource);
+        if (record.job().isPresent()) {
+            // A group that has to stop must not wait for another group's start, which may hang
+            // while a second node runs the rest of its line.
+            return record.job().stream()
+                    .filter(it -> it.verb() == Verb.START)
+                    .map(Action.RunScript::group)
+                    .filter(it -> !runners.get(it).wasScriptAborted())
+                    .toList();
         }
-        Usage usage = usages.get(call.resource().key());
-        usage.busy = false;
-        usage.starter = Optional.empty();
-        usage.healthy =
-                switch (call.verb()) {
-                    case START -> result.succeeded() || usage.healthy;
-                    case STATUS ->
-                            switch (statusOf(call, result)) {
-                                case RUNNING -> true;
-                                case STOPPED, FAILED -> false;
-                                case UNKNOWN -> usage.healthy;
-                            };
-                    case STOP -> false;
-                };
-        if (usage.healthy) {
-            usage.users.add(call.group());
+        List<GroupName> others =
+                record.users().stream()
+                        .filter(it -> !it.equals(stop.group()) && runners.get(it).runs(resource))
+                        .toList();
+        if (others.stream().anyMatch(it -> record.isHealthy() || !runners.get(it).isWanted())) {
+            return others;
         }
+        List<GroupName> dependent =
+                others.stream()
+                        .filter(it -> runners.get(it).inspect().mayBeActiveWithUsers(resource))
+                        .toList();
+        // Without a result, as after a daemon restart, they have yet to check their lines.
+        if (record.wasReportedDown()) {
+            dependent.forEach(it -> restarts.request(it, resource));
+        }
+        return dependent;
+    }
+
+    /**
+     * Handles the end of a call that has run.
+     *
+     * @param deliver passes the result to the group. That comes before the waiting calls, so
+     *     nothing gets between a status and the start that follows from it
+     */
+    void onJobFinished(Action.RunScript call, Runnable deliver) {
+        Resource resource = call.resource();
+        if (call.verb() == Verb.STOP && !isStateless(resource)) {
+            onStopFinished(call);
+        }
+        ResourceRecord record = records.of(resource);
+        record.setJob(record.job().filter(it -> !it.equals(call)));
         deliver.run();
-        usage.users.removeIf(user -> !groups.holdsResource(user, call.resource()));
-        while (!usage.busy && !usage.waiting.isEmpty()) {
-            runOrSkipScript(usage.waiting.remove(), usage);
-        }
-        if (!usage.busy && usage.users.isEmpty()) {
-            usages.remove(call.resource().key());
+        for (Action.RunScript next : List.copyOf(waiting)) {
+            if (next.resource().isSameAs(resource) && record.job().isEmpty()) {
+                waiting.remove(next);
+                submitScript(next);
+            }
         }
     }
 
-    private static ResourceStatus statusOf(Action.RunScript call, ScriptResult result) {
-        return call.purpose() == Action.RunScript.Purpose.APPLICATION_CHECK
-                ? ResourceStatus.ofApplicationCheck(result)
-                : ResourceStatus.of(call.resource(), result);
+    private void onStopFinished(Action.RunScript stop) {
+        addressStops.computeIfPresent(
+                stop.resource().key().what(),
+                (_, calls) -> {
+                    calls.remove(stop);
+                    return calls.isEmpty() ? null : calls;
+                });
+        for (GroupRunner other : runners.values()) {
+            if (!other.group().name().equals(stop.group())) {
+                other.onStoppedByOtherGroup(stop.group(), stop.resource());
+            }
+        }
     }
 
-    /** A reload has moved the running resource into this group. */
-    void addUser(Resource resource, GroupName group) {
-        Optional.ofNullable(usages.get(resource.key())).ifPresent(it -> it.users.add(group));
+    /** A call that was not run: a stop left to another group, or one aborted while queued. */
+    Optional<JobId> pollSkippedJob() {
+        waiting.removeIf(this::trySkip);
+        return Optional.ofNullable(skipped.poll());
     }
 
     boolean isRemovingAnyAddress() {
@@ -243,32 +181,5 @@ final class SharedResources {
             }
         }
         return false;
-    }
-
-    /** Returns the call of a finished job once, if it was a stop that was really run. */
-    Optional<Action.RunScript> takeFinishedStop(JobId job) {
-        Optional<Action.RunScript> stop = Optional.ofNullable(stops.remove(job));
-        stop.ifPresent(this::forgetAddressStop);
-        return stop;
-    }
-
-    private void forgetAddressStop(Action.RunScript stop) {
-        addressStops.computeIfPresent(
-                stop.resource().key().what(),
-                (_, calls) -> {
-                    calls.remove(stop);
-                    return calls.isEmpty() ? null : calls;
-                });
-    }
-
-    /** A call that was not run: a stop left to another group, or one aborted while queued. */
-    Optional<JobId> pollSkippedJob() {
-        for (Usage usage : congested) {
-            List.copyOf(usage.waiting).stream()
-                    .filter(call -> trySkipQueuedCall(call, usage))
-                    .forEach(usage.waiting::remove);
-        }
-        congested.removeIf(usage -> usage.waiting.isEmpty());
-        return Optional.ofNullable(skipped.poll());
     }
 }

@@ -1,31 +1,39 @@
 package heartbeat4j.core.groups;
 
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Resource;
 
 import java.util.Optional;
 
 /** Schedules further status calls for the unmonitored resources whose status is unknown. */
 final class StatusRechecks {
+    private final GroupLine line;
+    private final ResourceRecords records;
     private final GroupScripts scripts;
     private final ResourceMonitors monitors;
     private Moment nextAt = Moment.LONG_AGO;
 
-    StatusRechecks(GroupScripts scripts, ResourceMonitors monitors) {
+    StatusRechecks(
+            GroupLine line,
+            ResourceRecords records,
+            GroupScripts scripts,
+            ResourceMonitors monitors) {
+        this.records = records;
+        this.line = line;
         this.scripts = scripts;
         this.monitors = monitors;
     }
 
     /** The index of the resource whose status is to be called now. */
-    Optional<Integer> dueResourceIndex(Moment now, Group line) {
-        return now.hasReached(nextAt) ? firstIndexToRecheck(line) : Optional.empty();
+    Optional<Integer> dueResourceIndex(Moment now) {
+        return now.hasReached(nextAt) ? firstIndexToRecheck() : Optional.empty();
     }
 
-    private Optional<Integer> firstIndexToRecheck(Group line) {
-        for (Resource resource : scripts.resourceStates().resourcesWithUnknownStatus()) {
-            int index = line.resources().indexOf(resource);
-            if (index >= 0 && !monitors.isMonitored(index)) {
+    private Optional<Integer> firstIndexToRecheck() {
+        for (Resource resource : line.resourcesWithUnknownStatus()) {
+            int index = line.current().resources().indexOf(resource);
+            // A call that is queued behind another group's would delay this group's stop.
+            if (!monitors.isMonitored(index) && records.of(resource).job().isEmpty()) {
                 return Optional.of(index);
             }
         }
@@ -41,7 +49,7 @@ final class StatusRechecks {
         }
     }
 
-    Moment wakeAt(Group line) {
-        return firstIndexToRecheck(line).isPresent() ? nextAt : Moment.NEVER;
+    Moment wakeAt() {
+        return firstIndexToRecheck().isPresent() ? nextAt : Moment.NEVER;
     }
 }

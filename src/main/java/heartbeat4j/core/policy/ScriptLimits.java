@@ -8,7 +8,6 @@ import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.Verb;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -72,24 +71,6 @@ public record ScriptLimits(
             }
         }
         return Optional.empty();
-    }
-
-    /**
-     * These limits, plus the earlier timeouts of resources that a reload takes out of a group: they
-     * have yet to stop, and ha.cf can no longer name them.
-     */
-    public ScriptLimits withRemovedResourceTimeouts(
-            ScriptLimits earlier, Group present, Group wanted) {
-        List<ResourceTimeout> all = new ArrayList<>(timeouts);
-        for (ResourceTimeout timeout : earlier.timeouts) {
-            Resource resource = timeout.resource();
-            if (present.resources().stream().anyMatch(resource::isSameAs)
-                    && wanted.resources().stream().noneMatch(resource::isSameAs)
-                    && specificTimeout(resource, timeout.verb()).isEmpty()) {
-                all.add(timeout);
-            }
-        }
-        return new ScriptLimits(start, stop, status, stopRetries, stopRetryDelay, all);
     }
 
     /**

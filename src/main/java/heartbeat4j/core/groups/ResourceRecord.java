@@ -1,0 +1,212 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Invariants.check;
+
+import heartbeat4j.core.groups.ResourceState.Transition;
+import heartbeat4j.core.policy.ScriptLimits;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.step.Action;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What this node knows about one resource. It belongs to no group, so it stays as it is when a
+ * reload renames, merges or splits lines, and all lines that name the resource share it.
+ */
+final class ResourceRecord {
+    /** The groups that have to stop the resource; empty exactly while it is inactive. */
+    private final SortedSet<GroupName> users = new TreeSet<>();
+
+    /** The lines of haresources that name the resource, in the order of the file. */
+    private final List<GroupName> lines = new ArrayList<>();
+
+    /** Those of the last reload that named the resource; ha.cf cannot name a removed one. */
+    private ScriptLimits limits;
+
+    private ResourceState state = ResourceState.INACTIVE;
+
+    /** Valid in the state {@link ResourceState#REJECTED}. */
+    private int rejectedExitCode;
+
+    /** The last conclusive result of a start or check; unknown again after a stop. */
+    private ResourceStatus health = ResourceStatus.UNKNOWN;
+
+    private String lastRun = "";
+    private Optional<Action.RunScript> job = Optional.empty();
+    private boolean startFailed;
+    private boolean withdrawn;
+
+    ResourceRecord(ScriptLimits limits) {
+        this.limits = limits;
+    }
+
+    // ---- haresources ----
+
+    List<GroupName> lines() {
+        return lines;
+    }
+
+    void addLine(GroupName line, ScriptLimits currentLimits) {
+        lines.add(line);
+        limits = currentLimits;
+    }
+
+    void clearLines() {
+        lines.clear();
+    }
+
+    ScriptLimits limits() {
+        return limits;
+    }
+
+    /** Whether no line names the resource, and no group or job needs its record. */
+    boolean isObsolete() {
+        return lines.isEmpty() && users.isEmpty() && job.isEmpty();
+    }
+
+    // ---- state ----
+
+    boolean isStarted() {
+        return state == ResourceState.STARTED;
+    }
+
+    SortedSet<GroupName> users() {
+        return users;
+    }
+
+    boolean isUsedBy(GroupName group) {
+        return users.contains(group);
+    }
+
+    /** From now on only a successful stop or status frees the group of this resource. */
+    void assumeActive(GroupName group) {
+        if (users.add(group) && !isStarted()) {
+            apply(Transition.ASSUME_ACTIVE);
+        }
+    }
+
+    /** Its start no longer proves that the resource runs. */
+    void markLost() {
+        if (isStarted()) {
+            apply(Transition.LOSE);
+        }
+    }
+
+    /** The group no longer has to stop the resource. */
+    void release(GroupName group) {
+        if (users.remove(group) && users.isEmpty()) {
+            apply(Transition.RELEASE);
+        }
+    }
+
+    private void apply(Transition transition) {
+        state = transition.apply(state);
+        check(
+                users.isEmpty() == (state == ResourceState.INACTIVE),
+                "a resource is %s with the users %s",
+                state,
+                users);
+    }
+
+    // ---- script results ----
+
+    void recordStart(GroupName group, ScriptResult result) {
+        users.add(group);
+        if (result.succeeded()) {
+            health = ResourceStatus.RUNNING;
+            apply(Transition.CONFIRM);
+        } else if (result.isSetupError()
+                && (state == ResourceState.INACTIVE || wasStartRejectedLike(result))) {
+            rejectedExitCode = result.exitCode();
+            apply(Transition.REJECT);
+        } else {
+            apply(Transition.FAIL_START);
+        }
+    }
+
+    /** Returns whether the result shows that the resource has stopped. */
+    boolean recordStop(GroupName group, ScriptResult result) {
+        health = ResourceStatus.UNKNOWN;
+        boolean stopped = result.succeeded() || wasStartRejectedLike(result);
+        if (stopped) {
+            release(group);
+        } else if (state != ResourceState.INACTIVE) {
+            apply(Transition.FAIL_STOP);
+        }
+        return stopped;
+    }
+
+    private boolean wasStartRejectedLike(ScriptResult result) {
+        return state == ResourceState.REJECTED
+                && result.isSetupError()
+                && result.exitCode() == rejectedExitCode;
+    }
+
+    /** A status call of that group has explicitly reported the resource running. */
+    void recordFoundRunning(GroupName group) {
+        users.add(group);
+        apply(Transition.CONFIRM);
+    }
+
+    void recordHealth(ResourceStatus status) {
+        if (status != ResourceStatus.UNKNOWN) {
+            health = status;
+        }
+    }
+
+    boolean isHealthy() {
+        return health == ResourceStatus.RUNNING;
+    }
+
+    boolean wasReportedDown() {
+        return health == ResourceStatus.STOPPED || health == ResourceStatus.FAILED;
+    }
+
+    /** The operation and result of its last script; empty before the first. */
+    String lastRun() {
+        return lastRun;
+    }
+
+    void setLastRun(String description) {
+        lastRun = description;
+    }
+
+    /** The running call of a service or disk; see {@link SharedResources}. */
+    Optional<Action.RunScript> job() {
+        return job;
+    }
+
+    void setJob(Optional<Action.RunScript> call) {
+        job = call;
+    }
+
+    /**
+     * Whether its last start on this node has failed. Unlike a failure that affects placement, this
+     * does not expire: only a success or an operator shows that the cause is gone.
+     */
+    boolean hasStartFailed() {
+        return startFailed;
+    }
+
+    void setStartFailed(boolean failed) {
+        startFailed = failed;
+    }
+
+    /**
+     * Whether the cluster's own rules took this address away: its lease expired, or its interface
+     * was dead. Maintenance puts such an address back, but not one that an operator has removed.
+     */
+    boolean isWithdrawn() {
+        return withdrawn;
+    }
+
+    void setWithdrawn(boolean removedByCluster) {
+        withdrawn = removedByCluster;
+    }
+}

@@ -1,0 +1,179 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.policy.ScriptLimits;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceKey;
+import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.StatusText;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Action.RunScript.Purpose;
+import heartbeat4j.core.step.Outbox;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The record of each resource on this node, kept up to date with haresources and the scripts. */
+final class ResourceRecords {
+    private final Outbox outbox;
+    private final Map<ResourceKey, ResourceRecord> records = new LinkedHashMap<>();
+
+    /** The resources whose status is unknown, least recently queried first. */
+    private final Set<ResourceKey> unknown = new LinkedHashSet<>();
+
+    private ScriptLimits limits;
+
+    ResourceRecords(ScriptLimits limits, Outbox outbox) {
+        this.limits = limits;
+        this.outbox = outbox;
+    }
+
+    ResourceRecord of(Resource resource) {
+        return records.computeIfAbsent(resource.key(), _ -> new ResourceRecord(limits));
+    }
+
+    /** Applies a reload, and forgets the resources that the previous one has removed. */
+    void setLines(List<Group> lines, ScriptLimits changedLimits) {
+        limits = changedLimits;
+        records.values().removeIf(ResourceRecord::isObsolete);
+        unknown.retainAll(records.keySet());
+        records.values().forEach(ResourceRecord::clearLines);
+        for (Group line : lines) {
+            line.resources().forEach(it -> of(it).addLine(line.name(), limits));
+        }
+    }
+
+    /** Keeps the failed starts of the previous generation of this process. */
+    void continueFrom(ResourceRecords previous) {
+        records.forEach(
+                (key, record) ->
+                        record.setStartFailed(
+                                previous.records.containsKey(key)
+                                        && previous.records.get(key).hasStartFailed()));
+    }
+
+    ScriptLimits limits() {
+        return limits;
+    }
+
+    Duration timeoutFor(Resource resource, Verb verb) {
+        return of(resource)
+                .limits()
+                .specificTimeout(resource, verb)
+                .orElse(limits.timeoutFor(verb));
+    }
+
+    /**
+     * Records the result of a group's call.
+     *
+     * @param aborted the call was killed, so a status says nothing about the resource
+     */
+    void recordResult(Action.RunScript call, ScriptResult result, boolean aborted) {
+        ResourceRecord record = of(call.resource());
+        if (call.purpose() == Purpose.APPLICATION_CHECK) {
+            // Only the resource's own script can tell whether it is active.
+            if (!aborted) {
+                record.recordHealth(ResourceStatus.ofApplicationCheck(result));
+            }
+            return;
+        }
+        record.setLastRun(aborted ? call.verb().word() + ": aborted" : describe(call, result));
+        // A cloud address still runs here if its repeated start has failed.
+        if (call.purpose() == Purpose.RECLAIM || (aborted && call.verb() == Verb.STATUS)) {
+            return;
+        }
+        switch (call.verb()) {
+            case START -> {
+                record.recordStart(call.group(), result);
+                unknown.remove(call.resource().key());
+            }
+            case STOP -> {
+                if (record.recordStop(call.group(), result)) {
+                    unknown.remove(call.resource().key());
+                }
+            }
+            case STATUS -> recordStatus(call, result);
+        }
+    }
+
+    private String describe(Action.RunScript call, ScriptResult result) {
+        Verb verb = call.verb();
+        if (verb != Verb.STATUS) {
+            return result.succeeded() ? verb.word() + ": ok" : result.describeForLog(verb);
+        }
+        ResourceStatus status = ResourceStatus.of(call.resource(), result);
+        return switch (status) {
+            // Exit code 0 alone is not taken as proof for a resource that nobody started.
+            case RUNNING ->
+                    StatusText.reportsRunning(result) || !of(call.resource()).users().isEmpty()
+                            ? status.text()
+                            : ResourceStatus.STOPPED.text();
+            case STOPPED -> status.text();
+            case FAILED, UNKNOWN -> status.text() + ", " + result.describeForLog(verb);
+        };
+    }
+
+    private void recordStatus(Action.RunScript call, ScriptResult result) {
+        Resource resource = call.resource();
+        ResourceStatus status = ResourceStatus.of(resource, result);
+        of(resource).recordHealth(status);
+        if (StatusText.reportsRunning(result)) {
+            of(resource).recordFoundRunning(call.group());
+        }
+        boolean wasUnknown = unknown.remove(resource.key());
+        if (status == ResourceStatus.UNKNOWN) {
+            unknown.add(resource.key());
+            if (!wasUnknown) {
+                outbox.logDecision(
+                        WARN,
+                        "Status of %s is unknown".formatted(resource),
+                        result.describeForLog(Verb.STATUS));
+            }
+        } else if (wasUnknown) {
+            outbox.logDecision(
+                    INFO, "Status of %s is known again".formatted(resource), status.text());
+        }
+    }
+
+    /** The group's stop has failed, but the resource is not active. */
+    void markStopped(GroupName group, Resource resource) {
+        of(resource).release(group);
+        unknown.remove(resource.key());
+    }
+
+    /** Releases every resource of the group except these. */
+    void releaseAllExcept(GroupName group, List<Resource> kept) {
+        records.forEach(
+                (key, record) -> {
+                    if (record.isUsedBy(group)
+                            && kept.stream().map(Resource::key).noneMatch(key::equals)) {
+                        record.release(group);
+                    }
+                });
+    }
+
+    /** The group's possibly active resources with an unknown status, least recently asked first. */
+    List<Resource> withUnknownStatus(Group group) {
+        if (unknown.isEmpty()) {
+            return List.of();
+        }
+        return unknown.stream()
+                .flatMap(key -> group.resources().stream().filter(it -> it.key().equals(key)))
+                .filter(it -> of(it).isUsedBy(group.name()))
+                .toList();
+    }
+
+    boolean hasAnyStartFailed(List<Resource> resources) {
+        return resources.stream().anyMatch(it -> of(it).hasStartFailed());
+    }
+}

@@ -1,0 +1,101 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Fixture.ALICE;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.Fixture;
+import heartbeat4j.core.groups.ResourceState.Transition;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Set;
+
+/** Two lines that name the same disk. */
+class ResourceRecordsTest {
+    private static final Resource DISK = Resource.parse("disk");
+    private static final Group WEB = Fixture.group(ALICE, "web", "disk");
+    private static final Group MAIL = Fixture.group(ALICE, "mail", "disk");
+    private static final int NOT_INSTALLED = 5;
+    private static final int STATUS_UNKNOWN = 4;
+
+    private final ResourceRecords records = new ResourceRecords(Fixture.LIMITS, new Outbox());
+
+    private void finish(Group group, Verb verb, int exitCode) {
+        Action.RunScript call =
+                new Action.RunScript(
+                        new JobId(1),
+                        group.name(),
+                        DISK,
+                        verb,
+                        Fixture.seconds(1),
+                        Action.RunScript.Purpose.TRANSITION);
+        records.recordResult(call, new ScriptResult(exitCode, false, "", ""), false);
+    }
+
+    @Test
+    void resourceThatMovesToAnotherGroupKeepsWhatIsKnownAboutIt() {
+        finish(WEB, Verb.START, 0);
+        finish(WEB, Verb.STATUS, STATUS_UNKNOWN);
+
+        records.setLines(List.of(MAIL), Fixture.LIMITS);
+        records.of(DISK).assumeActive(MAIL.name());
+        records.releaseAllExcept(WEB.name(), List.of());
+
+        assertTrue(records.of(DISK).isStarted());
+        assertEquals(Set.of(MAIL.name()), records.of(DISK).users());
+        assertEquals(List.of(DISK), records.withUnknownStatus(MAIL));
+        assertEquals(List.of(), records.withUnknownStatus(WEB));
+    }
+
+    @Test
+    void scriptThatIsNotInstalledBlocksNeitherGroup() {
+        finish(WEB, Verb.START, NOT_INSTALLED);
+        finish(MAIL, Verb.START, NOT_INSTALLED);
+
+        finish(WEB, Verb.STOP, NOT_INSTALLED);
+        finish(MAIL, Verb.STOP, NOT_INSTALLED);
+
+        assertEquals(Set.of(), records.of(DISK).users());
+    }
+
+    @Test
+    void rejectedStopDoesNotReleaseAResourceThatAnotherGroupHasStarted() {
+        finish(WEB, Verb.START, 0);
+        finish(MAIL, Verb.START, NOT_INSTALLED);
+
+        finish(MAIL, Verb.STOP, NOT_INSTALLED);
+
+        assertEquals(Set.of(WEB.name(), MAIL.name()), records.of(DISK).users());
+    }
+
+    @Test
+    void removedResourceIsForgottenOnlyOnceItHasStopped() {
+        finish(WEB, Verb.START, 0);
+        records.of(DISK).setStartFailed(true);
+
+        records.setLines(List.of(), Fixture.LIMITS);
+        assertTrue(records.of(DISK).isUsedBy(WEB.name()));
+        finish(WEB, Verb.STOP, 0);
+        records.setLines(List.of(WEB), Fixture.LIMITS);
+
+        assertFalse(records.hasAnyStartFailed(WEB.resources()));
+    }
+
+    @Test
+    void transitionThatTheTableDoesNotListIsRejected() {
+        assertThrows(
+                IllegalStateException.class, () -> Transition.REJECT.apply(ResourceState.STARTED));
+    }
+}
