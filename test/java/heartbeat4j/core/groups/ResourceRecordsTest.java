@@ -28,6 +28,7 @@ class ResourceRecordsTest {
     private static final Group WEB = Fixture.group(ALICE, "web", "disk");
     private static final Group MAIL = Fixture.group(ALICE, "mail", "disk");
     private static final int NOT_INSTALLED = 5;
+    private static final int NOT_RUNNING = 3;
     private static final int STATUS_UNKNOWN = 4;
 
     private final ResourceRecords records = new ResourceRecords(Fixture.LIMITS, new Outbox());
@@ -45,9 +46,8 @@ class ResourceRecordsTest {
     }
 
     @Test
-    void resourceThatMovesToAnotherGroupKeepsWhatIsKnownAboutIt() {
+    void resourceThatMovesToAnotherGroupStaysStarted() {
         finish(WEB, Verb.START, 0);
-        finish(WEB, Verb.STATUS, STATUS_UNKNOWN);
 
         records.setLines(List.of(MAIL), Fixture.LIMITS);
         records.of(DISK).assumeActive(MAIL.name());
@@ -55,29 +55,50 @@ class ResourceRecordsTest {
 
         assertTrue(records.of(DISK).isStarted());
         assertEquals(Set.of(MAIL.name()), records.of(DISK).users());
-        assertEquals(List.of(DISK), records.withUnknownStatus(MAIL));
-        assertEquals(List.of(), records.withUnknownStatus(WEB));
     }
 
     @Test
-    void scriptThatIsNotInstalledBlocksNeitherGroup() {
-        finish(WEB, Verb.START, NOT_INSTALLED);
-        finish(MAIL, Verb.START, NOT_INSTALLED);
+    void resultOfAnotherGroupDoesNotEndTheWaitForAKnownStatus() {
+        records.of(DISK).assumeActive(WEB.name());
+        finish(WEB, Verb.STATUS, STATUS_UNKNOWN);
 
-        finish(WEB, Verb.STOP, NOT_INSTALLED);
+        finish(MAIL, Verb.STATUS, NOT_RUNNING);
+
+        assertEquals(List.of(DISK), records.withUnknownStatus(WEB));
+    }
+
+    @Test
+    void groupThatFindsAnotherGroupsResourceRunningUsesItToo() {
+        finish(MAIL, Verb.STATUS, 0);
+        assertFalse(records.of(DISK).isUsedBy(MAIL.name()));
+        finish(WEB, Verb.START, 0);
+
+        finish(MAIL, Verb.STATUS, 0);
+
+        assertTrue(records.of(DISK).isUsedBy(MAIL.name()));
+    }
+
+    @Test
+    void rejectedStartAndStopLeaveTheResourceToTheGroupThatStartedIt() {
+        finish(WEB, Verb.START, 0);
+
+        finish(MAIL, Verb.START, NOT_INSTALLED);
         finish(MAIL, Verb.STOP, NOT_INSTALLED);
 
-        assertEquals(Set.of(), records.of(DISK).users());
+        assertFalse(records.of(DISK).isUsedBy(MAIL.name()));
+        assertTrue(records.of(DISK).isStarted());
     }
 
     @Test
-    void rejectedStopDoesNotReleaseAResourceThatAnotherGroupHasStarted() {
+    void rejectedStopDoesNotReleaseAnInheritedResource() {
         finish(WEB, Verb.START, 0);
         finish(MAIL, Verb.START, NOT_INSTALLED);
+        records.of(DISK).assumeActive(MAIL.name());
+        records.of(DISK).release(WEB.name());
 
         finish(MAIL, Verb.STOP, NOT_INSTALLED);
 
-        assertEquals(Set.of(WEB.name(), MAIL.name()), records.of(DISK).users());
+        assertTrue(records.of(DISK).isUsedBy(MAIL.name()));
     }
 
     @Test
@@ -96,6 +117,7 @@ class ResourceRecordsTest {
     @Test
     void transitionThatTheTableDoesNotListIsRejected() {
         assertThrows(
-                IllegalStateException.class, () -> Transition.REJECT.apply(ResourceState.STARTED));
+                IllegalStateException.class,
+                () -> Transition.ASSUME_ACTIVE.apply(ResourceState.STARTED));
     }
 }

@@ -305,6 +305,10 @@ final class GroupLine {
         }
         // A resource that failed to stop stays in the line.
         before.stream().filter(it -> !contains(wanted, it)).forEach(next::add);
+        if (next.equals(before)) {
+            updateChangedFlag();
+            return added;
+        }
         setMembers(next, current.order());
         if (!next.stream().filter(before::contains).toList().equals(before)) {
             markHeld();

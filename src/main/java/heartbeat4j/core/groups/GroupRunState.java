@@ -37,7 +37,6 @@ final class GroupRunState {
     private TargetState target = TargetState.UNDECIDED;
     private Members members = Members.UNCHECKED;
 
-    /** The previous daemon left the group running, and no start has checked its resources since. */
     private boolean leftRunning;
 
     /** Set when a probe finds resources that the cluster did not start; cleared by their stop. */
@@ -92,6 +91,7 @@ final class GroupRunState {
         return mayBeRunning() || (leftRunning && is(GroupState.UNKNOWN));
     }
 
+    /** Whether the previous daemon left the group running, and no start has checked it since. */
     boolean isLeftRunning() {
         return leftRunning;
     }

@@ -98,7 +98,7 @@ public final class GroupRunner {
         this.stops = new GroupStops(line, runState, scripts, records, outbox);
         this.starts = new GroupStarts(line, runState, scripts, stops, resourceMonitors, outbox);
         this.probe = new GroupProbe(line, runState, scripts, starts, stops, resourceMonitors);
-        this.rechecks = new StatusRechecks(line, records, scripts, resourceMonitors);
+        this.rechecks = new StatusRechecks(line, scripts, resourceMonitors);
         this.reclaims = new GroupReclaims(outbox);
         if (leftRunning) {
             group.resources().forEach(line::assumeActive);
@@ -288,6 +288,11 @@ public final class GroupRunner {
             case UNKNOWN -> !isScriptRunning() && !runState.isLeftRunning();
             case STARTING, STOPPING -> false;
         };
+    }
+
+    /** See {@link GroupRunState#isLeftRunning}. */
+    boolean isLeftRunning() {
+        return runState.isLeftRunning();
     }
 
     /** Whether the group is running, but a start has yet to check some of its resources. */

@@ -7,12 +7,15 @@ import heartbeat4j.core.policy.ScriptLimits;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.StatusText;
 import heartbeat4j.core.step.Action;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -23,6 +26,12 @@ final class ResourceRecord {
     /** The groups that have to stop the resource; empty exactly while it is inactive. */
     private final SortedSet<GroupName> users = new TreeSet<>();
 
+    /**
+     * The exit code of each other group whose start was rejected with a setup error. If its stop is
+     * rejected in the same way, the script does not work on this node, and has started nothing.
+     */
+    private final Map<GroupName, Integer> rejections = new TreeMap<>();
+
     /** The lines of haresources that name the resource, in the order of the file. */
     private final List<GroupName> lines = new ArrayList<>();
 
@@ -31,10 +40,7 @@ final class ResourceRecord {
 
     private ResourceState state = ResourceState.INACTIVE;
 
-    /** Valid in the state {@link ResourceState#REJECTED}. */
-    private int rejectedExitCode;
-
-    /** The last conclusive result of a start or check; unknown again after a stop. */
+    /** The last conclusive result of a check or a successful start; unknown again after a stop. */
     private ResourceStatus health = ResourceStatus.UNKNOWN;
 
     private String lastRun = "";
@@ -67,7 +73,7 @@ final class ResourceRecord {
 
     /** Whether no line names the resource, and no group or job needs its record. */
     boolean isObsolete() {
-        return lines.isEmpty() && users.isEmpty() && job.isEmpty();
+        return lines.isEmpty() && users.isEmpty() && rejections.isEmpty() && job.isEmpty();
     }
 
     // ---- state ----
@@ -80,15 +86,22 @@ final class ResourceRecord {
         return users;
     }
 
+    /** Whether the group needs a successful stop or status before it counts as stopped. */
     boolean isUsedBy(GroupName group) {
-        return users.contains(group);
+        return users.contains(group) || rejections.containsKey(group);
     }
 
     /** From now on only a successful stop or status frees the group of this resource. */
     void assumeActive(GroupName group) {
-        if (users.add(group) && !isStarted()) {
+        addUser(group);
+        if (!isStarted()) {
             apply(Transition.ASSUME_ACTIVE);
         }
+    }
+
+    private void addUser(GroupName group) {
+        rejections.remove(group);
+        users.add(group);
     }
 
     /** Its start no longer proves that the resource runs. */
@@ -100,6 +113,7 @@ final class ResourceRecord {
 
     /** The group no longer has to stop the resource. */
     void release(GroupName group) {
+        rejections.remove(group);
         if (users.remove(group) && users.isEmpty()) {
             apply(Transition.RELEASE);
         }
@@ -117,15 +131,13 @@ final class ResourceRecord {
     // ---- script results ----
 
     void recordStart(GroupName group, ScriptResult result) {
-        users.add(group);
         if (result.succeeded()) {
             health = ResourceStatus.RUNNING;
-            apply(Transition.CONFIRM);
-        } else if (result.isSetupError()
-                && (state == ResourceState.INACTIVE || wasStartRejectedLike(result))) {
-            rejectedExitCode = result.exitCode();
-            apply(Transition.REJECT);
+            confirmRunning(group);
+        } else if (result.isSetupError() && !isUsedBy(group)) {
+            rejections.put(group, result.exitCode());
         } else {
+            addUser(group);
             apply(Transition.FAIL_START);
         }
     }
@@ -133,24 +145,31 @@ final class ResourceRecord {
     /** Returns whether the result shows that the resource has stopped. */
     boolean recordStop(GroupName group, ScriptResult result) {
         health = ResourceStatus.UNKNOWN;
-        boolean stopped = result.succeeded() || wasStartRejectedLike(result);
+        boolean stopped =
+                result.succeeded()
+                        || (result.isSetupError()
+                                && rejections.getOrDefault(group, 0) == result.exitCode());
         if (stopped) {
             release(group);
-        } else if (state != ResourceState.INACTIVE) {
+        } else if (isUsedBy(group)) {
+            assumeActive(group);
             apply(Transition.FAIL_STOP);
         }
         return stopped;
     }
 
-    private boolean wasStartRejectedLike(ScriptResult result) {
-        return state == ResourceState.REJECTED
-                && result.isSetupError()
-                && result.exitCode() == rejectedExitCode;
+    void recordStatus(GroupName group, ResourceStatus status, ScriptResult result) {
+        recordHealth(status);
+        if (StatusText.reportsRunning(result)) {
+            confirmRunning(group);
+        } else if (status == ResourceStatus.RUNNING && state != ResourceState.INACTIVE) {
+            // Exit code 0 alone proves nothing, but another group has started the resource.
+            assumeActive(group);
+        }
     }
 
-    /** A status call of that group has explicitly reported the resource running. */
-    void recordFoundRunning(GroupName group) {
-        users.add(group);
+    private void confirmRunning(GroupName group) {
+        addUser(group);
         apply(Transition.CONFIRM);
     }
 

@@ -22,14 +22,18 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The record of each resource on this node, kept up to date with haresources and the scripts. */
 final class ResourceRecords {
     private final Outbox outbox;
     private final Map<ResourceKey, ResourceRecord> records = new LinkedHashMap<>();
 
-    /** The resources whose status is unknown, least recently queried first. */
-    private final Set<ResourceKey> unknown = new LinkedHashSet<>();
+    /**
+     * The resources whose status was unknown when a group last asked, least recently asked first.
+     * That group may have skipped their start, so another group's result does not end its wait.
+     */
+    private final Map<GroupName, Set<Resource>> unknown = new LinkedHashMap<>();
 
     private ScriptLimits limits;
 
@@ -46,7 +50,7 @@ final class ResourceRecords {
     void setLines(List<Group> lines, ScriptLimits changedLimits) {
         limits = changedLimits;
         records.values().removeIf(ResourceRecord::isObsolete);
-        unknown.retainAll(records.keySet());
+        unknown.keySet().retainAll(lines.stream().map(Group::name).collect(Collectors.toSet()));
         records.values().forEach(ResourceRecord::clearLines);
         for (Group line : lines) {
             line.resources().forEach(it -> of(it).addLine(line.name(), limits));
@@ -95,11 +99,11 @@ final class ResourceRecords {
         switch (call.verb()) {
             case START -> {
                 record.recordStart(call.group(), result);
-                unknown.remove(call.resource().key());
+                unknownOf(call.group()).remove(call.resource());
             }
             case STOP -> {
                 if (record.recordStop(call.group(), result)) {
-                    unknown.remove(call.resource().key());
+                    unknownOf(call.group()).remove(call.resource());
                 }
             }
             case STATUS -> recordStatus(call, result);
@@ -126,13 +130,10 @@ final class ResourceRecords {
     private void recordStatus(Action.RunScript call, ScriptResult result) {
         Resource resource = call.resource();
         ResourceStatus status = ResourceStatus.of(resource, result);
-        of(resource).recordHealth(status);
-        if (StatusText.reportsRunning(result)) {
-            of(resource).recordFoundRunning(call.group());
-        }
-        boolean wasUnknown = unknown.remove(resource.key());
+        of(resource).recordStatus(call.group(), status, result);
+        boolean wasUnknown = unknownOf(call.group()).remove(resource);
         if (status == ResourceStatus.UNKNOWN) {
-            unknown.add(resource.key());
+            unknownOf(call.group()).add(resource);
             if (!wasUnknown) {
                 outbox.logDecision(
                         WARN,
@@ -148,7 +149,11 @@ final class ResourceRecords {
     /** The group's stop has failed, but the resource is not active. */
     void markStopped(GroupName group, Resource resource) {
         of(resource).release(group);
-        unknown.remove(resource.key());
+        unknownOf(group).remove(resource);
+    }
+
+    private Set<Resource> unknownOf(GroupName group) {
+        return unknown.computeIfAbsent(group, _ -> new LinkedHashSet<>());
     }
 
     /** Releases every resource of the group except these. */
@@ -164,13 +169,15 @@ final class ResourceRecords {
 
     /** The group's possibly active resources with an unknown status, least recently asked first. */
     List<Resource> withUnknownStatus(Group group) {
-        if (unknown.isEmpty()) {
-            return List.of();
-        }
-        return unknown.stream()
-                .flatMap(key -> group.resources().stream().filter(it -> it.key().equals(key)))
-                .filter(it -> of(it).isUsedBy(group.name()))
-                .toList();
+        Set<Resource> resources = unknownOf(group.name());
+        return resources.isEmpty()
+                ? List.of()
+                : resources.stream()
+                        .filter(
+                                it ->
+                                        of(it).isUsedBy(group.name())
+                                                && group.resources().contains(it))
+                        .toList();
     }
 
     boolean hasAnyStartFailed(List<Resource> resources) {

@@ -8,8 +8,7 @@ import java.util.List;
 enum ResourceState {
     /** No group has started or found it, or the last group that used it has stopped it. */
     INACTIVE,
-    /** Its start was rejected. If its stop is too, the script does not work on this node. */
-    REJECTED,
+
     /** Only a successful stop, or a status that reports it stopped, shows that it is inactive. */
     POSSIBLY_ACTIVE,
     /** Its start succeeded, or its status reported it running. */
@@ -18,25 +17,22 @@ enum ResourceState {
     /** Every transition: the states that it may leave, and the one that it enters. */
     enum Transition {
         /** A start has succeeded, or a status has reported the resource running. */
-        CONFIRM(List.of(INACTIVE, REJECTED, POSSIBLY_ACTIVE, STARTED), STARTED),
-
-        /** A start has ended with a setup error, and nothing else can have started the resource. */
-        REJECT(List.of(INACTIVE, REJECTED), REJECTED),
+        CONFIRM(List.of(INACTIVE, POSSIBLY_ACTIVE, STARTED), STARTED),
 
         /** A start has failed or was aborted, so it may have taken effect. */
-        FAIL_START(List.of(INACTIVE, REJECTED, POSSIBLY_ACTIVE, STARTED), POSSIBLY_ACTIVE),
+        FAIL_START(List.of(INACTIVE, POSSIBLY_ACTIVE, STARTED), POSSIBLY_ACTIVE),
 
-        /** A previous daemon or an operator may have started the resource. */
-        ASSUME_ACTIVE(List.of(INACTIVE, REJECTED, POSSIBLY_ACTIVE), POSSIBLY_ACTIVE),
+        /** A previous daemon, an operator or another group may have started the resource. */
+        ASSUME_ACTIVE(List.of(INACTIVE, POSSIBLY_ACTIVE), POSSIBLY_ACTIVE),
 
         /** The resource went away without the stop of a group that uses it. */
         LOSE(List.of(STARTED), POSSIBLY_ACTIVE),
 
         /** A stop has failed. */
-        FAIL_STOP(List.of(REJECTED, POSSIBLY_ACTIVE, STARTED), POSSIBLY_ACTIVE),
+        FAIL_STOP(List.of(POSSIBLY_ACTIVE, STARTED), POSSIBLY_ACTIVE),
 
         /** The last group that used the resource has given it up. */
-        RELEASE(List.of(REJECTED, POSSIBLY_ACTIVE, STARTED), INACTIVE);
+        RELEASE(List.of(POSSIBLY_ACTIVE, STARTED), INACTIVE);
 
         @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
         private final List<ResourceState> from;

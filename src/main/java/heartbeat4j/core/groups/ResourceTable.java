@@ -362,7 +362,7 @@ public final class ResourceTable implements LocalResources {
                 .forEach(runner -> runner.evaluate(now));
         finishSkippedStops(now);
         // A stop may just have begun. Hold back the groups that share its address now, because
-        // their next status result is handled before the next call of setTargets.
+        // their next status result is handled before the next call of setTargetStates.
         if (shared.isRemovingAnyAddress()) {
             runners.values().stream()
                     .filter(this::awaitsSharedAddressRemoval)

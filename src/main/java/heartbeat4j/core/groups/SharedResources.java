@@ -119,9 +119,11 @@ final class SharedResources {
                 others.stream()
                         .filter(it -> runners.get(it).inspect().mayBeActiveWithUsers(resource))
                         .toList();
-        // Without a result, as after a daemon restart, they have yet to check their lines.
+        // After a daemon restart, a group first checks its line itself.
         if (record.wasReportedDown()) {
-            dependent.forEach(it -> restarts.request(it, resource));
+            dependent.stream()
+                    .filter(it -> !runners.get(it).isLeftRunning())
+                    .forEach(it -> restarts.request(it, resource));
         }
         return dependent;
     }

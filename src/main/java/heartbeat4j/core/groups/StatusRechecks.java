@@ -8,17 +8,12 @@ import java.util.Optional;
 /** Schedules further status calls for the unmonitored resources whose status is unknown. */
 final class StatusRechecks {
     private final GroupLine line;
-    private final ResourceRecords records;
     private final GroupScripts scripts;
     private final ResourceMonitors monitors;
     private Moment nextAt = Moment.LONG_AGO;
 
-    StatusRechecks(
-            GroupLine line,
-            ResourceRecords records,
-            GroupScripts scripts,
-            ResourceMonitors monitors) {
-        this.records = records;
+    StatusRechecks(GroupLine line, GroupScripts scripts, ResourceMonitors monitors) {
+
         this.line = line;
         this.scripts = scripts;
         this.monitors = monitors;
@@ -32,8 +27,7 @@ final class StatusRechecks {
     private Optional<Integer> firstIndexToRecheck() {
         for (Resource resource : line.resourcesWithUnknownStatus()) {
             int index = line.current().resources().indexOf(resource);
-            // A call that is queued behind another group's would delay this group's stop.
-            if (!monitors.isMonitored(index) && records.of(resource).job().isEmpty()) {
+            if (!monitors.isMonitored(index)) {
                 return Optional.of(index);
             }
         }
