@@ -22,7 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
 
 /** The record of each resource on this node, kept up to date with haresources and the scripts. */
 final class ResourceRecords {
@@ -50,7 +50,7 @@ final class ResourceRecords {
     void setLines(List<Group> lines, ScriptLimits changedLimits) {
         limits = changedLimits;
         records.values().removeIf(ResourceRecord::isObsolete);
-        unknown.keySet().retainAll(lines.stream().map(Group::name).collect(Collectors.toSet()));
+        unknown.keySet().retainAll(new TreeSet<>(lines.stream().map(Group::name).toList()));
         records.values().forEach(ResourceRecord::clearLines);
         for (Group line : lines) {
             line.resources().forEach(it -> of(it).addLine(line.name(), limits));
