@@ -104,13 +104,11 @@ final class GroupRunState {
         foundRunning = found;
     }
 
-    /** Logs a start or stop. The cause of a change of owner is the ownership protocol's to log. */
+    /**
+     * Logs a start or stop. A change of owner has no cause here; the ownership protocol logs it.
+     */
     void logTransition(String prefix, String cause) {
-        boolean ownerChange = cause.equals(OWNED) || cause.equals(RELEASED);
-        outbox.logDecision(
-                Notice.Level.INFO,
-                prefix + line.current().toHaresourcesLine(),
-                ownerChange ? "" : cause);
+        outbox.logDecision(Notice.Level.INFO, prefix + line.current().toHaresourcesLine(), cause);
     }
 
     /** Logs the restart of a resource whose monitor has failed. */

@@ -412,7 +412,8 @@ public final class GroupRunner {
             case UNKNOWN -> scripts.run(group(), Work.PROBE, 0);
             case STOPPED -> {
                 if (target() == TargetState.WANTED) {
-                    beginStarting(GroupRunState.OWNED);
+                    addressesWithdrawn = false;
+                    starts.acquire();
                 }
             }
             case RUNNING -> {
@@ -421,7 +422,7 @@ public final class GroupRunner {
                     runState.setReason(GroupRunState.OWNED);
                 }
                 if (target() == TargetState.UNWANTED) {
-                    stops.stopGroup(GroupState.STOPPED, GroupRunState.RELEASED);
+                    stops.release();
                 } else if (target() == TargetState.WANTED) {
                     reconcileRunningGroup(now);
                 } else if (target() == TargetState.ISOLATED && !addressesWithdrawn) {
@@ -585,11 +586,11 @@ public final class GroupRunner {
 
     private void onBatchFinished(Moment now, Work finishedWork) {
         if (scripts.isAborted()) {
-            stops.stopGroup(
-                    GroupState.STOPPED,
-                    finishedWork == Work.RECLAIM
-                            ? GroupRunState.RELEASED
-                            : "this node has lost ownership");
+            if (finishedWork == Work.RECLAIM) {
+                stops.release();
+            } else {
+                stops.stopGroup(GroupState.STOPPED, "this node has lost ownership");
+            }
             return;
         }
         switch (finishedWork) {

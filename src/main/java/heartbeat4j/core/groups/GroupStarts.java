@@ -91,13 +91,22 @@ final class GroupStarts {
         }
     }
 
+    /** Starts the stopped group, because this node has become its owner. */
+    void acquire() {
+        begin(List.of(), GroupRunState.OWNED, "");
+    }
+
     /**
-     * Begins a start.
+     * Begins any other start.
      *
      * @param addition the members to add to the running group; empty for the whole line
      */
     void begin(List<Resource> addition, String reason) {
-        runState.logTransition("Acquiring resource group: ", reason);
+        begin(addition, reason, reason);
+    }
+
+    private void begin(List<Resource> addition, String reason, String loggedCause) {
+        runState.logTransition("Acquiring resource group: ", loggedCause);
         wasRunning = runState.mayBeRunning();
         established &= wasRunning;
         markedLine = Optional.empty();

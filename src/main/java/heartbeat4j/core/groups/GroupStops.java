@@ -64,10 +64,19 @@ final class GroupStops {
         this.outbox = outbox;
     }
 
+    /** Stops the whole group, because this node is no longer its owner. */
+    void release() {
+        stopGroup(GroupState.STOPPED, GroupRunState.RELEASED, "");
+    }
+
     /** Stops the whole group, which is then in the given state. */
     void stopGroup(GroupState next, String reason) {
+        stopGroup(next, reason, reason);
+    }
+
+    private void stopGroup(GroupState next, String reason, String loggedCause) {
         if (next == GroupState.STOPPED && !runState.isWanted()) {
-            runState.logTransition("Releasing resource group: ", reason);
+            runState.logTransition("Releasing resource group: ", loggedCause);
         }
         line.setAddressesWithdrawn(false);
         runState.setFoundRunning(false);
