@@ -11,6 +11,7 @@ import heartbeat4j.diagnostics.SourcePosition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -145,17 +146,18 @@ public final class Remarks {
     }
 
     /**
-     * Returns the remarks by position. One that the main files of several hosts share is listed
-     * once, unless it is an error, which must be corrected in each file.
+     * Returns the remarks by position. One that the main files of several hosts have on the same
+     * line is listed once, unless it is an error, which must be corrected in each file. On another
+     * line, the same text may be about another instance.
      */
     public List<Remark> sorted() {
-        Map<String, String> firstFiles = new HashMap<>();
+        Set<String> seen = new HashSet<>();
         List<Remark> listed = new ArrayList<>();
         for (Remark remark : remarks) {
-            String file = remark.place().file();
+            SourcePosition place = remark.place();
             if (remark.kind() == Remark.Kind.TOLERATED
-                    || !mainFiles.contains(file)
-                    || firstFiles.computeIfAbsent(remark.text(), _ -> file).equals(file)) {
+                    || !mainFiles.contains(place.file())
+                    || seen.add(place.line() + ": " + remark.text())) {
                 listed.add(remark);
             }
         }
