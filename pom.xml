@@ -619,8 +619,10 @@
         <error-prone.options>-Xep:AnnotateFormatMethod:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:CanonicalDuration:OFF -Xep:EnumOrdinal:OFF -Xep:NotJavadoc:OFF -Xep:StringSplitter:OFF -Xep:VoidUsed:OFF</error-prone.options>
       </properties>
       <build>
+        <!-- Its own directory, so that it can run beside another build. -->
+        <directory>${project.basedir}/target/lint</directory>
         <plugins>
-          <!-- Classes from a build without this profile would count as current and go unchecked. -->
+          <!-- The classes of an earlier run would count as current and go unchecked. -->
           <plugin>
             <artifactId>maven-clean-plugin</artifactId>
             <version>3.5.0</version>
