@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import java.util.List;
 
 /** A virtual IP that another host uses when a node is about to acquire it. */
 @LabTest
+@Order(2)
 class AddressConflictIT {
     private static final String V6 = "2001:db8::100";
     private static final String V6_RESOURCE = "IPv6addr::" + V6 + "/64/eth0";

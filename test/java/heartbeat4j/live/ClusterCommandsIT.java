@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 
 /** Creates and changes a cluster through a real sshd, as the manual shows, while a client pings. */
 @LabTest
+@Order(1)
 class ClusterCommandsIT {
     private static final String VIP = "198.51.100.100";
     private static final String INIT = "ha init alice bob --yes --vip " + VIP;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.live.FaultSeries.Step;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
  * partition.
  */
 @LabTest
+@Order(2)
 class FaultSeriesIT {
     private static final String OTHER = "198.51.100.101";
     private static final Path REPORT = Path.of("target/fault-series.txt");

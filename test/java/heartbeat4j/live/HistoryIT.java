@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,6 +14,7 @@ import java.util.List;
 
 /** {@code ha history} through a planned move, a hung disk, a crash and a failover with fencing. */
 @LabTest
+@Order(2)
 class HistoryIT {
     private static final String GROUP = Cluster.FLOATING + "/24/eth0";
     private static final String FILE = "/var/lib/heartbeat/history";

@@ -10,6 +10,7 @@ import com.google.gson.JsonParser;
 
 import heartbeat4j.ProductText;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.List;
 
 /** {@code ha plan} with real daemons: it changes nothing, and the change then does what it says. */
 @LabTest
+@Order(2)
 class PlanIT {
     private static final String NEXT = "/etc/ha.d/next";
     private static final String NEW_RESOURCES =

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.nio.charset.StandardCharsets;
 
 /** A host that changes between Heartbeat 3.0.6 and us stays the same node to the other one. */
 @LabTest
+@Order(2)
 class ProgramChangeIT {
     @Test
     void uuidAndGenerationSurviveProgramChangesKillsAndPowerCuts() {

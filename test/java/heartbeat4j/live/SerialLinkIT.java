@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import heartbeat4j.ProductText;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 
 /** Heartbeats over a pair of pseudo-terminals. */
 @LabTest
+@Order(2)
 class SerialLinkIT {
     @Test
     void aMixedPairMovesGroupsOverASerialLineAlone() {

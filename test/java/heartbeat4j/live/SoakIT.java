@@ -3,6 +3,7 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 
 /** The short form of test/bench/soak.sh, which asserts what it measures. */
 @LabTest
+@Order(2)
 class SoakIT {
     private static final String SCRIPT =
             Lab.DIRECTORY.resolveSibling("bench").resolve("soak.sh").toString();

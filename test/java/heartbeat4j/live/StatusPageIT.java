@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 
 /** The status page of a real daemon in Chromium; writes screenshots to target. */
 @LabTest
+@Order(2)
 class StatusPageIT {
     private static final String WARNING = "WARNING";
     private static final String URL = "http://127.0.0.1:9694/";

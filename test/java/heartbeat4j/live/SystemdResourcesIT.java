@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.resource.StatusText;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
 /** Units of a real systemd as resources. */
 @LabTest
+@Order(2)
 class SystemdResourcesIT {
     private static final String UNITS = "/etc/systemd/system/";
 

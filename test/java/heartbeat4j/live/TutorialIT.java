@@ -3,6 +3,7 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * all timings at their defaults, and a script whose status never says that it runs.
  */
 @LabTest
+@Order(2)
 class TutorialIT {
     private static final String HA_CF =
             """
