@@ -105,7 +105,7 @@ class ArchitectureTest {
             cli.common          config.* control.* daemon.config
             cli.admin           core.status control.* cli.common
             cli.history         core.step control.* history cli.common
-            cli.status          core.status control.* cli.common cli.history
+            cli.status          core core.status control.* cli.common cli.history
             cli.config          core.status diagnostics config.* control.* daemon.config \
                                 migrate.* cli.common
             cli.plan            core.* diagnostics config.* control.* daemon.config cli.common
@@ -117,7 +117,7 @@ class ArchitectureTest {
             cli.agent           core.* diagnostics config.* control.* daemon.config host.* \
                                 cli.common cli.remote
             cli.cluster         core.* diagnostics config.* control.* host cli.*
-            cli                 control.* daemon.* runtime cli.* host
+            cli                 core.status control.* daemon.* runtime cli.* host
             """;
 
     /**

@@ -17,7 +17,7 @@ public enum ProductText {
     GROUP_OWNER_METRIC("group_owner", "Metrics.java"),
     GROUP_RELEASING("Releasing resource group", "GroupStops.java"),
     GROUP_RELEASING_PREFIX("Releasing resource group: ", "GroupStops.java"),
-    GROUP_RUNS_NOWHERE("runs nowhere", "StatusProblems.java"),
+    GROUP_RUNS_NOWHERE("runs nowhere", "GroupProblems.java"),
     HEARTBEAT3_NOTE("Heartbeat 3", "Heartbeat3Notes.java", 2),
     HISTORY_UNREACHABLE("it is down or unreachable", "HistoryService.java"),
     INSTALLATION_INCOMPLETE("installation is incomplete", "heartbeat-java.sh"),

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.control.clientapi.ApiPermissions;
 import heartbeat4j.control.clientapi.FakeClientDaemon;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusFixture;
+import heartbeat4j.core.status.StatusDocument;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -11,8 +11,8 @@ import heartbeat4j.control.OpenResult;
 import heartbeat4j.control.clientapi.ClientConnection;
 import heartbeat4j.control.clientapi.ClientCredentials;
 import heartbeat4j.control.clientapi.InProcessCommands;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.core.status.StatusDocument;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;

@@ -3,7 +3,7 @@ package heartbeat4j.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.core.status.StatusProblem;
 
 import org.junit.jupiter.api.Test;
 

@@ -9,11 +9,11 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusEditor;
 import heartbeat4j.control.status.StatusFixture;
 import heartbeat4j.control.status.StatusJson;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.core.step.OwnershipReason;
 import heartbeat4j.director.DirectorView;
 import heartbeat4j.history.EventKind;
@@ -105,7 +105,7 @@ class EndpointsTest {
     }
 
     private static StatusDocument document(String json) {
-        return ((StatusJson.Read.Valid) StatusJson.read(json)).document();
+        return StatusEditor.assess(json);
     }
 
     private static void assertHasLine(String metrics, String line) {

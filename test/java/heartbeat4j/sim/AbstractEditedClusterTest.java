@@ -2,13 +2,13 @@ package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.control.status.StatusProblem;
-import heartbeat4j.control.status.StatusProblem.Code;
-import heartbeat4j.control.status.StatusProblems;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.status.MemberObstacle;
 import heartbeat4j.core.status.MemberObstacle.Kind;
+import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.core.status.StatusProblem.Code;
+import heartbeat4j.core.status.StatusProblems;
 import heartbeat4j.core.step.Event.OperatorCommand;
 
 import java.util.ArrayList;

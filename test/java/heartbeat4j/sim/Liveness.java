@@ -2,10 +2,10 @@ package heartbeat4j.sim;
 
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.NodeStatus;
 import heartbeat4j.core.status.Status;
 
 import java.util.Comparator;
@@ -185,7 +185,10 @@ final class Liveness {
 
     private static boolean seesActive(Status status, NodeName name) {
         return status.nodes().stream()
-                .anyMatch(node -> node.name().equals(name) && node.state().equals(Peer.ACTIVE));
+                .anyMatch(
+                        node ->
+                                node.name().equals(name.text())
+                                        && node.state().is(NodeStatus.ACTIVE));
     }
 
     private static List<NodeName> owners(Status status, GroupName name) {

@@ -14,9 +14,9 @@ import heartbeat4j.cli.status.StatusOptions;
 import heartbeat4j.cli.status.StatusQuery;
 import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.status.GroupAges;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusJson;
 import heartbeat4j.core.CheckName;
+import heartbeat4j.core.assessment.StatusDocuments;
 import heartbeat4j.core.ownership.ClusterSnapshot;
 import heartbeat4j.core.plan.Change;
 import heartbeat4j.core.plan.NoPlanException;
@@ -26,6 +26,7 @@ import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.policy.HealthRules;
 import heartbeat4j.core.policy.Timing;
 import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.history.ClockReading;
 import heartbeat4j.history.HistoryCollector;
 import heartbeat4j.history.HistoryReport;
@@ -167,7 +168,8 @@ class ManualOutputTest {
         CheckName eth0 = new CheckName("eth0");
         String detail = "eth0" + ProductText.INTERFACE_HAS_CARRIER.text();
         bob.input(engine -> engine.onCheckFinished(bob.moment(), eth0, true, detail));
-        return StatusDocument.of(bob.status().orElseThrow(), bob.moment(), Verdicts.DAEMON, ages);
+        return StatusDocuments.of(
+                bob.status().orElseThrow(), bob.moment(), Verdicts.DAEMON, ages::ageMillis);
     }
 
     private String status(String... options) {

@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.control.status.GroupAges;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.assessment.StatusDocuments;
 import heartbeat4j.core.status.Finding;
+import heartbeat4j.core.status.StatusDocument;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,10 +102,10 @@ class MemberChangeStatusTest {
     }
 
     private StatusDocument statusOf(Machine machine) {
-        return StatusDocument.of(
+        return StatusDocuments.of(
                 machine.status().orElseThrow(),
                 machine.moment(),
                 Verdicts.DAEMON,
-                ages.get(machine));
+                ages.get(machine)::ageMillis);
     }
 }

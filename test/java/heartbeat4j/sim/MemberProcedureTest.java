@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.status.StatusProblem.Code;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.MemberObstacle.Kind;
+import heartbeat4j.core.status.StatusProblem.Code;
 import heartbeat4j.core.step.Event.OperatorCommand;
 
 import org.junit.jupiter.api.Tag;

@@ -3,10 +3,9 @@ package heartbeat4j.sim;
 import static heartbeat4j.sim.Verifier.require;
 
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.policy.WatchdogTiming;
 import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.core.step.Event.OperatorCommand;
 
 import java.util.List;
@@ -146,8 +145,7 @@ final class RestartWithAbsentNode {
         require(
                 mayWait
                         || machine.status().orElseThrow().nodes().stream()
-                                .filter(it -> it.kind() == Status.Kind.NORMAL)
-                                .anyMatch(it -> it.state().equals(Peer.DEAD)),
+                                .anyMatch(StatusDocument.Node::isDeadMember),
                 "the next daemon of %s waits for the absent node",
                 machine.name());
     }

@@ -537,7 +537,7 @@ final class Scenario {
         return (status.settled() ? describeOwnership(status) : UNSETTLED)
                 + ", sees "
                 + status.nodes().stream()
-                        .filter(node -> !node.self() && node.kind() == Status.Kind.NORMAL)
+                        .filter(node -> !node.self() && !node.isPingNode())
                         .map(node -> node.name() + " " + node.state())
                         .collect(Collectors.joining(", "));
     }

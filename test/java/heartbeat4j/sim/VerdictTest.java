@@ -6,15 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.auth.Method;
-import heartbeat4j.control.status.StatusProblem;
-import heartbeat4j.control.status.StatusProblem.Code;
-import heartbeat4j.control.status.StatusProblems;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.Finding;
+import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.core.status.StatusProblem.Code;
+import heartbeat4j.core.status.StatusProblems;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Event.OperatorCommand;
 

@@ -1,8 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusProblems;
+import heartbeat4j.core.assessment.StatusDocuments;
 import heartbeat4j.core.status.Finding;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblems;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -13,20 +14,8 @@ import java.util.stream.Stream;
 
 /** Derives what {@code ha status} would report on a simulated machine. */
 final class Verdicts {
-    static final StatusDocument.DaemonState DAEMON =
-            new StatusDocument.DaemonState(
-                    "",
-                    1,
-                    new TreeMap<>(),
-                    List.of(),
-                    List.of(),
-                    Optional.empty(),
-                    List.of(),
-                    _ -> OptionalLong.empty(),
-                    List.of(),
-                    new TreeMap<>(),
-                    new TreeMap<>(),
-                    Optional.empty());
+    static final StatusDocuments.DaemonState DAEMON =
+            StatusDocuments.DaemonState.passive("", 1, new TreeMap<>(), new TreeMap<>());
 
     private Verdicts() {}
 
@@ -51,6 +40,13 @@ final class Verdicts {
 
     /** Empty without a daemon, and for Heartbeat 3. */
     static Optional<StatusDocument> document(Machine machine) {
-        return machine.status().map(it -> StatusDocument.of(it, machine.moment(), DAEMON));
+        return machine.status()
+                .map(
+                        it ->
+                                StatusDocuments.of(
+                                        it,
+                                        machine.moment(),
+                                        DAEMON,
+                                        (_, _) -> OptionalLong.empty()));
     }
 }

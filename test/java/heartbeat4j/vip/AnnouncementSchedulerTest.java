@@ -3,9 +3,9 @@ package heartbeat4j.vip;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.status.VipStatus;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.status.VipStatus;
 import heartbeat4j.host.address.AddressResource;
 
 import org.junit.jupiter.api.Test;

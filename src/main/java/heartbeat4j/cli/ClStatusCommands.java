@@ -5,9 +5,9 @@ import heartbeat4j.cli.common.Getopt;
 import heartbeat4j.cli.common.HaLog;
 import heartbeat4j.control.clientapi.ClientConnection;
 import heartbeat4j.control.clientapi.ClientMessage;
-import heartbeat4j.control.status.LinkStatus;
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.OpenEnum;
+import heartbeat4j.core.status.LinkStatus;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.OpenEnum;
 import heartbeat4j.threads.Threads;
 
 import java.io.PrintStream;

@@ -10,7 +10,7 @@ import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.DaemonEndpoint;
 import heartbeat4j.control.ResourceScope;
 import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument;
 
 import java.io.PrintStream;
 import java.util.List;
@@ -107,7 +107,8 @@ record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, P
                         };
         return WaitGoals.allRunningOn(
                 WaitGoals.groupsMatching(
-                        before, inScope.and(it -> isTakeover || before.owners(it).contains(self))),
+                        before,
+                        inScope.and(it -> isTakeover || it.cluster().owners().contains(self))),
                 owner -> owner.equals(self) == isTakeover);
     }
 }

@@ -4,9 +4,9 @@ import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.daemon.StartRequirements;
 
 import java.util.List;

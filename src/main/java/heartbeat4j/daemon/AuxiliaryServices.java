@@ -1,10 +1,11 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.control.status.HelperStatus;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Notice.Level;
+import heartbeat4j.core.status.HelperStatus;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblem.Code;
 import heartbeat4j.daemon.config.AgentMetadata;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.resource.TakeoverCheck;
@@ -173,17 +174,17 @@ final class AuxiliaryServices {
                                 line.markedCommand());
         return switch (program.state()) {
             case RespawnedPrograms.State.Running(long pid, int restarts) ->
-                    new StatusDocument.Helper(
+                    StatusDocument.Helper.healthy(
                             name,
                             HelperStatus.RUNS,
-                            "pid " + pid + (restarts == 0 ? "" : ", restarted " + restarts + "x"),
-                            false);
+                            "pid " + pid + (restarts == 0 ? "" : ", restarted " + restarts + "x"));
             case RespawnedPrograms.State.Waiting(String reason) ->
-                    new StatusDocument.Helper(name, HelperStatus.STARTING, reason, false);
+                    StatusDocument.Helper.healthy(name, HelperStatus.STARTING, reason);
             case RespawnedPrograms.State.Over(String reason) ->
-                    new StatusDocument.Helper(name, HelperStatus.ENDED, reason, false);
+                    StatusDocument.Helper.healthy(name, HelperStatus.ENDED, reason);
             case RespawnedPrograms.State.GivenUp(String reason) ->
-                    new StatusDocument.Helper(name, HelperStatus.GIVEN_UP, reason, true);
+                    StatusDocument.Helper.failed(
+                            Code.RESPAWN_FAILED, name, HelperStatus.GIVEN_UP, reason);
         };
     }
 

@@ -11,17 +11,21 @@ import heartbeat4j.control.status.StatusJson;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.RequestId;
 import heartbeat4j.engine.Engine;
 import heartbeat4j.host.SocketHangup;
 import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -34,6 +38,7 @@ final class ControlDispatcher implements ControlHandler {
     private final RealEffects effects;
     private final SnapshotHandler snapshots;
     private final StatusRequests statusRequests = new StatusRequests();
+    private final Executor statusWriter = Threads.serial("status");
     private final BuildInfo build = BuildInfo.read();
     private final ReloadCommandHandler reloadHandler;
 
@@ -267,16 +272,18 @@ final class ControlDispatcher implements ControlHandler {
 
     private void requestStatus(Consumer<ControlAnswer> reply) {
         if (statusRequests.add(reply)) {
-            // This must not use post(): an interrupt would lose the event, and all later requests
-            // wait for it.
-            context.eventLoop()
-                    .postWithoutBlocking(
-                            engine -> statusRequests.answerAll(() -> statusAnswer(engine)));
+            statusWriter.execute(() -> statusRequests.answerAll(this::statusAnswer));
         }
     }
 
-    private ControlAnswer statusAnswer(Engine engine) {
-        return ControlAnswer.Ok.of(StatusJson.write(components.buildStatus(engine)));
+    /** Waits for the event loop, which builds the status but does not write its JSON. */
+    private ControlAnswer statusAnswer() {
+        CompletableFuture<StatusDocument> status = new CompletableFuture<>();
+        // This must not use post(): an interrupt would lose the event, and all later requests
+        // wait for it.
+        context.eventLoop()
+                .postWithoutBlocking(engine -> status.complete(components.buildStatus(engine)));
+        return ControlAnswer.Ok.of(StatusJson.write(status.join()));
     }
 
     private ControlAnswer parameterAnswer(String name) {

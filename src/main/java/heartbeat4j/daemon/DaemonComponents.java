@@ -4,15 +4,17 @@ import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.control.Version;
 import heartbeat4j.control.status.GroupAges;
-import heartbeat4j.control.status.HelperStatus;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
+import heartbeat4j.core.assessment.StatusDocuments;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.status.GroupPlacement;
+import heartbeat4j.core.status.HelperStatus;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblem.Code;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.resource.DirectorManager;
 import heartbeat4j.daemon.resource.GroupMarkerFiles;
@@ -360,8 +362,8 @@ final class DaemonComponents implements LinkListener {
                 packetCountsByLink().entrySet().stream()
                         .map(e -> new StatusDocument.Counters(e.getKey(), e.getValue()))
                         .toList();
-        StatusDocument.DaemonState daemonState =
-                new StatusDocument.DaemonState(
+        StatusDocuments.DaemonState daemonState =
+                new StatusDocuments.DaemonState(
                         Version.text(),
                         ProcessHandle.current().pid(),
                         configParameters(),
@@ -369,13 +371,14 @@ final class DaemonComponents implements LinkListener {
                         helperStatusRows(status.fences(), engine),
                         director().summary(),
                         vips.statusRows(engine),
+                        engine::isBlockedByUnseenPeer,
                         health.scheduler()::millisUntilNextRun,
                         health.notifyStatuses(),
                         counters.nonZeroCounts(),
                         ignoredMessageCounts(engine),
                         Optional.of(loadedKeys()));
         groupAges.update(now, recordPlacements(engine, now));
-        return StatusDocument.of(status, now, daemonState, groupAges);
+        return StatusDocuments.of(status, now, daemonState, groupAges::ageMillis);
     }
 
     private StatusDocument.Keys loadedKeys() {
@@ -392,8 +395,11 @@ final class DaemonComponents implements LinkListener {
         DelayedScripts.describe()
                 .map(
                         it ->
-                                new StatusDocument.Helper(
-                                        "script runner", HelperStatus.RETRYING, it, true))
+                                StatusDocument.Helper.failed(
+                                        Code.SCRIPTS_NOT_RUN,
+                                        "script runner",
+                                        HelperStatus.RETRYING,
+                                        it))
                 .ifPresent(helpers::add);
         return helpers;
     }

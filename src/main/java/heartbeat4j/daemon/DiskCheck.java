@@ -4,9 +4,10 @@ import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.StartupSettings;
 import heartbeat4j.control.ControlAnswer;
-import heartbeat4j.control.status.HelperStatus;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Notice;
+import heartbeat4j.core.status.HelperStatus;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblem.Code;
 import heartbeat4j.daemon.config.WriteProbe;
 import heartbeat4j.daemon.resource.DirectorManager;
 import heartbeat4j.diagnostics.Problem;
@@ -179,18 +180,21 @@ final class DiskCheck implements AutoCloseable {
                                         .map(file -> "the load balancer refuses " + file))
                 .map(
                         reason ->
-                                new StatusDocument.Helper(
+                                StatusDocument.Helper.failed(
+                                        Code.CONFIGURATION_INVALID,
                                         "configuration on disk",
                                         HelperStatus.UNUSABLE,
-                                        reason,
-                                        true))
+                                        reason))
                 .ifPresent(rows::add);
         rows.addAll(unfinishedChanges);
         stateFinding
                 .map(
                         reason ->
-                                new StatusDocument.Helper(
-                                        "state directory", HelperStatus.NOT_WRITABLE, reason, true))
+                                StatusDocument.Helper.failed(
+                                        Code.STATE_UNWRITABLE,
+                                        "state directory",
+                                        HelperStatus.NOT_WRITABLE,
+                                        reason))
                 .ifPresent(rows::add);
         return rows;
     }

@@ -1,8 +1,8 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.control.status.HostProblems;
-import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.core.assessment.HostProblems;
 import heartbeat4j.core.status.HostProblem;
+import heartbeat4j.core.status.StatusProblem;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.engine.Engine;
 import heartbeat4j.runtime.DaemonContext;

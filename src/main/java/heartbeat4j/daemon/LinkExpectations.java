@@ -7,6 +7,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.link.Link;
 import heartbeat4j.link.LinkEndpoint;
 import heartbeat4j.link.LinkSet;
@@ -127,27 +128,28 @@ final class LinkExpectations {
                 peer.name().text(), isWitness(peer.name()), ends, receivedOn);
     }
 
-    private Status.Node withExpectedLinks(
-            Status.Node node, Map<String, Set<String>> expected, boolean alone) {
-        if (node.kind() == Status.Kind.PING) {
+    private StatusDocument.Node withExpectedLinks(
+            StatusDocument.Node node, Map<String, Set<String>> expected, boolean alone) {
+        if (node.isPingNode()) {
             return node;
         }
-        List<Status.Link> links = new ArrayList<>();
-        for (Status.Link link : node.links()) {
-            Set<String> peers = expected.getOrDefault(link.name().text(), Set.of());
+        List<StatusDocument.Link> links = new ArrayList<>();
+        for (StatusDocument.Link link : node.links()) {
+            Set<String> peers = expected.getOrDefault(link.name(), Set.of());
             if (node.self() && (alone || !peers.isEmpty())) {
-                links.add(isInterfaceDown(link) ? new Status.Link(link.name(), "dead") : link);
-            } else if (peers.contains(node.name().text())) {
+                links.add(
+                        isInterfaceDown(link) ? new StatusDocument.Link(link.name(), false) : link);
+            } else if (peers.contains(node.name())) {
                 links.add(link);
             }
         }
         return node.withLinks(links);
     }
 
-    private boolean isInterfaceDown(Status.Link link) {
+    private boolean isInterfaceDown(StatusDocument.Link link) {
         List<Link> onInterface =
                 udpLinks.get().links().stream()
-                        .filter(it -> it.name().equals(link.name().text()))
+                        .filter(it -> it.name().equals(link.name()))
                         .toList();
         return !onInterface.isEmpty() && onInterface.stream().noneMatch(Link::isOperational);
     }

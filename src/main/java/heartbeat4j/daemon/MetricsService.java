@@ -1,9 +1,10 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.ListenAddress;
-import heartbeat4j.control.status.HelperStatus;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Notice;
+import heartbeat4j.core.status.HelperStatus;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblem.Code;
 import heartbeat4j.monitoring.MonitoringServer;
 import heartbeat4j.monitoring.TakeoverStatistics;
 import heartbeat4j.runtime.DaemonContext;
@@ -99,8 +100,8 @@ final class MetricsService implements AutoCloseable {
             context.prioritizeOtherThreads();
             view =
                     Optional.of(
-                            new StatusDocument.Helper(
-                                    "metrics " + listenAddress, HelperStatus.LISTENING, "", false));
+                            StatusDocument.Helper.healthy(
+                                    "metrics " + listenAddress, HelperStatus.LISTENING, ""));
             context.log(Notice.Level.INFO, "metrics: listening on " + listenAddress);
         } catch (IOException e) {
             reportFailure(
@@ -114,8 +115,11 @@ final class MetricsService implements AutoCloseable {
 
     private void reportFailure(ListenAddress listenAddress, String reason) {
         var failure =
-                new StatusDocument.Helper(
-                        "metrics " + listenAddress, HelperStatus.NOT_LISTENING, reason, true);
+                StatusDocument.Helper.failed(
+                        Code.METRICS_NOT_LISTENING,
+                        "metrics " + listenAddress,
+                        HelperStatus.NOT_LISTENING,
+                        reason);
         if (!view.equals(Optional.of(failure))) {
             view = Optional.of(failure);
             context.log(

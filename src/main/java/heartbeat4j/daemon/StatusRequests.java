@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 final class StatusRequests {
     private final List<Consumer<ControlAnswer>> waiting = new ArrayList<>();
 
-    /** Returns true if the caller must queue the event that calls {@link #answerAll}. */
+    /** Returns true if the caller must queue the task that calls {@link #answerAll}. */
     synchronized boolean add(Consumer<ControlAnswer> reply) {
         waiting.add(reply);
         return waiting.size() == 1;

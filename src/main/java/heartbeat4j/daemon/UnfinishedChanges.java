@@ -3,15 +3,16 @@ package heartbeat4j.daemon;
 import heartbeat4j.config.KeyRotationMarker;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.control.status.HelperStatus;
-import heartbeat4j.control.status.StatusDocument.Helper;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.MemberList;
 import heartbeat4j.core.policy.Protection;
+import heartbeat4j.core.status.HelperStatus;
+import heartbeat4j.core.status.StatusDocument.Helper;
+import heartbeat4j.core.status.StatusProblem.Code;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Finds the changes on disk that all nodes must make together. If a node booted with one of them,
@@ -26,12 +27,18 @@ final class UnfinishedChanges {
      * @param authkeys the text from which the stored keys were read
      */
     static List<Helper> find(Configuration loaded, Configuration stored, String authkeys) {
-        return Stream.concat(
-                        describeMemberChange(loaded, stored)
-                                .map(it -> row("member configuration", HelperStatus.NOT_LOADED, it))
-                                .stream(),
-                        findKeyChange(loaded.keys(), stored.keys(), authkeys).stream())
-                .toList();
+        List<Helper> rows = new ArrayList<>();
+        describeMemberChange(loaded, stored)
+                .map(
+                        it ->
+                                Helper.failed(
+                                        Code.MEMBERS_NOT_LOADED,
+                                        "member configuration",
+                                        HelperStatus.NOT_LOADED,
+                                        it))
+                .ifPresent(rows::add);
+        findKeyChange(loaded.keys(), stored.keys(), authkeys).ifPresent(rows::add);
+        return rows;
     }
 
     private static Optional<String> describeMemberChange(
@@ -72,18 +79,20 @@ final class UnfinishedChanges {
         if (marked.isPresent() && (stored.keys().size() > 1 || !stored.equals(loaded))) {
             String reason =
                     "key %d has not replaced the old key yet".formatted(marked.get().number());
-            return Optional.of(row("key rotation", HelperStatus.UNFINISHED, reason));
+            return Optional.of(
+                    Helper.failed(
+                            Code.KEY_ROTATION_UNFINISHED,
+                            "key rotation",
+                            HelperStatus.UNFINISHED,
+                            reason));
         }
         return stored.equals(loaded)
                 ? Optional.empty()
                 : Optional.of(
-                        row(
+                        Helper.failed(
+                                Code.KEYS_NOT_LOADED,
                                 "authkeys",
                                 HelperStatus.NOT_LOADED,
                                 "the file has other keys than the daemon, or signs with another"));
-    }
-
-    private static Helper row(String name, HelperStatus state, String reason) {
-        return new Helper(name, state, reason, /* needsAttention= */ true);
     }
 }

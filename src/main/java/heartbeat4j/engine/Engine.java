@@ -409,6 +409,11 @@ public final class Engine implements EventLoop.Driven {
         return node.hasAckBacklog();
     }
 
+    /** See {@link AddressMachine#isBlockedByUnseenPeer}. */
+    public boolean isBlockedByUnseenPeer(GroupName group) {
+        return addresses.isBlockedByUnseenPeer(group);
+    }
+
     public Status status(Moment now) {
         return node.status(now);
     }

@@ -6,16 +6,17 @@ import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.status.HelperStatus;
-import heartbeat4j.control.status.PendingFence;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.status.HelperStatus;
+import heartbeat4j.core.status.OpenEnum;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblem.Code;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
@@ -399,17 +400,20 @@ public final class Fencer implements AutoCloseable {
         if (!pending.isEmpty()) {
             String nodes = pending.stream().map(it -> it.node().text()).collect(joining(", "));
             String details = pending.stream().map(Fencer::describePending).collect(joining("; "));
-            return new StatusDocument.Helper(name, HelperStatus.resetting(nodes), details, true);
+            var state = new OpenEnum<HelperStatus>(Optional.empty(), "resetting " + nodes);
+            return new StatusDocument.Helper(name, state, details, true, Optional.empty());
         }
         Optional<String> unsafeReason =
                 agentRefusalReason(method).or(() -> wrongMachineWarning(peers));
         if (unsafeReason.isPresent()) {
-            return new StatusDocument.Helper(name, HelperStatus.UNSAFE, unsafeReason.get(), true);
+            return StatusDocument.Helper.failed(
+                    Code.FENCE_DEVICE_FAILED, name, HelperStatus.UNSAFE, unsafeReason.get());
         }
         String error = results.firstError(coveredNodes(method)).orElse("");
         return error.isEmpty()
-                ? new StatusDocument.Helper(name, HelperStatus.READY, "", false)
-                : new StatusDocument.Helper(name, HelperStatus.NOT_OPERATIONAL, error, true);
+                ? StatusDocument.Helper.healthy(name, HelperStatus.READY, "")
+                : StatusDocument.Helper.failed(
+                        Code.FENCE_DEVICE_FAILED, name, HelperStatus.NOT_OPERATIONAL, error);
     }
 
     private Optional<String> agentRefusalReason(FenceMethod method) {
@@ -445,7 +449,7 @@ public final class Fencer implements AutoCloseable {
 
     private static String describePending(Status.Fence fence) {
         return "%s; takeover is blocked. If %s is definitely off: ha fence-confirm %s"
-                .formatted(PendingFence.of(fence).describe(), fence.node(), fence.node());
+                .formatted(fence.describe(), fence.node(), fence.node());
     }
 
     @Override

@@ -1,13 +1,14 @@
 package heartbeat4j.fencing;
 
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.control.status.HelperStatus;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.Notice.Level;
 import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.status.HelperStatus;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblem.Code;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.host.Outcome;
@@ -256,7 +257,10 @@ public final class WatchdogManager {
 
     private Optional<StatusDocument.Helper> buildStatusRow(
             HelperStatus state, String detail, boolean attention) {
+        String name = "watchdog " + device;
         return Optional.of(
-                new StatusDocument.Helper("watchdog " + device, state, detail, attention));
+                attention
+                        ? StatusDocument.Helper.failed(Code.WATCHDOG_FAILED, name, state, detail)
+                        : StatusDocument.Helper.healthy(name, state, detail));
     }
 }

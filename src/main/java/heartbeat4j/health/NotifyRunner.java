@@ -1,11 +1,11 @@
 package heartbeat4j.health;
 
 import heartbeat4j.config.model.HealthConfig.Notify;
-import heartbeat4j.control.status.NotifyStatus;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.ScriptText;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.NotifyStatus;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Role;
 import heartbeat4j.host.process.OperatorCommands;

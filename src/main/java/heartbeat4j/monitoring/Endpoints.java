@@ -87,7 +87,8 @@ final class Endpoints {
         }
         return status.isServing(group)
                 ? Response.text(SC_OK, "owner")
-                : Response.text(SC_SERVICE_UNAVAILABLE, "not the owner; state: " + group.state());
+                : Response.text(
+                        SC_SERVICE_UNAVAILABLE, "not the owner; state: " + group.cluster().local());
     }
 
     private boolean isCachedResponseCurrent(Rendered last, boolean up, Duration ageMax) {

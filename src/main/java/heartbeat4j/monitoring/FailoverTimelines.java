@@ -120,10 +120,10 @@ final class FailoverTimelines {
         PublicStatus.ResourceGroup group = status.groups().get(publicName(failover));
         String code = failover.result().code();
         if (failover.result() == Failover.Result.OK
-                || (group != null && !group.disabled() && !group.cluster().started())) {
+                || (group != null && !group.disabled() && !group.cluster().isStarted())) {
             html.addState(Tone.ofResult(failover.result()), code);
         } else {
-            boolean runs = group != null && group.cluster().started();
+            boolean runs = group != null && group.cluster().isStarted();
             html.addState(Tone.DISABLED, code + (runs ? ", but the group runs now" : ""));
         }
     }

@@ -20,7 +20,7 @@ final class GroupChangeTimes {
     Map<String, Long> update(PublicStatus status) {
         Map<String, Long> times = new HashMap<>();
         for (ResourceGroup group : status.groups().values()) {
-            OptionalLong age = group.cluster().ageMillis();
+            OptionalLong age = group.ageMillis();
             if (age.isPresent()) {
                 long time = status.unixMillis() - age.getAsLong();
                 long before = previous.getOrDefault(group.name(), time);

@@ -1,12 +1,12 @@
 package heartbeat4j.monitoring;
 
 import heartbeat4j.control.Version;
-import heartbeat4j.control.status.GroupStatus;
-import heartbeat4j.control.status.LinkStatus;
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.OpenEnum;
-import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.core.status.LinkStatus;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.OpenEnum;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusProblem;
 import heartbeat4j.log.Counter;
 import heartbeat4j.monitoring.MetricWriter.Sample;
 import heartbeat4j.monitoring.PublicStatus.Node;
@@ -171,7 +171,13 @@ final class Metrics {
                 "group_state",
                 "1 for the state of the group on this node.",
                 groups.stream()
-                        .flatMap(it -> stateSamples("group", it.name(), GROUP_STATES, it.state())));
+                        .flatMap(
+                                it ->
+                                        stateSamples(
+                                                "group",
+                                                it.name(),
+                                                GROUP_STATES,
+                                                it.cluster().local())));
         out.writeGauge(
                 "group_owner",
                 "1 for the node that owns the group, as this node sees it.",
@@ -191,7 +197,7 @@ final class Metrics {
                 .map(
                         it ->
                                 Sample.of(
-                                        group.owners().contains(it),
+                                        group.cluster().owners().contains(it),
                                         "group",
                                         group.name(),
                                         "node",

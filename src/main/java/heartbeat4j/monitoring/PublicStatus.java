@@ -2,21 +2,18 @@ package heartbeat4j.monitoring;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.PublicNames;
-import heartbeat4j.control.status.AdminView;
-import heartbeat4j.control.status.GroupStatus;
-import heartbeat4j.control.status.GroupSummary;
-import heartbeat4j.control.status.HealthCheckStatus;
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.OpenEnum;
-import heartbeat4j.control.status.SettingKind;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.GroupView;
-import heartbeat4j.control.status.StatusProblem;
-import heartbeat4j.control.status.StatusProblems;
-import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.core.status.GroupSummary;
+import heartbeat4j.core.status.HealthCheckStatus;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.OpenEnum;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.GroupView;
+import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.core.status.StatusProblems;
 import heartbeat4j.director.DirectorView;
 
 import java.util.ArrayList;
@@ -67,21 +64,13 @@ record PublicStatus(
             OptionalLong silentMillis,
             List<StatusDocument.Link> links) {}
 
-    /** A resource group, with its state on this node and the nodes known to run it. */
+    /** A resource group, where it runs, and the time since that changed. */
     record ResourceGroup(
             String name,
-            OpenEnum<GroupStatus> state,
             List<String> resources,
-            List<String> owners,
             boolean disabled,
             boolean unmanaged,
-            ClusterState cluster) {}
-
-    /** A group's state in the cluster and the time since it changed; see {@link GroupSummary}. */
-    record ClusterState(
-            OpenEnum<GroupStatus> state,
-            List<String> nodes,
-            boolean started,
+            GroupSummary cluster,
             OptionalLong ageMillis) {}
 
     /**
@@ -120,11 +109,10 @@ record PublicStatus(
         Map<String, Group> groupsByName = groupsByName(state);
         Map<String, String> names = PublicNames.ofGroups(List.copyOf(groupsByName.values()));
         Map<String, ResourceGroup> groups = new LinkedHashMap<>();
-        for (GroupSummary group : GroupSummary.of(document)) {
-            String name = names.get(group.group().name());
+        for (GroupView group : document.groups()) {
+            String name = names.get(group.name());
             groups.put(
-                    name,
-                    toResourceGroup(document, group, name, groupsByName.get(group.group().name())));
+                    name, toResourceGroup(document, group, name, groupsByName.get(group.name())));
         }
         return new PublicStatus(
                 ConfigText.printable(state.clusterName()),
@@ -132,13 +120,13 @@ record PublicStatus(
                 document.state().is(NodeStatus.ACTIVE) && !state.silent(),
                 document.nodes().stream().map(node -> toNode(state, node)).toList(),
                 groups,
-                document.quorum().map(StatusDocument.Quorum::present),
-                document.quorum().map(StatusDocument.Quorum::summary).orElse(""),
+                document.quorum().map(Status.Quorate::present),
+                document.quorum().map(Status.Quorate::detail).orElse(""),
                 toChecks(document.checks(), names),
                 document.links(),
                 document.dropped(),
                 new StatusProblems(
-                        StatusProblems.of(document).list().stream()
+                        document.problems().stream()
                                 .map(problem -> redacted(problem, names))
                                 .toList()),
                 document.settled(),
@@ -151,37 +139,33 @@ record PublicStatus(
         Map<String, Group> all = new LinkedHashMap<>();
         state.groups().forEach(group -> all.put(group.name().text(), group));
         for (GroupView group : state.document().groups()) {
-            all.computeIfAbsent(group.name(), _ -> toGroup(group));
+            all.computeIfAbsent(group.name(), _ -> group.toGroup());
         }
         return all;
     }
 
-    private static Group toGroup(GroupView group) {
-        List<Resource> resources =
-                group.resources().stream().map(it -> Resource.parse(it.text())).toList();
-        return new Group(
-                new GroupName(group.name()),
-                NodeName.of(group.preferred()),
-                resources.isEmpty() ? List.of(Resource.parse(group.name())) : resources);
-    }
-
     private static ResourceGroup toResourceGroup(
-            StatusDocument document, GroupSummary summary, String name, Group configuredGroup) {
-        GroupView group = summary.group();
+            StatusDocument document, GroupView group, String name, Group configuredGroup) {
+        GroupSummary cluster = group.cluster();
         return new ResourceGroup(
                 name,
-                localState(document, group),
                 configuredGroup.resources().stream()
                         .map(it -> describeResource(it, group))
                         .toList(),
-                document.owners(group).stream().map(ConfigText::printable).toList(),
                 document.isDisabled(group),
                 document.admin().unmanaged().contains(group.name()),
-                new ClusterState(
-                        summary.state(),
-                        summary.nodes().stream().map(ConfigText::printable).toList(),
-                        summary.isStarted(),
-                        group.ageMillis()));
+                new GroupSummary(
+                        cluster.state(),
+                        printable(cluster.nodes()),
+                        printable(cluster.owners()),
+                        printable(cluster.running()),
+                        cluster.local(),
+                        cluster.down()),
+                group.ageMillis());
+    }
+
+    private static List<String> printable(List<String> nodes) {
+        return nodes.stream().map(ConfigText::printable).toList();
     }
 
     /** The public name and, for a service or a monitored resource, how it is monitored. */
@@ -195,34 +179,13 @@ record PublicStatus(
                         .orElse("");
     }
 
-    /**
-     * A group that has lost a resource, or whose addresses an isolated node has removed, is
-     * reported to the peers as stopped, except in maintenance. A partly started one is not running
-     * either.
-     */
-    private static OpenEnum<GroupStatus> localState(StatusDocument document, GroupView group) {
-        var lost =
-                new AdminView.Transition(
-                        group.name(), document.self(), OpenEnum.of(GroupStatus.STOPPED));
-        boolean incomplete =
-                group.state().is(GroupStatus.RUNNING)
-                        && document.admin().transitions().contains(lost)
-                        && !document.admin().unmanaged().contains(group.name());
-        boolean partial = group.state().is(GroupStatus.RUNNING) && document.isPartlyRunning(group);
-        return incomplete || partial ? OpenEnum.of(GroupStatus.STOPPED) : group.state();
-    }
-
     private static Node toNode(StatusSource.NodeState state, StatusDocument.Node node) {
-        boolean standby =
-                state.document().admin().settings().stream()
-                        .filter(setting -> setting.kind().is(SettingKind.STANDBY))
-                        .anyMatch(setting -> setting.target().equals(Optional.of(node.name())));
         return new Node(
                 ConfigText.printable(node.name()),
                 node.isPingNode(),
                 state.witnesses().stream().anyMatch(it -> it.text().equals(node.name())),
                 node.effectiveState(),
-                standby,
+                state.document().admin().standbySetting(node.name()).isPresent(),
                 node.silentMillis(),
                 node.self() ? List.of() : node.links());
     }
@@ -261,7 +224,7 @@ record PublicStatus(
     boolean isServing(ResourceGroup group) {
         return operational
                 && quorate.orElse(true)
-                && group.state().is(GroupStatus.RUNNING)
-                && group.owners().equals(List.of(self));
+                && group.cluster().local().is(GroupStatus.RUNNING)
+                && group.cluster().owners().equals(List.of(self));
     }
 }

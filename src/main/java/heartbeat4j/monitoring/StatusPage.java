@@ -2,10 +2,11 @@ package heartbeat4j.monitoring;
 
 import heartbeat4j.control.Version;
 import heartbeat4j.control.status.AgeFormat;
-import heartbeat4j.control.status.LinkStatus;
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.core.status.GroupSummary;
+import heartbeat4j.core.status.LinkStatus;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblem;
 import heartbeat4j.history.Failover;
 import heartbeat4j.monitoring.PublicStatus.Node;
 import heartbeat4j.monitoring.PublicStatus.RealServer;
@@ -111,7 +112,7 @@ final class StatusPage {
                 status.problems().verdict().name(),
                 members.stream().filter(it -> it.state().is(NodeStatus.ACTIVE)).count(),
                 members.size(),
-                status.groups().values().stream().filter(it -> it.cluster().started()).count(),
+                status.groups().values().stream().filter(it -> it.cluster().isStarted()).count(),
                 status.groups().size(),
                 status.settled() ? "" : ", in transition",
                 status.operational() ? "" : "; this node is not an active member");
@@ -213,14 +214,14 @@ final class StatusPage {
     private void addGroupTable(List<ResourceGroup> groups) {
         html.beginTable("Group", "State", "Node", "Age", "Resources");
         for (ResourceGroup group : groups) {
-            PublicStatus.ClusterState cluster = group.cluster();
+            GroupSummary cluster = group.cluster();
             html.add("<tr><th scope=row>{}<td>", group.name());
             html.addState(Tone.ofGroup(cluster.state()), cluster.state().text());
             html.add(
                     "<td class=node>{}<td class=time>{}",
                     cluster.nodes().isEmpty() ? "-" : String.join(", ", cluster.nodes()),
-                    cluster.ageMillis().isPresent()
-                            ? AgeFormat.of(cluster.ageMillis().getAsLong())
+                    group.ageMillis().isPresent()
+                            ? AgeFormat.of(group.ageMillis().getAsLong())
                             : "-");
             html.add("<td class=note>{}", String.join(", ", group.resources()));
         }

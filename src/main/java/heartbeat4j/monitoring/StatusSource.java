@@ -1,9 +1,9 @@
 package heartbeat4j.monitoring;
 
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.director.DirectorView;
 import heartbeat4j.history.Failover;
 

@@ -1,10 +1,10 @@
 package heartbeat4j.monitoring;
 
-import heartbeat4j.control.status.GroupStatus;
-import heartbeat4j.control.status.LinkStatus;
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.OpenEnum;
-import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.core.status.LinkStatus;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.OpenEnum;
+import heartbeat4j.core.status.StatusProblem;
 import heartbeat4j.history.Failover;
 
 import java.util.Locale;

@@ -1,10 +1,10 @@
 package heartbeat4j.vip;
 
-import heartbeat4j.control.status.OpenEnum;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.VipStatus;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.OpenEnum;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.VipStatus;
 import heartbeat4j.host.address.AddressResource;
 import heartbeat4j.host.address.NeighbourCheck;
 import heartbeat4j.host.netlink.AddressText;

@@ -2,8 +2,6 @@ package heartbeat4j.vip;
 
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.VipStatus;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.address.AddressAction;
@@ -15,6 +13,8 @@ import heartbeat4j.core.message.Message;
 import heartbeat4j.core.resource.BuiltInAddresses;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.VipStatus;
 import heartbeat4j.engine.Engine;
 import heartbeat4j.host.Outcome;
 import heartbeat4j.host.address.AddressResource;

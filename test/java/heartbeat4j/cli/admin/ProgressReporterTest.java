@@ -6,15 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.cli.status.StatusView;
 import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusFixture;
 import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.control.status.StatusProblems;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.AdminStatus;
 import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblems;
 
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import heartbeat4j.cli.agent.NodeFile;
 import heartbeat4j.cli.cluster.ConfigDistribution.Mode;
 import heartbeat4j.cli.cluster.InProcessCluster.Host;
 import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.core.status.GroupStatus;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.cli.cluster.ConfigDistribution.Mode;
 import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.control.status.GroupStatus;
 import heartbeat4j.core.node.NodeListReload;
+import heartbeat4j.core.status.GroupStatus;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -20,7 +20,7 @@ import heartbeat4j.cli.remote.Services;
 import heartbeat4j.cli.remote.Session;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.core.status.GroupStatus;
 import heartbeat4j.daemon.config.LoadedFiles;
 
 import java.io.PrintWriter;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.cli.FakeDaemon;
 import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusEditor;
 import heartbeat4j.control.status.StatusFixture;
+import heartbeat4j.core.status.StatusDocument;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

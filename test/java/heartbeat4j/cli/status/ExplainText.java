@@ -1,6 +1,6 @@
 package heartbeat4j.cli.status;
 
-import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument;
 
 import java.util.List;
 

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.cli.Ha;
 import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusEditor;
 import heartbeat4j.control.status.StatusFixture;
 import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.core.status.StatusDocument;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

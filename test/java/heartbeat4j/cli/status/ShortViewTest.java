@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusEditor;
-import heartbeat4j.control.status.StatusProblems;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblems;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,7 +2,6 @@ package heartbeat4j.cli.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.cli.FakeDaemon;
@@ -10,11 +9,11 @@ import heartbeat4j.cli.Ha;
 import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.cli.status.StatusOptions.Format;
 import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusEditor;
 import heartbeat4j.control.status.StatusFixture;
 import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.control.status.StatusProblem;
-import heartbeat4j.control.status.StatusProblems;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblem;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,8 +173,7 @@ class StatusCommandTest {
     }
 
     private static List<String> problemsOf(String json) {
-        var read = (StatusJson.Read.Valid) StatusJson.read(json);
-        return StatusProblems.of(read.document()).list().stream().map(StatusProblem::text).toList();
+        return StatusEditor.assess(json).problems().stream().map(StatusProblem::text).toList();
     }
 
     @Test
@@ -186,12 +184,12 @@ class StatusCommandTest {
                                 "\"overlaps\":",
                                 "\"balancer\":{\"services\":3,\"withoutServer\":"
                                         + "[\"198.51.100.100:80 tcp\"]},\"overlaps\":");
-        var read = assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(json));
+        StatusDocument document = StatusEditor.assess(json);
 
         // A document without "problems" and "notes" is read, and written with both empty.
-        String written = StatusJson.write(read.document());
+        String written = StatusJson.write(document);
         assertTrue(written.contains("tcp\"],\"problems\":[],\"notes\":[]}"), written);
-        assertEquals(ExitCode.DEGRADED, show(read.document(), false));
+        assertEquals(ExitCode.DEGRADED, show(document, false));
         assertTrue(
                 out.toString().contains("LOAD BALANCER  3 services, 1 without a server"), "" + out);
         assertTrue(

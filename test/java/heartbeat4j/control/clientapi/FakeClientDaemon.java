@@ -3,12 +3,12 @@ package heartbeat4j.control.clientapi;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.control.OpenResult;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusFixture;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.message.Message;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.host.PeerCredentials;
 import heartbeat4j.wire.Encoding;
 import heartbeat4j.wire.Field;

@@ -2,11 +2,20 @@ package heartbeat4j.control.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.core.status.HelperStatus;
+import heartbeat4j.core.status.LinkStatus;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.OpenEnum;
+import heartbeat4j.core.status.SettingKind;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.core.status.StatusProblems;
+import heartbeat4j.core.status.VipStatus;
 
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +42,7 @@ class OpenEnumTest {
                 VipStatus.values());
         assertTexts(
                 "starting,runs,ended,given up,armed,not armed,not fed,not used,ready,"
-                        + "not operational,unsafe,resetting,listening,not listening,retrying,"
+                        + "not operational,unsafe,listening,not listening,retrying,"
                         + "at risk,unusable,not writable,not loaded,unfinished",
                 HelperStatus.values());
     }
@@ -54,14 +63,6 @@ class OpenEnumTest {
         assertEquals(
                 List.of("node secondary is asleep, but has not joined the cluster"),
                 StatusProblems.of(document).list().stream().map(StatusProblem::text).toList());
-    }
-
-    @Test
-    void resettingStateIsParsedWithItsNodeList() {
-        OpenEnum<HelperStatus> state = HelperStatus.parse("resetting alice, bob");
-
-        assertTrue(state.is(HelperStatus.RESETTING), state.text());
-        assertEquals("resetting alice, bob", state.text());
     }
 
     private static <E extends Enum<E>> void assertTexts(String expected, E[] constants) {

@@ -7,6 +7,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import heartbeat4j.core.status.StatusDocument;
+
 import java.util.List;
 
 /** Derives test documents from {@link StatusFixture#healthy}, which has no groups at first here. */
@@ -69,7 +71,14 @@ public final class StatusEditor {
     }
 
     public StatusDocument document() {
-        return assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(json.toString()))
+        return assess(json.toString());
+    }
+
+    /** Reads an edited status, and assesses it again. */
+    public static StatusDocument assess(String text) {
+        JsonObject edited = JsonParser.parseString(text).getAsJsonObject();
+        edited.remove("problems");
+        return assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(edited.toString()))
                 .document();
     }
 }

@@ -3,15 +3,21 @@ package heartbeat4j.control.status;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.assessment.StatusDocuments;
 import heartbeat4j.core.observer.Observation;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.AdminStatus;
+import heartbeat4j.core.status.HelperStatus;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.NotifyStatus;
+import heartbeat4j.core.status.OpenEnum;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.VipStatus;
 
 import java.time.Duration;
 import java.util.List;
@@ -49,15 +55,14 @@ public final class StatusFixture {
                         "no hand-over",
                         List.of(
                                 node(PRIMARY, false, "active", "up", Holdings.NONE),
-                                new Status.Node(
+                                StatusDocument.Node.of(
                                         SECONDARY,
                                         Status.Kind.NORMAL,
-                                        false,
                                         "active",
                                         new Generation(7),
                                         OptionalLong.of(420),
                                         Optional.empty(),
-                                        List.of(new Status.Link(new LinkName("eth0"), "up")))),
+                                        List.of(new StatusDocument.Link("eth0", true)))),
                         List.of(
                                 new Observation.GroupView(
                                         new GroupName("192.0.2.10"),
@@ -75,21 +80,10 @@ public final class StatusFixture {
                                         "node secondary: is dead",
                                         "it was silent")),
                         differences);
-        StatusDocument.DaemonState daemon =
-                new StatusDocument.DaemonState(
-                        "4.0.0 (heartbeat4j)",
-                        4711,
-                        new TreeMap<>(),
-                        List.of(),
-                        List.of(),
-                        Optional.empty(),
-                        List.of(),
-                        _ -> OptionalLong.empty(),
-                        List.of(),
-                        new TreeMap<>(),
-                        new TreeMap<>(),
-                        Optional.empty());
-        return StatusDocument.of("third", seen, NOW, daemon);
+        var daemon =
+                StatusDocuments.DaemonState.passive(
+                        "4.0.0 (heartbeat4j)", 4711, new TreeMap<>(), new TreeMap<>());
+        return StatusDocuments.of("third", seen, NOW, daemon);
     }
 
     private static final Status.Fence FENCE =
@@ -178,32 +172,34 @@ public final class StatusFixture {
                                         new Moment(Duration.ofMinutes(29).toNanos()),
                                         "take over 192.0.2.10",
                                         "this node is preferred")));
-        return StatusDocument.of(status, NOW, daemonState());
+        return StatusDocuments.of(status, NOW, daemonState(), (_, _) -> OptionalLong.empty());
     }
 
-    private static Status.Node node(
+    private static StatusDocument.Node node(
             NodeName name, boolean self, String state, String link, Holdings holdings) {
-        return new Status.Node(
-                name,
-                Status.Kind.NORMAL,
+        return new StatusDocument.Node(
+                name.text(),
+                OpenEnum.of(Status.Kind.NORMAL),
                 self,
-                state,
-                new Generation(7),
+                OpenEnum.parse(NodeStatus.values(), state),
+                7,
                 self ? OptionalLong.empty() : OptionalLong.of(420),
-                Optional.of(holdings),
-                List.of(new Status.Link(new LinkName("eth0"), link)));
+                Optional.of(OpenEnum.of(holdings)),
+                List.of(new StatusDocument.Link("eth0", link.equals("up"))),
+                Optional.empty(),
+                false,
+                false);
     }
 
-    private static Status.Node pingNode() {
-        return new Status.Node(
+    private static StatusDocument.Node pingNode() {
+        return StatusDocument.Node.of(
                 NodeName.of("198.51.100.254"),
                 Status.Kind.PING,
-                false,
                 "ping",
                 Generation.UNKNOWN,
                 OptionalLong.of(900),
                 Optional.empty(),
-                List.of(new Status.Link(new LinkName("198.51.100.254"), "up")));
+                List.of(new StatusDocument.Link("198.51.100.254", true)));
     }
 
     private static Status.GroupView group(String name, NodeName preferred, boolean runs) {
@@ -218,11 +214,11 @@ public final class StatusFixture {
                         runs && !preferred.equals(PRIMARY)
                                 ? new Status.Wanted(PRIMARY, "secondary is dead")
                                 : new Status.Wanted(preferred, "it is its own node, and alive")),
-                List.of(new Status.ResourceView(name, "status: OK", Optional.empty())));
+                List.of(new Status.ResourceView(name, "status: OK", Optional.empty(), false)));
     }
 
-    private static StatusDocument.DaemonState daemonState() {
-        return new StatusDocument.DaemonState(
+    private static StatusDocuments.DaemonState daemonState() {
+        return new StatusDocuments.DaemonState(
                 "4.0.0 (heartbeat4j)",
                 4711,
                 new TreeMap<>(Map.of("deadtime", "6", "keepalive", "1000ms", "udpport", "694")),
@@ -230,11 +226,10 @@ public final class StatusFixture {
                         new StatusDocument.Counters(
                                 "eth0", new TreeMap<>(Map.of("sent", 12L, "received", 11L)))),
                 List.of(
-                        new StatusDocument.Helper(
+                        StatusDocument.Helper.healthy(
                                 "respawn hacluster /usr/lib/monitor",
                                 HelperStatus.RUNS,
-                                "pid 812",
-                                false)),
+                                "pid 812")),
                 Optional.empty(),
                 List.of(
                         new StatusDocument.Address(
@@ -247,6 +242,7 @@ public final class StatusFixture {
                                 Optional.of(
                                         new StatusDocument.Lease(
                                                 OptionalInt.of(3), Optional.of(400L), 1)))),
+                _ -> false,
                 name -> name.text().equals("web") ? OptionalLong.of(1600) : OptionalLong.empty(),
                 List.of(
                         new NotifyStatus(

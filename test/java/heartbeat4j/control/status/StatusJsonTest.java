@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.core.status.StatusDocument;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,8 +61,8 @@ class StatusJsonTest {
         StatusDocument healthy = StatusFixture.healthy();
         StatusDocument alone = StatusFixture.peerDead();
 
-        assertEquals(List.of("primary"), healthy.owners(healthy.groups().get(0)));
-        assertEquals(List.of("secondary"), healthy.owners(healthy.groups().get(1)));
-        assertEquals(List.of("primary"), alone.owners(alone.groups().get(1)));
+        assertEquals(List.of("primary"), healthy.groups().get(0).cluster().owners());
+        assertEquals(List.of("secondary"), healthy.groups().get(1).cluster().owners());
+        assertEquals(List.of("primary"), alone.groups().get(1).cluster().owners());
     }
 }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 
+import heartbeat4j.core.status.StatusProblem;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,9 +44,12 @@ class StatusSchemaTest {
                     "groups":[{"name":"web","preferred":"alice","claimed":true,"state":"running",
                     "reason":"r","standing":{"owners":["alice"],"words":"w"},
                     "wanted":{"node":"alice","because":"b"},
-                    "resources":[{"text":"web","lastRun":"ok"}],"ageMillis":19},
+                    "resources":[{"text":"web","lastRun":"ok"}],"ageMillis":19,
+                    "cluster":{"state":"running","nodes":["alice"],"owners":["alice"],
+                    "running":["alice"],"local":"running"}},
                     {"name":"db","preferred":"bob","claimed":false,"state":"stopped","reason":"",
-                    "resources":[]}],
+                    "resources":[],"cluster":{"state":"starting","nodes":["bob"],"owners":[],
+                    "running":[],"local":"stopped"}}],
                     "pings":"p","quorum":{"present":true,"words":"2 of 3"},
                     "decisions":[{"agoMillis":6,"what":"w","because":"b"}],
                     "parameters":{"deadtime":"6","udpport":"694"},
@@ -101,9 +106,9 @@ class StatusSchemaTest {
     @ParameterizedTest
     @ValueSource(strings = {"state", "type", "holdings", "failback", "kind"})
     void unknownEnumValueSurvivesARoundTrip(String key) {
-        String text = FULL.replace(key + "\":\"", key + "\":\"Future_");
+        String text = rewritten(FULL).replace(key + "\":\"", key + "\":\"Future_");
 
-        assertRewritten(text, text);
+        assertEquals(text, rewritten(text));
     }
 
     @Test

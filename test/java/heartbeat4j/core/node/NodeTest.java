@@ -25,6 +25,7 @@ import heartbeat4j.core.message.Message;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.OpenEnum;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.RequestId;
@@ -338,8 +339,10 @@ class NodeTest {
     @Test
     void statusListsThePeerAndItsHoldings() {
         startBothNodes();
-        assertEquals(BOB, alice.status(now).nodes().get(1).name());
-        assertEquals(Optional.of(Holdings.LOCAL), alice.status(now).nodes().get(1).holdings());
+        assertEquals(BOB.text(), alice.status(now).nodes().get(1).name());
+        assertEquals(
+                Optional.of(OpenEnum.of(Holdings.LOCAL)),
+                alice.status(now).nodes().get(1).holdings());
     }
 
     private List<Action.PrepareTakeover> preparedTakeovers() {

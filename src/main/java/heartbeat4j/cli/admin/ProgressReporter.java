@@ -5,12 +5,12 @@ import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.cli.common.RequestSender;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.status.AdminView;
-import heartbeat4j.control.status.GroupStatus;
-import heartbeat4j.control.status.OpenEnum;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.core.status.AdminView;
+import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.core.status.OpenEnum;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.GroupView;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -197,7 +197,7 @@ public final class ProgressReporter {
 
     private static String describeState(StatusDocument status, GroupView group) {
         List<String> states = new ArrayList<>();
-        WaitGoals.nodesRunning(status, group).forEach(node -> states.add("running on " + node));
+        group.cluster().running().forEach(node -> states.add("running on " + node));
         WaitGoals.deadOwners(status, group).forEach(node -> states.add("unknown on " + node));
         status.admin().transitions().stream()
                 .filter(it -> it.group().equals(group.name()))

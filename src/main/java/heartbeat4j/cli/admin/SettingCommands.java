@@ -4,10 +4,10 @@ import heartbeat4j.cli.admin.WaitGoals.Goal;
 import heartbeat4j.cli.common.CompletionPlaceholders;
 import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.cli.common.OperatorRequest;
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.SettingKind;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.GroupView;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.SettingKind;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.GroupView;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -184,7 +184,7 @@ public final class SettingCommands {
                     WaitGoals.groupsMatching(
                             before,
                             it ->
-                                    before.owners(it).contains(name)
+                                    it.cluster().owners().contains(name)
                                             || before.admin()
                                                     .transitionState(it.name(), name)
                                                     .isPresent());

@@ -1,8 +1,7 @@
 package heartbeat4j.cli.admin;
 
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.GroupView;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.GroupView;
 
 import java.util.List;
 import java.util.Optional;
@@ -21,24 +20,12 @@ public final class WaitGoals {
 
     static final Goal NONE = _ -> Optional.empty();
 
-    /** The nodes on which the group has completely started. */
-    static List<String> nodesRunning(StatusDocument status, GroupView group) {
-        return status.owners(group).stream()
-                .filter(node -> status.admin().transitionState(group.name(), node).isEmpty())
-                .filter(node -> !isDead(status, node))
-                .toList();
-    }
-
     /** Dead owners that have not been fenced or timed out yet. */
     static List<String> deadOwners(StatusDocument status, GroupView group) {
         return group.ownership().stream()
                 .flatMap(it -> it.owners().stream())
-                .filter(node -> isDead(status, node))
+                .filter(status::isDead)
                 .toList();
-    }
-
-    private static boolean isDead(StatusDocument status, String node) {
-        return status.findNode(node).filter(it -> it.state().is(NodeStatus.DEAD)).isPresent();
     }
 
     /**
@@ -49,7 +36,7 @@ public final class WaitGoals {
         return status ->
                 status.groups().stream()
                         .filter(it -> groups.contains(it.name()) && !status.isDisabled(it))
-                        .filter(it -> !isSingleMatch(nodesRunning(status, it), nodeFilter))
+                        .filter(it -> !isSingleMatch(it.cluster().running(), nodeFilter))
                         .findFirst();
     }
 

@@ -7,7 +7,7 @@ import heartbeat4j.cli.common.RequestSender;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.DaemonEndpoint;
 import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

@@ -3,11 +3,11 @@ package heartbeat4j.cli.admin;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.status.AdminView;
-import heartbeat4j.control.status.GroupStatus;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.core.status.AdminView;
+import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.GroupView;
 
 import java.util.ArrayList;
 import java.util.List;

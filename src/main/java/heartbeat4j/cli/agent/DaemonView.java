@@ -1,12 +1,10 @@
 package heartbeat4j.cli.agent;
 
-import heartbeat4j.control.status.GroupStatus;
-import heartbeat4j.control.status.GroupSummary;
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusProblems;
 import heartbeat4j.core.status.Finding;
+import heartbeat4j.core.status.GroupStatus;
 import heartbeat4j.core.status.MemberObstacle;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.StatusDocument;
 
 import java.util.List;
 import java.util.Map;
@@ -41,15 +39,7 @@ public record DaemonView(
                 .filter(it -> !it.self() && it.state().is(NodeStatus.ACTIVE))
                 .forEach(
                         it -> it.silentMillis().ifPresent(millis -> silent.put(it.name(), millis)));
-        List<Placed> groups =
-                GroupSummary.of(status).stream()
-                        .map(
-                                it ->
-                                        new Placed(
-                                                it.group().name(),
-                                                it.state().constant().orElse(GroupStatus.UNKNOWN),
-                                                it.nodes()))
-                        .toList();
+        List<Placed> groups = status.groups().stream().map(DaemonView::toPlaced).toList();
         List<String> differences =
                 Stream.concat(
                                 status.condition().memberObstacles().stream()
@@ -75,11 +65,16 @@ public record DaemonView(
                 differences,
                 busy,
                 Stream.concat(
-                                StatusProblems.of(status).list().stream()
+                                status.problems().stream()
                                         .map(it -> it.text() + "; next: " + it.nextStep()),
                                 status.settled()
                                         ? Stream.empty()
                                         : Stream.of("in transition: " + status.phase()))
                         .toList());
+    }
+
+    private static Placed toPlaced(StatusDocument.GroupView group) {
+        GroupStatus state = group.cluster().state().constant().orElse(GroupStatus.UNKNOWN);
+        return new Placed(group.name(), state, group.cluster().nodes());
     }
 }

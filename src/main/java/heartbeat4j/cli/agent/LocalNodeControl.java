@@ -6,8 +6,8 @@ import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.core.status.StatusDocument;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import heartbeat4j.cli.agent.DaemonView;
 import heartbeat4j.cli.cluster.HaCfText.Line;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.core.status.GroupStatus;
 import heartbeat4j.host.ByteText;
 
 import java.nio.file.Path;

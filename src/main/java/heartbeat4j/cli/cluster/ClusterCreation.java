@@ -8,7 +8,7 @@ import heartbeat4j.cli.agent.NodeNetwork;
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.core.status.GroupStatus;
 
 import java.net.InetAddress;
 import java.nio.file.Files;

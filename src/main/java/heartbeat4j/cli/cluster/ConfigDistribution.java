@@ -5,7 +5,7 @@ import heartbeat4j.cli.agent.NodeFile;
 import heartbeat4j.cli.agent.NodeFiles;
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.control.status.GroupStatus;
+import heartbeat4j.core.status.GroupStatus;
 
 import java.util.ArrayList;
 import java.util.List;

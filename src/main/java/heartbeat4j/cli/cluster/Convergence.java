@@ -2,8 +2,8 @@ package heartbeat4j.cli.cluster;
 
 import heartbeat4j.cli.agent.DaemonView;
 import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.control.status.GroupStatus;
-import heartbeat4j.control.status.OpenEnum;
+import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.core.status.OpenEnum;
 
 import java.util.ArrayList;
 import java.util.HashSet;

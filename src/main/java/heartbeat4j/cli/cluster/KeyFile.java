@@ -4,7 +4,7 @@ import heartbeat4j.config.AuthKeysParser;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.syntax.PlainText;
-import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.diagnostics.Problems;
 
 import java.security.SecureRandom;

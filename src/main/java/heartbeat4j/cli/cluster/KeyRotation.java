@@ -6,7 +6,7 @@ import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.KeyRotationMarker;
 import heartbeat4j.config.model.AuthKeys;
-import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument;
 
 import java.util.List;
 import java.util.Map;

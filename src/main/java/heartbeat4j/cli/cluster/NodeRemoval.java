@@ -7,8 +7,8 @@ import heartbeat4j.cli.remote.HaCommands;
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.AuthKeys;
-import heartbeat4j.control.status.GroupStatus;
-import heartbeat4j.control.status.OpenEnum;
+import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.core.status.OpenEnum;
 
 import java.util.ArrayList;
 import java.util.List;

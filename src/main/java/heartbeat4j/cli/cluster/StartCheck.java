@@ -6,9 +6,9 @@ import heartbeat4j.cli.agent.NodeNetwork;
 import heartbeat4j.cli.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.control.status.GroupStatus;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.core.status.GroupStatus;
 
 import java.util.ArrayList;
 import java.util.HashSet;

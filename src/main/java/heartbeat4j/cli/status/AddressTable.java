@@ -1,9 +1,9 @@
 package heartbeat4j.cli.status;
 
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.Address;
-import heartbeat4j.control.status.StatusDocument.Lease;
-import heartbeat4j.control.status.StatusDocument.Overlap;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.Address;
+import heartbeat4j.core.status.StatusDocument.Lease;
+import heartbeat4j.core.status.StatusDocument.Overlap;
 
 import java.util.ArrayList;
 import java.util.List;

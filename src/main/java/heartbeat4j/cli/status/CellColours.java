@@ -1,11 +1,11 @@
 package heartbeat4j.cli.status;
 
-import heartbeat4j.control.status.GroupStatus;
-import heartbeat4j.control.status.HealthCheckStatus;
-import heartbeat4j.control.status.LinkStatus;
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.OpenEnum;
-import heartbeat4j.control.status.SettingKind;
+import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.core.status.HealthCheckStatus;
+import heartbeat4j.core.status.LinkStatus;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.OpenEnum;
+import heartbeat4j.core.status.SettingKind;
 
 import java.util.Optional;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package heartbeat4j.cli.status;
 
-import heartbeat4j.control.status.GroupSummary;
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.Node;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.GroupView;
+import heartbeat4j.core.status.StatusDocument.Node;
 
 import java.util.List;
 
@@ -13,20 +13,23 @@ import java.util.List;
  * @param startedLocally the groups that are started on this node
  */
 record ClusterCounts(long online, long nodes, long started, long startedLocally, long groups) {
-    static ClusterCounts of(StatusDocument document, List<GroupSummary> groups) {
+    static ClusterCounts of(StatusDocument document, List<GroupView> groups) {
         List<Node> members = document.nodes().stream().filter(node -> !node.isPingNode()).toList();
         return new ClusterCounts(
                 members.stream()
                         .filter(node -> node.effectiveState().is(NodeStatus.ACTIVE))
                         .count(),
                 members.size(),
-                groups.stream().filter(GroupSummary::isStarted).count(),
+                groups.stream().filter(it -> it.cluster().isStarted()).count(),
                 countStartedOn(document.self(), groups),
                 groups.size());
     }
 
-    static long countStartedOn(String node, List<GroupSummary> groups) {
-        return groups.stream().filter(it -> it.isStarted() && it.nodes().contains(node)).count();
+    static long countStartedOn(String node, List<GroupView> groups) {
+        return groups.stream()
+                .map(GroupView::cluster)
+                .filter(it -> it.isStarted() && it.nodes().contains(node))
+                .count();
     }
 
     String describe() {

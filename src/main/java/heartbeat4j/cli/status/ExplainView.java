@@ -1,16 +1,12 @@
 package heartbeat4j.cli.status;
 
-import heartbeat4j.control.status.GroupStatus;
-import heartbeat4j.control.status.GroupSummary;
-import heartbeat4j.control.status.OpenEnum;
-import heartbeat4j.control.status.PendingFence;
-import heartbeat4j.control.status.SettingKind;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.Decision;
-import heartbeat4j.control.status.StatusDocument.GroupView;
-import heartbeat4j.control.status.StatusDocument.Node;
-import heartbeat4j.control.status.StatusDocument.ResourceView;
-import heartbeat4j.core.status.Finding;
+import heartbeat4j.core.status.OpenEnum;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.Decision;
+import heartbeat4j.core.status.StatusDocument.GroupView;
+import heartbeat4j.core.status.StatusDocument.Node;
+import heartbeat4j.core.status.StatusDocument.ResourceView;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -92,7 +88,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
     }
 
     private void addDaemonDetails(GroupView group, StringJoiner lines) {
-        List<String> owners = document.owners(group);
+        List<String> owners = group.cluster().owners();
         group.wanted()
                 .map(it -> it.node() + ": " + it.reason())
                 .or(
@@ -135,15 +131,10 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
             return "nobody";
         }
         String names = String.join(", ", owners);
-        OpenEnum<GroupStatus> state = GroupSummary.of(document, group).state();
         if (owners.stream().anyMatch(document::isDead)) {
             return "unknown; its owner " + names + " is not in contact";
         }
-        boolean down =
-                state.is(GroupStatus.FAILED)
-                        || state.is(GroupStatus.STOPPED)
-                        || document.firstFindingText(Finding.Kind.NOT_RUNNING, group).isPresent();
-        return down ? "nobody; its owner is " + names : names;
+        return group.cluster().down() ? "nobody; its owner is " + names : names;
     }
 
     private String explainNode(Node node) {
@@ -167,12 +158,9 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
             lines.add("  because       " + diagnosis);
         }
         node.version().ifPresent(version -> lines.add("  version       " + version));
-        document.admin().settings().stream()
-                .filter(
-                        it ->
-                                it.kind().is(SettingKind.STANDBY)
-                                        && it.target().equals(Optional.of(node.name())))
-                .forEach(it -> lines.add("  standby       " + SettingsView.describeOrigin(it)));
+        document.admin()
+                .standbySetting(node.name())
+                .ifPresent(it -> lines.add("  standby       " + SettingsView.describeOrigin(it)));
         lines.add("  holds         " + node.holdings().map(OpenEnum::text).orElse("unknown"));
         if (node.self() && document.condition().health() > 0) {
             lines.add("  condition     " + document.condition().detail());
@@ -184,14 +172,14 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         node.links().forEach(link -> links.add(link.name() + " " + link.state()));
         lines.add("  links         " + (links.isEmpty() ? "-" : String.join(", ", links)));
         document.fences().stream()
-                .filter(fence -> fence.node().equals(node.name()))
+                .filter(fence -> fence.node().text().equals(node.name()))
                 .forEach(fence -> lines.add("  fencing       " + describeFence(fence)));
         addDecisions(
                 lines, decision -> Mentions.in(textWithReason(decision)).containsNode(node.name()));
         return lines.toString();
     }
 
-    private static String describeFence(PendingFence fence) {
+    private static String describeFence(Status.Fence fence) {
         return "by " + fence.device() + ": " + fence.describe();
     }
 

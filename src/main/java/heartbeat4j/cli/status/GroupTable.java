@@ -1,9 +1,8 @@
 package heartbeat4j.cli.status;
 
 import heartbeat4j.control.status.AgeFormat;
-import heartbeat4j.control.status.GroupSummary;
-import heartbeat4j.control.status.StatusDocument.GroupView;
-import heartbeat4j.control.status.StatusDocument.ResourceView;
+import heartbeat4j.core.status.StatusDocument.GroupView;
+import heartbeat4j.core.status.StatusDocument.ResourceView;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -15,23 +14,23 @@ final class GroupTable {
 
     private GroupTable() {}
 
-    static List<List<String>> rows(List<GroupSummary> groups) {
+    static List<List<String>> rows(List<GroupView> groups) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "STATE", "NODE", "AGE", "RESOURCES"));
-        for (GroupSummary it : groups) {
-            String nodes = it.nodes().isEmpty() ? "-" : String.join(",", it.nodes());
+        for (GroupView it : groups) {
+            List<String> nodes = it.cluster().nodes();
             rows.add(
                     new ArrayList<>(
                             List.of(
-                                    it.group().name(),
-                                    it.state().text(),
-                                    nodes,
-                                    formatAge(it.group().ageMillis()),
+                                    it.name(),
+                                    it.cluster().state().text(),
+                                    nodes.isEmpty() ? "-" : String.join(",", nodes),
+                                    formatAge(it.ageMillis()),
                                     "")));
         }
         int width = TextLayout.columnWidths(rows)[RESOURCES_COLUMN];
         for (int i = 0; i < groups.size(); i++) {
-            rows.get(i + 1).set(RESOURCES_COLUMN, formatResources(groups.get(i).group(), width));
+            rows.get(i + 1).set(RESOURCES_COLUMN, formatResources(groups.get(i), width));
         }
         return TextLayout.fitTableToWidth(rows);
     }

@@ -1,9 +1,9 @@
 package heartbeat4j.cli.status;
 
-import heartbeat4j.control.status.HealthCheckStatus;
-import heartbeat4j.control.status.NotifyStatus;
-import heartbeat4j.control.status.OpenEnum;
-import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.status.HealthCheckStatus;
+import heartbeat4j.core.status.NotifyStatus;
+import heartbeat4j.core.status.OpenEnum;
+import heartbeat4j.core.status.StatusDocument;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -3,12 +3,11 @@ package heartbeat4j.cli.status;
 import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.cli.common.RequestFailure;
 import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.status.GroupSummary;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.control.status.StatusProblem;
-import heartbeat4j.control.status.StatusProblems;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.GroupView;
+import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.core.status.StatusProblems;
 
 import java.util.List;
 import java.util.Optional;
@@ -55,13 +54,7 @@ record NagiosResult(ExitCode code, String line) {
         StatusProblems all = StatusProblems.of(document);
         StatusProblems problems =
                 selectedGroup.map(group -> all.forGroup(document, group)).orElse(all);
-        List<GroupSummary> groups =
-                GroupSummary.of(document).stream()
-                        .filter(
-                                it ->
-                                        selectedGroup.isEmpty()
-                                                || it.group().equals(selectedGroup.get()))
-                        .toList();
+        List<GroupView> groups = selectedGroup.map(List::of).orElse(document.groups());
         ClusterCounts counts = ClusterCounts.of(document, groups);
         StringJoiner text = new StringJoiner(", ");
         problems.list().stream()

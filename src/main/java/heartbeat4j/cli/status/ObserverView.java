@@ -1,8 +1,8 @@
 package heartbeat4j.cli.status;
 
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.GroupView;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.GroupView;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,7 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
 
     /** Heartbeat 3 announces only changes, so the owner is unknown at first. */
     String describeAnnouncedOwners(GroupView group) {
-        List<String> owners = document.owners(group);
+        List<String> owners = group.cluster().owners();
         if (!owners.isEmpty()) {
             return String.join(", ", owners);
         }

@@ -1,8 +1,8 @@
 package heartbeat4j.cli.status;
 
-import heartbeat4j.control.status.AdminView;
-import heartbeat4j.control.status.SettingKind;
-import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.status.AdminView;
+import heartbeat4j.core.status.SettingKind;
+import heartbeat4j.core.status.StatusDocument;
 
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,23 +1,21 @@
 package heartbeat4j.cli.status;
 
-import heartbeat4j.control.status.AdminView;
-import heartbeat4j.control.status.GroupStatus;
-import heartbeat4j.control.status.GroupSummary;
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.OpenEnum;
-import heartbeat4j.control.status.SettingKind;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.GroupView;
-import heartbeat4j.control.status.StatusDocument.Node;
-import heartbeat4j.control.status.StatusProblem;
-import heartbeat4j.control.status.StatusProblems;
+import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.core.status.GroupSummary;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.OpenEnum;
+import heartbeat4j.core.status.SettingKind;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.GroupView;
+import heartbeat4j.core.status.StatusDocument.Node;
+import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.core.status.StatusProblems;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
@@ -44,13 +42,13 @@ final class ShortView {
     private final StatusDocument document;
     private final StatusProblems problems;
     private final StatusView statusView;
-    private final List<GroupSummary> groups;
+    private final List<GroupView> groups;
 
     ShortView(StatusDocument document, StatusProblems problems, boolean coloured) {
         this.document = document;
         this.problems = problems;
         this.statusView = new StatusView(document, coloured);
-        this.groups = GroupSummary.of(document);
+        this.groups = document.groups();
     }
 
     /** The whole cluster; ends without a newline. */
@@ -75,7 +73,7 @@ final class ShortView {
         if (document.observed().isPresent()) {
             lines.add(verdictLine(document.self() + " is observing"));
         } else {
-            lines.add(verdictLine(describeGroup(groups.get(document.groups().indexOf(group)))));
+            lines.add(verdictLine(describeGroup(group)));
         }
         addProblems(lines);
         lines.add("");
@@ -88,7 +86,8 @@ final class ShortView {
         return lines.toString();
     }
 
-    private static String describeGroup(GroupSummary summary) {
+    private static String describeGroup(GroupView group) {
+        GroupSummary summary = group.cluster();
         String state =
                 summary.state()
                         .constant()
@@ -97,10 +96,10 @@ final class ShortView {
         String nodes =
                 summary.nodes().isEmpty() ? "" : " on " + String.join(" and ", summary.nodes());
         String age =
-                summary.group().ageMillis().isEmpty()
+                group.ageMillis().isEmpty()
                         ? ""
-                        : ", age " + GroupTable.formatAge(summary.group().ageMillis());
-        return "group " + summary.group().name() + " " + state + nodes + age;
+                        : ", age " + GroupTable.formatAge(group.ageMillis());
+        return "group " + group.name() + " " + state + nodes + age;
     }
 
     private static String describeState(GroupStatus state) {
@@ -197,15 +196,10 @@ final class ShortView {
     }
 
     private String nodeStateText(Node node) {
-        for (AdminView.Setting setting : document.admin().settings()) {
-            boolean standby =
-                    setting.kind().is(SettingKind.STANDBY)
-                            && setting.target().equals(Optional.of(node.name()));
-            if (standby && node.effectiveState().is(NodeStatus.ACTIVE)) {
-                return OpenEnum.textOf(SettingKind.STANDBY);
-            }
-        }
-        return node.effectiveState().text();
+        boolean standby =
+                node.effectiveState().is(NodeStatus.ACTIVE)
+                        && document.admin().standbySetting(node.name()).isPresent();
+        return standby ? OpenEnum.textOf(SettingKind.STANDBY) : node.effectiveState().text();
     }
 
     private void addGroups(StringJoiner lines) {
@@ -214,8 +208,10 @@ final class ShortView {
         } else if (groups.size() <= GROUPS_MAX) {
             statusView.addTable(GroupTable.rows(groups), lines);
         } else {
-            List<GroupSummary> sorted =
-                    groups.stream().sorted(Comparator.comparing(GroupSummary::isStarted)).toList();
+            List<GroupView> sorted =
+                    groups.stream()
+                            .sorted(Comparator.comparing(it -> it.cluster().isStarted()))
+                            .toList();
             statusView.addTable(GroupTable.rows(sorted.subList(0, GROUPS_MAX)), lines);
             lines.add(omittedHint(groups.size() - GROUPS_MAX));
         }

@@ -5,10 +5,10 @@ import heartbeat4j.cli.common.RequestFailure;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.control.status.StatusProblems;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.GroupView;
+import heartbeat4j.core.status.StatusProblems;
 
 import java.io.PrintWriter;
 import java.util.List;

@@ -1,11 +1,10 @@
 package heartbeat4j.cli.status;
 
-import heartbeat4j.control.status.OpenEnum;
-import heartbeat4j.control.status.StatusDocument;
-import heartbeat4j.control.status.StatusDocument.GroupView;
-import heartbeat4j.control.status.StatusDocument.Node;
-import heartbeat4j.control.status.StatusProblem;
-import heartbeat4j.control.status.StatusProblems;
+import heartbeat4j.core.status.OpenEnum;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.GroupView;
+import heartbeat4j.core.status.StatusDocument.Node;
+import heartbeat4j.core.status.StatusProblem;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +44,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
                 .ifPresent(
                         quorum -> {
                             String prefix = quorum.present() ? "quorum: " : "no quorum: ";
-                            lines.add(prefix + quorum.summary());
+                            lines.add(prefix + quorum.detail());
                             lines.add("");
                         });
         addGroups(lines);
@@ -158,7 +157,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "HERE", "RUNS ON", "PREFERS", "WANTED HERE", "REASON"));
         for (GroupView group : document.groups()) {
-            List<String> owners = document.owners(group);
+            List<String> owners = group.cluster().owners();
             rows.add(
                     List.of(
                             group.name(),
@@ -265,7 +264,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
     }
 
     private void addProblems(StringJoiner lines) {
-        List<StatusProblem> problems = StatusProblems.of(document).list();
+        List<StatusProblem> problems = document.problems();
         if (!problems.isEmpty()) {
             lines.add("");
             lines.add(colourize(RED, "Needs attention"));

@@ -1,10 +1,10 @@
 package heartbeat4j.control.clientapi;
 
-import heartbeat4j.control.status.LinkStatus;
-import heartbeat4j.control.status.OpenEnum;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
+import heartbeat4j.core.status.LinkStatus;
+import heartbeat4j.core.status.OpenEnum;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.wire.Field;
 import heartbeat4j.wire.Octets;
 

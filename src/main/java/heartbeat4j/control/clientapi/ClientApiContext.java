@@ -1,10 +1,10 @@
 package heartbeat4j.control.clientapi;
 
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.message.Message;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.wire.Encoding;
 
 import java.util.List;

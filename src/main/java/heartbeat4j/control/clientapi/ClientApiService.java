@@ -1,11 +1,11 @@
 package heartbeat4j.control.clientapi;
 
-import heartbeat4j.control.status.NodeStatus;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.membership.Roster;
 import heartbeat4j.core.message.Message;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.wire.Field;
 
 import java.util.ArrayDeque;

@@ -88,7 +88,7 @@ public final class GroupAges {
     }
 
     /** Absent for a group that has not been sampled. */
-    OptionalLong ageMillis(Moment now, GroupName group) {
+    public OptionalLong ageMillis(Moment now, GroupName group) {
         Entry entry = entries.get(group);
         return entry == null
                 ? OptionalLong.empty()

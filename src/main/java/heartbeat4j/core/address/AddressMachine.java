@@ -561,6 +561,11 @@ public final class AddressMachine {
         return wake;
     }
 
+    /** Whether its last start was refused because a peer that was never seen may use an address. */
+    public boolean isBlockedByUnseenPeer(GroupName group) {
+        return unavailable.isBlockedByUnseenPeer(group);
+    }
+
     /** The addresses that are held or being added, and whose loss is to be reported. */
     public List<Vip> managedVips() {
         return leases.managedVips();

@@ -22,6 +22,8 @@ sealed interface AddressVerdict {
     enum Retry {
         LIKE_ANY_FAILED_START,
         WHEN_UNUSED,
+        /** The same; the other host may be a peer that has never sent a heartbeat. */
+        WHEN_UNUSED_BY_UNSEEN_PEER,
         WHEN_INTERFACE_EXISTS
     }
 }

@@ -8,7 +8,6 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.AddressRefusal;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -111,9 +110,10 @@ final class ConflictRules {
             return evaluatePeerConflict(it, suspect.get(), host + ", which is dead,");
         }
         // A peer that never sent a heartbeat may be serving clients behind a firewall.
+        String used = it.describe("used", host + ", from which no heartbeat was ever received,");
         return context.addressPolicy.takeOnConflict()
                 ? evaluateOtherHostConflict(it)
-                : refuseWhileUsed(it.describe("used", host + AddressRefusal.UNSEEN_PEER));
+                : refuseWhileUsed(used, AddressVerdict.Retry.WHEN_UNUSED_BY_UNSEEN_PEER);
     }
 
     /**
@@ -182,9 +182,12 @@ final class ConflictRules {
     }
 
     private static AddressVerdict refuseWhileUsed(String line) {
+        return refuseWhileUsed(line, AddressVerdict.Retry.WHEN_UNUSED);
+    }
+
+    private static AddressVerdict refuseWhileUsed(String line, AddressVerdict.Retry retry) {
         return new AddressVerdict.Refuse(
-                line + "; not acquiring it while that host answers",
-                AddressVerdict.Retry.WHEN_UNUSED);
+                line + "; not acquiring it while that host answers", retry);
     }
 
     /** Long ago for a peer that is not silent, has shut down cleanly, or has no lease. */

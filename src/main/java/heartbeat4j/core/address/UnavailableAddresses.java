@@ -29,7 +29,11 @@ final class UnavailableAddresses {
     /** The duration of a probe when ha.cf has {@code address_probe off}. */
     private static final Duration DEFAULT_PROBE = Duration.ofMillis(200);
 
-    private record Blocker(Vip vip, boolean inUse) {}
+    private record Blocker(Vip vip, AddressVerdict.Retry retry) {
+        boolean inUse() {
+            return retry != AddressVerdict.Retry.WHEN_INTERFACE_EXISTS;
+        }
+    }
 
     private static final class Skipped {
         private final Vip vip;
@@ -57,8 +61,13 @@ final class UnavailableAddresses {
     /** The group's start has failed because of this address. */
     void recordStartBlocker(GroupName group, Vip vip, AddressVerdict.Retry retry) {
         if (retry != AddressVerdict.Retry.LIKE_ANY_FAILED_START) {
-            blockers.put(group, new Blocker(vip, retry == AddressVerdict.Retry.WHEN_UNUSED));
+            blockers.put(group, new Blocker(vip, retry));
         }
+    }
+
+    boolean isBlockedByUnseenPeer(GroupName group) {
+        Blocker it = blockers.get(group);
+        return it != null && it.retry() == AddressVerdict.Retry.WHEN_UNUSED_BY_UNSEEN_PEER;
     }
 
     void clearStartBlocker(GroupName group) {

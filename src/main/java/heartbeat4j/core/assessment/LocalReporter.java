@@ -13,6 +13,7 @@ import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.GroupCondition;
 import heartbeat4j.core.status.HostProblem;
+import heartbeat4j.core.status.StatusProblem.Code;
 import heartbeat4j.core.step.Event;
 
 import java.util.ArrayList;
@@ -129,7 +130,7 @@ final class LocalReporter {
     private Optional<HostProblem> findRemovedNodeProblem() {
         return condition.memberChange().silentOrphanedNodes().isEmpty()
                 ? Optional.empty()
-                : Optional.of(HostProblem.REMOVED_NODE_SILENT);
+                : Optional.of(HostProblem.warning(Code.REMOVED_NODE_SILENT));
     }
 
     private Optional<HostProblem> findCheckOrResourceProblem(Moment now, Policy policy) {
@@ -138,14 +139,16 @@ final class LocalReporter {
             return Optional.empty();
         }
         if (pings.isAnyDead()) {
-            return Optional.of(HostProblem.PING_NODE_DEAD);
+            return Optional.of(HostProblem.warning(Code.PING_NODE_DEAD));
         }
         if (condition.checks().isAnyFailing()) {
-            return Optional.of(HostProblem.CHECK_FAILING);
+            return Optional.of(HostProblem.warning(Code.CHECK_FAILING));
         }
         if (services.hasUnknownResourceStatus()) {
-            return Optional.of(HostProblem.RESOURCE_UNKNOWN);
+            return Optional.of(HostProblem.warning(Code.RESOURCE_UNKNOWN));
         }
-        return isReloadOverdue(now) ? Optional.of(HostProblem.RELOAD_INCOMPLETE) : Optional.empty();
+        return isReloadOverdue(now)
+                ? Optional.of(HostProblem.warning(Code.RELOAD_INCOMPLETE))
+                : Optional.empty();
     }
 }

@@ -43,7 +43,10 @@ record GroupInspection(
                 resource.text(),
                 service.flatMap(MonitoredService::applicationProblem)
                         .orElseGet(() -> records.of(resource).lastRun()),
-                service.map(MonitoredService::method));
+                service.map(MonitoredService::method),
+                service.filter(it -> it.applicationProblem().isPresent())
+                        .map(MonitoredService::isApplicationStatusUnknown)
+                        .orElseGet(() -> records.of(resource).wasLastRunInconclusive()));
     }
 
     /** The script for which a start or a stop is waiting. */

@@ -44,6 +44,7 @@ final class ResourceRecord {
     private ResourceStatus health = ResourceStatus.UNKNOWN;
 
     private String lastRun = "";
+    private boolean lastRunInconclusive;
     private Optional<Action.RunScript> job = Optional.empty();
     private boolean startFailed;
     private boolean withdrawn;
@@ -192,8 +193,14 @@ final class ResourceRecord {
         return lastRun;
     }
 
-    void setLastRun(String description) {
+    /** Whether its last script was a status call that could not determine its state. */
+    boolean wasLastRunInconclusive() {
+        return lastRunInconclusive;
+    }
+
+    void setLastRun(String description, boolean inconclusive) {
         lastRun = description;
+        lastRunInconclusive = inconclusive;
     }
 
     /** The running call of a service or disk; see {@link SharedResources}. */

@@ -91,7 +91,11 @@ final class ResourceRecords {
             }
             return;
         }
-        record.setLastRun(aborted ? call.verb().word() + ": aborted" : describe(call, result));
+        record.setLastRun(
+                aborted ? call.verb().word() + ": aborted" : describe(call, result),
+                !aborted
+                        && call.verb() == Verb.STATUS
+                        && ResourceStatus.of(call.resource(), result) == ResourceStatus.UNKNOWN);
         // A cloud address still runs here if its repeated start has failed.
         if (call.purpose() == Purpose.RECLAIM || (aborted && call.verb() == Verb.STATUS)) {
             return;

@@ -14,6 +14,7 @@ import heartbeat4j.core.message.ClientEvent;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.policy.PingNodes;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
 
@@ -220,20 +221,19 @@ public final class PingMonitor {
     }
 
     /** The status of a ping node; its only link is named after it. */
-    public Status.Node view(Moment now, NodeName name) {
+    public StatusDocument.Node view(Moment now, NodeName name) {
         Watched node = watched.get(name);
         boolean answers = node.state.equals(PING);
-        return new Status.Node(
+        return StatusDocument.Node.of(
                 name,
                 Status.Kind.PING,
-                /* self= */ false,
                 node.state,
                 Generation.UNKNOWN,
                 answers
                         ? OptionalLong.of(now.since(node.lastReply).toMillis())
                         : OptionalLong.empty(),
                 Optional.empty(),
-                List.of(new Status.Link(new LinkName(name.text()), answers ? "up" : "dead")));
+                List.of(new StatusDocument.Link(name.text(), answers)));
     }
 
     public Moment wakeAt(StallDetector stallDetector) {

@@ -22,7 +22,7 @@ final class Overlaps {
         List<Status.Overlap> all = new ArrayList<>();
         node.ifPresent(
                 peer -> {
-                    all.add(overlapOnLocalStall(policy, peer));
+                    all.add(overlapOnLocalStall(policy, peer).asLocal());
                     all.add(overlapOnPeerStall(policy, peer));
                     all.add(overlapOnPartition(policy));
                 });

@@ -18,7 +18,10 @@ import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.policy.PingNodes;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.status.Finding;
+import heartbeat4j.core.status.NodeStatus;
+import heartbeat4j.core.status.OpenEnum;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +50,7 @@ final class Snapshot {
         LocalCondition condition = context.condition();
         LocalHealth health = condition.health();
         String state = ownership.hasJoined() ? Peer.ACTIVE : Peer.UP;
-        Status.Node self = localNodeStatus(policy, state, ownership, transmitter);
+        StatusDocument.Node self = localNodeStatus(policy, state, ownership, transmitter);
         return new Status(
                 policy.self(),
                 state,
@@ -85,14 +88,14 @@ final class Snapshot {
                 context.outbox().recentDecisions());
     }
 
-    private static List<Status.Node> nodeStatuses(
+    private static List<StatusDocument.Node> nodeStatuses(
             Moment now,
             Policy policy,
-            Status.Node self,
+            StatusDocument.Node self,
             Membership membership,
             PingMonitor pings,
             OwnershipStatus ownership) {
-        List<Status.Node> nodes = new ArrayList<>();
+        List<StatusDocument.Node> nodes = new ArrayList<>();
         addPingNodes(now, policy, pings, nodes, 0);
         for (NodeName name : policy.nodes()) {
             nodes.add(
@@ -109,7 +112,11 @@ final class Snapshot {
 
     /** Adds the ping nodes that follow that many cluster members in ha.cf. */
     private static void addPingNodes(
-            Moment now, Policy policy, PingMonitor pings, List<Status.Node> nodes, int members) {
+            Moment now,
+            Policy policy,
+            PingMonitor pings,
+            List<StatusDocument.Node> nodes,
+            int members) {
         for (PingNodes.PingNode ping : policy.pings().nodes()) {
             if (ping.nodesBefore() == members) {
                 nodes.add(pings.view(now, ping.name()));
@@ -124,43 +131,45 @@ final class Snapshot {
                 .orElseThrow();
     }
 
-    private static Status.Node localNodeStatus(
+    private static StatusDocument.Node localNodeStatus(
             Policy policy, String state, OwnershipStatus ownership, Transmitter transmitter) {
-        return new Status.Node(
-                policy.self(),
-                Status.Kind.NORMAL,
+        return new StatusDocument.Node(
+                policy.self().text(),
+                OpenEnum.of(Status.Kind.NORMAL),
                 /* self= */ true,
-                state,
-                transmitter.generation(),
+                OpenEnum.parse(NodeStatus.values(), state),
+                transmitter.generation().number(),
                 OptionalLong.empty(),
-                Optional.of(ownership.ownHoldings()),
-                policy.links().stream().map(link -> new Status.Link(link, "up")).toList(),
-                /* version= */ "",
+                Optional.of(OpenEnum.of(ownership.ownHoldings())),
+                policy.links().stream()
+                        .map(it -> new StatusDocument.Link(it.text(), true))
+                        .toList(),
+                /* version= */ Optional.empty(),
                 policy.quorum().witnesses().contains(policy.self()),
                 /* shutDown= */ false);
     }
 
-    private static Status.Node peerStatus(
+    private static StatusDocument.Node peerStatus(
             Moment now, Policy policy, Peer peer, OwnershipStatus ownership) {
-        List<Status.Link> links = new ArrayList<>();
+        List<StatusDocument.Link> links = new ArrayList<>();
         for (LinkName link : policy.links()) {
             Peer.LinkState linkState = peer.links().get(link);
-            links.add(new Status.Link(link, linkState != null && linkState.isUp() ? "up" : "dead"));
+            links.add(new StatusDocument.Link(link.text(), linkState != null && linkState.isUp()));
         }
         OptionalLong silentMillis =
                 peer.hasBeenSeen()
                         ? OptionalLong.of(now.since(peer.lastHeartbeatAt()).toMillis())
                         : OptionalLong.empty();
-        return new Status.Node(
-                peer.name(),
-                Status.Kind.NORMAL,
+        return new StatusDocument.Node(
+                peer.name().text(),
+                OpenEnum.of(Status.Kind.NORMAL),
                 /* self= */ false,
-                peer.state(),
-                peer.generation(),
+                OpenEnum.parse(NodeStatus.values(), peer.state()),
+                peer.generation().number(),
                 silentMillis,
-                ownership.holdingsOf(peer),
+                ownership.holdingsOf(peer).map(OpenEnum::of),
                 links,
-                peer.version(),
+                Optional.of(peer.version()).filter(it -> !it.isEmpty()),
                 policy.quorum().witnesses().contains(peer.name()),
                 peer.hasShutDownCleanly());
     }

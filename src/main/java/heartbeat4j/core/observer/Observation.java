@@ -4,6 +4,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
 
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.Optional;
 public record Observation(
         Failback failback,
         String handOver,
-        List<Status.Node> nodes,
+        List<StatusDocument.Node> nodes,
         List<GroupView> groups,
         List<Status.Decision> decisions,
         List<String> differences) {

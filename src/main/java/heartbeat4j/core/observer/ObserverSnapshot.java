@@ -7,6 +7,7 @@ import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ final class ObserverSnapshot {
             List<ObservedResourceSet> resourceSets,
             String handover,
             List<Status.Decision> decisions) {
-        List<Status.Node> seen = new ArrayList<>();
+        List<StatusDocument.Node> seen = new ArrayList<>();
         policy.nodes().forEach(name -> seen.add(toNodeStatus(now, policy, nodes.get(name))));
         List<Observation.GroupView> groups = new ArrayList<>();
         for (Group group : policy.groups()) {
@@ -48,21 +49,20 @@ final class ObserverSnapshot {
                 group.name(), group.preferredNode(), expected.owner(), expected.reason());
     }
 
-    private static Status.Node toNodeStatus(Moment now, Policy policy, ObservedPeer node) {
-        List<Status.Link> links = new ArrayList<>();
+    private static StatusDocument.Node toNodeStatus(Moment now, Policy policy, ObservedPeer node) {
+        List<StatusDocument.Link> links = new ArrayList<>();
         for (LinkName link : policy.links()) {
             Peer.LinkState linkState = node.peer().links().get(link);
             boolean up = linkState != null && !linkState.isSilentFor(now, node.peer().deadtime());
-            links.add(new Status.Link(link, up ? "up" : "dead"));
+            links.add(new StatusDocument.Link(link.text(), up));
         }
         OptionalLong silentMillis =
                 node.peer().hasBeenSeen()
                         ? OptionalLong.of(now.since(node.peer().lastHeartbeatAt()).toMillis())
                         : OptionalLong.empty();
-        return new Status.Node(
+        return StatusDocument.Node.of(
                 node.name(),
                 Status.Kind.NORMAL,
-                /* self= */ false,
                 node.stateText(),
                 node.peer().generation(),
                 silentMillis,

@@ -10,7 +10,7 @@ import heartbeat4j.core.NodeName;
  * @param text a sentence without a full stop
  */
 public record MemberObstacle(Kind kind, NodeName node, String text) {
-    /** Each kind has its own remedy. */
+    /** Each kind is named after the code of its problem, and has its own remedy. */
     public enum Kind {
         /** A live member has other settings. */
         MEMBERS_DIFFER,
@@ -30,5 +30,17 @@ public record MemberObstacle(Kind kind, NodeName node, String text) {
         PEER_KEY_DIFFERS,
         /** A peer has sent no heartbeat, and {@code wait_for_all} is on. */
         WAITING_FOR_ALL
+    }
+
+    public StatusProblem toProblem() {
+        String effect =
+                kind == Kind.PROTECTION_MISSING
+                        ? "a takeover waits: "
+                        : "no group can start or fail over: ";
+        return new StatusProblem(
+                StatusProblem.Code.valueOf(kind.name()),
+                StatusProblem.Severity.WARNING,
+                node.text(),
+                effect + text);
     }
 }

@@ -2,7 +2,6 @@ package heartbeat4j.core.status;
 
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.Check;
@@ -15,7 +14,6 @@ import heartbeat4j.core.resource.Resource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -42,7 +40,7 @@ public record Status(
         Holdings holdings,
         Failback failback,
         Generation generation,
-        List<Node> nodes,
+        List<StatusDocument.Node> nodes,
         List<GroupView> groups,
         String pings,
         Optional<Quorate> quorum,
@@ -61,7 +59,7 @@ public record Status(
         decisions = List.copyOf(decisions);
     }
 
-    public Status withNodes(List<Node> changed) {
+    public Status withNodes(List<StatusDocument.Node> changed) {
         return new Status(
                 self,
                 state,
@@ -96,75 +94,6 @@ public record Status(
         /** A host outside the cluster that is pinged to test connectivity. */
         PING
     }
-
-    /**
-     * A cluster member or ping node, in ha.cf order.
-     *
-     * @param state init, up, active, ping or dead
-     * @param silentMillis since its last heartbeat or ping reply; absent if none was received, for
-     *     a dead ping node, and for this node
-     * @param holdings the resource sets that it reports, from its viewpoint; absent if unknown
-     * @param version of a peer's program; empty when not known
-     * @param shutDown it has announced a clean shutdown; its state follows after deadtime
-     */
-    public record Node(
-            NodeName name,
-            Kind kind,
-            boolean self,
-            String state,
-            Generation generation,
-            OptionalLong silentMillis,
-            Optional<Holdings> holdings,
-            List<Link> links,
-            String version,
-            boolean witness,
-            boolean shutDown) {
-        public Node {
-            links = List.copyOf(links);
-        }
-
-        /** Without a version; it is no witness, and has not shut down. */
-        public Node(
-                NodeName name,
-                Kind kind,
-                boolean self,
-                String state,
-                Generation generation,
-                OptionalLong silentMillis,
-                Optional<Holdings> holdings,
-                List<Link> links) {
-            this(
-                    name,
-                    kind,
-                    self,
-                    state,
-                    generation,
-                    silentMillis,
-                    holdings,
-                    links,
-                    "",
-                    false,
-                    false);
-        }
-
-        public Node withLinks(List<Link> changed) {
-            return new Node(
-                    name,
-                    kind,
-                    self,
-                    state,
-                    generation,
-                    silentMillis,
-                    holdings,
-                    changed,
-                    version,
-                    witness,
-                    shutDown);
-        }
-    }
-
-    /** One heartbeat link to a node, with "up" or "dead". */
-    public record Link(LinkName name, String state) {}
 
     /**
      * A resource group on this node.
@@ -230,8 +159,10 @@ public record Status(
      *
      * @param lastRun the last script run: the operation, the result and any error text
      * @param monitor how it is checked while it runs; absent without a monitor
+     * @param stateUnknown its last status call or application check could not determine its state
      */
-    public record ResourceView(String text, String lastRun, Optional<Monitor.Method> monitor) {}
+    public record ResourceView(
+            String text, String lastRun, Optional<Monitor.Method> monitor, boolean stateUnknown) {}
 
     /** The state of a group's resources on this node. */
     public enum GroupState {
@@ -270,15 +201,38 @@ public record Status(
             long attempt,
             String lastFailure,
             Optional<Duration> next,
-            String waitsFor) {}
+            String waitsFor) {
+        /** Describes the progress, without a final full stop. */
+        public String describe() {
+            String progress =
+                    next.map(Duration::toMillis)
+                            .map(
+                                    it ->
+                                            "attempt %d in %d.%d s"
+                                                    .formatted(attempt, it / 1000, it % 1000 / 100))
+                            .orElse("attempt %d in progress".formatted(attempt));
+            return progress
+                    + (waitsFor.isEmpty() ? "" : ", as " + waitsFor)
+                    + (lastFailure.isEmpty() ? "" : "; the last one failed: " + lastFailure);
+        }
+    }
 
     /**
      * How long two nodes can hold the same address after a failure.
      *
      * @param failure the kind of failure, a clause
      * @param atMost absent: as long as the failure lasts
+     * @param local the failure is a stall of this node, so the bound depends on its own leases
      */
-    public record Overlap(String failure, Optional<Duration> atMost, String reason) {}
+    public record Overlap(String failure, Optional<Duration> atMost, String reason, boolean local) {
+        public Overlap(String failure, Optional<Duration> atMost, String reason) {
+            this(failure, atMost, reason, /* local= */ false);
+        }
+
+        public Overlap asLocal() {
+            return new Overlap(failure, atMost, reason, /* local= */ true);
+        }
+    }
 
     /**
      * This node's assessment of itself.

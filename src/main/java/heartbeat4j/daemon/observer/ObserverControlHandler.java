@@ -6,17 +6,17 @@ import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.control.ControlHandler;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.Version;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusJson;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.assessment.StatusDocuments;
+import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.engine.EventLoop;
 import heartbeat4j.host.BootClock;
 import heartbeat4j.log.Counters;
+import heartbeat4j.threads.Threads;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Handles an observer's control requests, which can only query or stop it. */
@@ -25,6 +25,7 @@ final class ObserverControlHandler implements ControlHandler {
     private final Configuration configuration;
     private final Counters counters;
     private final String host;
+    private final Executor statusWriter = Threads.serial("status");
     private final BuildInfo build = BuildInfo.read();
 
     ObserverControlHandler(
@@ -41,7 +42,7 @@ final class ObserverControlHandler implements ControlHandler {
     @Override
     public void handle(ControlRequest request, Consumer<ControlAnswer> reply) {
         switch (request) {
-            case ControlRequest.Status _ -> loop.post(engine -> reply.accept(statusAnswer(engine)));
+            case ControlRequest.Status _ -> loop.post(engine -> replyWithStatus(engine, reply));
             case ControlRequest.Stop _ ->
                     loop.post(
                             engine -> {
@@ -75,24 +76,15 @@ final class ObserverControlHandler implements ControlHandler {
         }
     }
 
-    private ControlAnswer statusAnswer(ObserverEngine engine) {
+    private void replyWithStatus(ObserverEngine engine, Consumer<ControlAnswer> reply) {
         Moment now = BootClock.now();
-        StatusDocument.DaemonState daemonState =
-                new StatusDocument.DaemonState(
+        var daemon =
+                StatusDocuments.DaemonState.passive(
                         Version.text(),
                         ProcessHandle.current().pid(),
                         new TreeMap<>(configuration.parameters()),
-                        List.of(),
-                        List.of(),
-                        Optional.empty(),
-                        List.of(),
-                        _ -> OptionalLong.empty(),
-                        List.of(),
-                        counters.nonZeroCounts(),
-                        new TreeMap<>(),
-                        Optional.empty());
-        return ControlAnswer.Ok.of(
-                StatusJson.write(
-                        StatusDocument.of(host, engine.observation(now), now, daemonState)));
+                        counters.nonZeroCounts());
+        StatusDocument status = StatusDocuments.of(host, engine.observation(now), now, daemon);
+        statusWriter.execute(() -> reply.accept(ControlAnswer.Ok.of(StatusJson.write(status))));
     }
 }

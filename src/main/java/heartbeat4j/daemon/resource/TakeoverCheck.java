@@ -1,10 +1,11 @@
 package heartbeat4j.daemon.resource;
 
 import heartbeat4j.config.host.Prerequisites;
-import heartbeat4j.control.status.HelperStatus;
-import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.Notice.Level;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.HelperStatus;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblem.Code;
 import heartbeat4j.daemon.config.LocalHostFacts;
 import heartbeat4j.daemon.config.ProcessCapabilities;
 import heartbeat4j.runtime.DaemonContext;
@@ -90,11 +91,11 @@ public final class TakeoverCheck implements AutoCloseable {
         return findings.entrySet().stream()
                 .map(
                         it ->
-                                new StatusDocument.Helper(
+                                StatusDocument.Helper.failed(
+                                        Code.TAKEOVER_AT_RISK,
                                         "takeover of " + describeGroups(it.getValue()),
                                         HelperStatus.AT_RISK,
-                                        it.getKey(),
-                                        true))
+                                        it.getKey()))
                 .toList();
     }
 

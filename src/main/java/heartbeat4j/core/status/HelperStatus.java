@@ -1,6 +1,5 @@
-package heartbeat4j.control.status;
+package heartbeat4j.core.status;
 
-import java.util.Optional;
 
 /** The state of a {@link StatusDocument.Helper}. */
 public enum HelperStatus {
@@ -21,8 +20,6 @@ public enum HelperStatus {
     NOT_OPERATIONAL,
     /** It would confirm without fencing the node. */
     UNSAFE,
-    /** Fencing is pending. The text also names the nodes; see {@link #resetting}. */
-    RESETTING,
 
     // The metrics listener.
     LISTENING,
@@ -39,18 +36,5 @@ public enum HelperStatus {
     /** The member settings or keys on disk differ from the loaded ones. */
     NOT_LOADED,
     /** A key rotation has begun. */
-    UNFINISHED;
-
-    private static final String RESETTING_PREFIX = OpenEnum.textOf(RESETTING) + " ";
-
-    /** {@link #RESETTING} with a text such as "resetting alice, bob". */
-    public static OpenEnum<HelperStatus> resetting(String nodes) {
-        return new OpenEnum<>(Optional.of(RESETTING), RESETTING_PREFIX + nodes);
-    }
-
-    static OpenEnum<HelperStatus> parse(String text) {
-        return text.startsWith(RESETTING_PREFIX)
-                ? resetting(text.substring(RESETTING_PREFIX.length()))
-                : OpenEnum.parse(values(), text);
-    }
+    UNFINISHED
 }

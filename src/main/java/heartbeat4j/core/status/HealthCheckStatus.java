@@ -1,8 +1,7 @@
-package heartbeat4j.control.status;
+package heartbeat4j.core.status;
 
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.Status;
 
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +47,7 @@ public record HealthCheckStatus(
         groups = List.copyOf(groups);
     }
 
-    static HealthCheckStatus of(Status.CheckView view, OptionalLong nextMillis) {
+    public static HealthCheckStatus of(Status.CheckView view, OptionalLong nextMillis) {
         Check check = view.check();
         return new HealthCheckStatus(
                 check.name().text(),

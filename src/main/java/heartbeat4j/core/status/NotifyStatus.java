@@ -1,4 +1,4 @@
-package heartbeat4j.control.status;
+package heartbeat4j.core.status;
 
 import java.util.OptionalLong;
 

@@ -1,4 +1,4 @@
-package heartbeat4j.control.status;
+package heartbeat4j.core.status;
 
 /** The state of a heartbeat link in the status document. */
 public enum LinkStatus {

@@ -1,6 +1,4 @@
-package heartbeat4j.control.status;
-
-import heartbeat4j.core.status.Status;
+package heartbeat4j.core.status;
 
 /** The state of a group in the status document: a {@link Status.GroupState}, or a derived one. */
 public enum GroupStatus {

@@ -1,10 +1,8 @@
-package heartbeat4j.control.status;
+package heartbeat4j.core.status;
 
-import heartbeat4j.core.CheckName;
+import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.observer.Observation;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.Group;
@@ -12,9 +10,6 @@ import heartbeat4j.core.resource.GroupFinder;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
-import heartbeat4j.core.resource.ResourceStatus;
-import heartbeat4j.core.status.Finding;
-import heartbeat4j.core.status.Status;
 
 import java.util.Comparator;
 import java.util.List;
@@ -23,12 +18,11 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The answer to {@code status}: the state of the core and of the daemon, in strings, numbers and
- * {@link OpenEnum} values. {@link StatusJson} writes and reads it.
+ * The answer to {@code status}: the state of the core and of the daemon, and their assessment. The
+ * components of these records, in their order, are the keys of {@code ha status --json}.
  *
  * @param holdings what {@code cl_status rscstatus} says when settled
  * @param nodes cluster members and ping nodes in ha.cf order
@@ -46,6 +40,7 @@ import java.util.stream.Stream;
  * @param ignored counts of members' messages ignored in this generation, by reason
  * @param keys absent from an observer and from a daemon before 4.2.0
  * @param observed present in the status of an observer
+ * @param problems critical ones first
  */
 public record StatusDocument(
         String version,
@@ -60,23 +55,24 @@ public record StatusDocument(
         List<Node> nodes,
         List<GroupView> groups,
         String pings,
-        Optional<Quorum> quorum,
+        Optional<Status.Quorate> quorum,
         List<Decision> decisions,
         SortedMap<String, String> parameters,
         List<Counters> links,
         List<Helper> helpers,
         Optional<Balancer> balancer,
-        List<Address> addresses,
         List<Overlap> overlaps,
         Status.Condition condition,
-        List<PendingFence> fences,
+        List<Status.Fence> fences,
+        List<Address> addresses,
         List<HealthCheckStatus> checks,
         List<NotifyStatus> notified,
         AdminView admin,
         SortedMap<String, Long> dropped,
         SortedMap<String, Long> ignored,
         Optional<Keys> keys,
-        Optional<Observed> observed) {
+        Optional<Observed> observed,
+        List<StatusProblem> problems) {
     public StatusDocument {
         nodes = List.copyOf(nodes);
         groups = List.copyOf(groups);
@@ -91,13 +87,50 @@ public record StatusDocument(
         notified = List.copyOf(notified);
         dropped = new TreeMap<>(dropped);
         ignored = new TreeMap<>(ignored);
+        problems = List.copyOf(problems);
+    }
+
+    /** A copy with the results of an assessment. */
+    public StatusDocument withAssessment(List<GroupView> assessed, List<StatusProblem> found) {
+        return new StatusDocument(
+                version,
+                pid,
+                self,
+                state,
+                phase,
+                settled,
+                holdings,
+                failback,
+                generation,
+                nodes,
+                assessed,
+                pings,
+                quorum,
+                decisions,
+                parameters,
+                links,
+                helpers,
+                balancer,
+                overlaps,
+                condition,
+                fences,
+                addresses,
+                checks,
+                notified,
+                admin,
+                dropped,
+                ignored,
+                keys,
+                observed,
+                found);
     }
 
     /**
      * A cluster member or ping node.
      *
-     * @param silentMillis the time since its last heartbeat; absent if none was received, and for
-     *     this node
+     * @param silentMillis the time since its last heartbeat or ping reply; absent if none was
+     *     received, for a dead ping node, and for this node
+     * @param holdings the resource sets that it reports, from its viewpoint; absent if unknown
      * @param links those that should reach it
      * @param version a peer's software version, once known
      * @param shutDown it has announced a clean shutdown; its state follows after deadtime
@@ -118,6 +151,48 @@ public record StatusDocument(
             links = List.copyOf(links);
         }
 
+        /** Without a version; it is no witness, and has not shut down. */
+        public static Node of(
+                NodeName name,
+                Status.Kind type,
+                String state,
+                Generation generation,
+                OptionalLong silentMillis,
+                Optional<Holdings> holdings,
+                List<Link> links) {
+            return new Node(
+                    name.text(),
+                    OpenEnum.of(type),
+                    /* self= */ false,
+                    OpenEnum.parse(NodeStatus.values(), state),
+                    generation.number(),
+                    silentMillis,
+                    holdings.map(OpenEnum::of),
+                    links,
+                    Optional.empty(),
+                    /* witness= */ false,
+                    /* shutDown= */ false);
+        }
+
+        public Node withLinks(List<Link> changed) {
+            return new Node(
+                    name,
+                    type,
+                    self,
+                    state,
+                    generation,
+                    silentMillis,
+                    holdings,
+                    changed,
+                    version,
+                    witness,
+                    shutDown);
+        }
+
+        public boolean isDeadMember() {
+            return !isPingNode() && state.is(NodeStatus.DEAD);
+        }
+
         public boolean isPingNode() {
             return type.is(Status.Kind.PING);
         }
@@ -136,7 +211,11 @@ public record StatusDocument(
     }
 
     /** A heartbeat link to a node. */
-    public record Link(String name, OpenEnum<LinkStatus> state) {}
+    public record Link(String name, OpenEnum<LinkStatus> state) {
+        public Link(String name, boolean up) {
+            this(name, OpenEnum.of(up ? LinkStatus.UP : LinkStatus.DEAD));
+        }
+    }
 
     /**
      * A resource group as this node sees it.
@@ -145,6 +224,9 @@ public record StatusDocument(
      * @param wanted absent while no node is eligible, and from an older daemon
      * @param ageMillis the time since this node saw its owners or its state change; absent from an
      *     observer and from an older daemon
+     * @param addressInUse its last start was refused, because a peer that has never sent a
+     *     heartbeat may be using its address
+     * @param cluster where it runs
      */
     public record GroupView(
             String name,
@@ -153,11 +235,41 @@ public record StatusDocument(
             OpenEnum<GroupStatus> state,
             String reason,
             Optional<GroupOwnershipView> ownership,
-            Optional<Wanted> wanted,
+            Optional<Status.Wanted> wanted,
             List<ResourceView> resources,
-            OptionalLong ageMillis) {
+            OptionalLong ageMillis,
+            boolean addressInUse,
+            GroupSummary cluster) {
         public GroupView {
             resources = List.copyOf(resources);
+        }
+
+        public GroupView withCluster(GroupSummary summary) {
+            return new GroupView(
+                    name,
+                    preferred,
+                    claimed,
+                    state,
+                    reason,
+                    ownership,
+                    wanted,
+                    resources,
+                    ageMillis,
+                    addressInUse,
+                    summary);
+        }
+
+        /**
+         * Its line of haresources. An observer's view has no resources, so the group's name stands
+         * in as its first resource.
+         */
+        public Group toGroup() {
+            List<Resource> parsed =
+                    resources.stream().map(it -> Resource.parse(it.text())).toList();
+            return new Group(
+                    new GroupName(name),
+                    NodeName.of(preferred),
+                    parsed.isEmpty() ? List.of(Resource.parse(name)) : parsed);
         }
     }
 
@@ -168,20 +280,20 @@ public record StatusDocument(
         }
     }
 
-    /** The node on which a group should run, and why. */
-    public record Wanted(String node, String reason) {}
-
-    /** Whether this node has quorum, and the vote counts as text. */
-    public record Quorum(boolean present, String summary) {}
-
-    /** A resource and the result of the last run of its script. */
-    public record ResourceView(String text, String lastRun, Optional<String> monitor) {
+    /**
+     * A resource and the result of the last run of its script.
+     *
+     * @param stateUnknown its last status call or application check could not determine its state
+     */
+    public record ResourceView(
+            String text, String lastRun, Optional<String> monitor, boolean stateUnknown) {
         /** The value of {@link #monitor} without a monitor; daemons before 4.3.0 send none. */
         private static final String UNMONITORED = "none";
 
-        static ResourceView of(Status.ResourceView view) {
+        public static ResourceView of(Status.ResourceView view) {
             String monitor = view.monitor().map(Monitor.Method::word).orElse(UNMONITORED);
-            return new ResourceView(view.text(), view.lastRun(), Optional.of(monitor));
+            return new ResourceView(
+                    view.text(), view.lastRun(), Optional.of(monitor), view.stateUnknown());
         }
 
         /** How it is monitored; empty for an unmonitored resource that is not a service. */
@@ -202,11 +314,6 @@ public record StatusDocument(
         public String script() {
             return Resource.parse(text).script();
         }
-
-        /** Its last status call could not determine its state. */
-        public boolean isStateUnknown() {
-            return lastRun.startsWith(ResourceStatus.UNKNOWN.text());
-        }
     }
 
     /** A past decision with its age and reason. */
@@ -224,11 +331,22 @@ public record StatusDocument(
      *
      * @param name its ha.cf line, without secrets
      * @param needsAttention whether it needs an operator's attention
+     * @param code the problem that this state is; absent while fencing is pending, which is a
+     *     problem of its own
      */
     public record Helper(
-            String name, OpenEnum<HelperStatus> state, String reason, boolean needsAttention) {
-        public Helper(String name, HelperStatus state, String reason, boolean needsAttention) {
-            this(name, OpenEnum.of(state), reason, needsAttention);
+            String name,
+            OpenEnum<HelperStatus> state,
+            String reason,
+            boolean needsAttention,
+            Optional<StatusProblem.Code> code) {
+        public static Helper healthy(String name, HelperStatus state, String reason) {
+            return new Helper(name, OpenEnum.of(state), reason, false, Optional.empty());
+        }
+
+        public static Helper failed(
+                StatusProblem.Code code, String name, HelperStatus state, String reason) {
+            return new Helper(name, OpenEnum.of(state), reason, true, Optional.of(code));
         }
     }
 
@@ -295,168 +413,6 @@ public record StatusDocument(
         }
     }
 
-    /**
-     * The status values that come from the daemon rather than the core.
-     *
-     * @param nextChecks the milliseconds until a health check runs again
-     */
-    public record DaemonState(
-            String version,
-            long pid,
-            SortedMap<String, String> parameters,
-            List<Counters> links,
-            List<Helper> helpers,
-            Optional<Balancer> balancer,
-            List<Address> addresses,
-            Function<CheckName, OptionalLong> nextChecks,
-            List<NotifyStatus> notified,
-            SortedMap<String, Long> dropped,
-            SortedMap<String, Long> ignored,
-            Optional<Keys> keys) {}
-
-    /** Without the ages of the groups. */
-    public static StatusDocument of(Status status, Moment now, DaemonState daemon) {
-        return of(status, now, daemon, new GroupAges());
-    }
-
-    public static StatusDocument of(Status status, Moment now, DaemonState daemon, GroupAges ages) {
-        return new StatusDocument(
-                daemon.version(),
-                daemon.pid(),
-                status.self().text(),
-                OpenEnum.parse(NodeStatus.values(), status.state()),
-                status.phase(),
-                status.settled(),
-                OpenEnum.of(status.holdings()),
-                OpenEnum.of(status.failback()),
-                status.generation().number(),
-                status.nodes().stream().map(StatusDocument::of).toList(),
-                status.groups().stream().map(it -> of(it, ages.ageMillis(now, it.name()))).toList(),
-                status.pings(),
-                status.quorum().map(it -> new Quorum(it.present(), it.detail())),
-                status.decisions().stream().map(d -> of(d, now)).toList(),
-                daemon.parameters(),
-                daemon.links(),
-                daemon.helpers(),
-                daemon.balancer(),
-                daemon.addresses(),
-                DuplicateAddressRisk.of(status.overlaps(), daemon.addresses()),
-                status.condition(),
-                status.fences().stream().map(PendingFence::of).toList(),
-                status.checks().stream()
-                        .map(
-                                it ->
-                                        HealthCheckStatus.of(
-                                                it, daemon.nextChecks().apply(it.check().name())))
-                        .toList(),
-                daemon.notified(),
-                AdminView.of(status.admin()),
-                daemon.dropped(),
-                daemon.ignored(),
-                daemon.keys(),
-                Optional.empty());
-    }
-
-    /** The status of an observer on that host; no node is marked as self. */
-    public static StatusDocument of(
-            String host, Observation observation, Moment now, DaemonState daemon) {
-        SortedMap<String, String> wanted = new TreeMap<>();
-        for (Observation.GroupView group : observation.groups()) {
-            group.wanted().ifPresent(node -> wanted.put(group.name().text(), node.text()));
-        }
-        return new StatusDocument(
-                daemon.version(),
-                daemon.pid(),
-                host,
-                OpenEnum.of(NodeStatus.OBSERVING),
-                observation.handOver(),
-                true,
-                OpenEnum.of(Holdings.NONE),
-                OpenEnum.of(observation.failback()),
-                0,
-                observation.nodes().stream().map(StatusDocument::of).toList(),
-                observation.groups().stream().map(StatusDocument::of).toList(),
-                "",
-                Optional.empty(),
-                observation.decisions().stream().map(d -> of(d, now)).toList(),
-                daemon.parameters(),
-                daemon.links(),
-                daemon.helpers(),
-                daemon.balancer(),
-                daemon.addresses(),
-                List.of(),
-                Status.Condition.HEALTHY,
-                List.of(),
-                List.of(),
-                List.of(),
-                AdminView.NONE,
-                daemon.dropped(),
-                daemon.ignored(),
-                daemon.keys(),
-                Optional.of(new Observed(observation.differences(), wanted)));
-    }
-
-    private static GroupView of(Observation.GroupView group) {
-        return new GroupView(
-                group.name().text(),
-                group.preferred().text(),
-                false,
-                OpenEnum.of(GroupStatus.OBSERVED),
-                group.reason(),
-                Optional.empty(),
-                Optional.empty(),
-                List.of(),
-                OptionalLong.empty());
-    }
-
-    private static Node of(Status.Node node) {
-        return new Node(
-                node.name().text(),
-                OpenEnum.of(node.kind()),
-                node.self(),
-                OpenEnum.parse(NodeStatus.values(), node.state()),
-                node.generation().number(),
-                node.silentMillis(),
-                node.holdings().map(OpenEnum::of),
-                node.links().stream().map(StatusDocument::of).toList(),
-                Optional.of(node.version()).filter(it -> !it.isEmpty()),
-                node.witness(),
-                node.shutDown());
-    }
-
-    private static Link of(Status.Link link) {
-        return new Link(link.name().text(), OpenEnum.parse(LinkStatus.values(), link.state()));
-    }
-
-    private static GroupView of(Status.GroupView group, OptionalLong ageMillis) {
-        return new GroupView(
-                group.name().text(),
-                group.preferred().text(),
-                group.claimed(),
-                OpenEnum.of(GroupStatus.of(group.state())),
-                group.reason(),
-                group.ownership().map(StatusDocument::of),
-                group.wanted().map(it -> new Wanted(it.node().text(), it.reason())),
-                group.resources().stream().map(ResourceView::of).toList(),
-                ageMillis);
-    }
-
-    static Overlap of(Status.Overlap overlap) {
-        OptionalLong millis =
-                overlap.atMost().stream().mapToLong(duration -> duration.toMillis()).findFirst();
-        return new Overlap(overlap.failure(), millis, overlap.reason());
-    }
-
-    private static GroupOwnershipView of(Status.Ownership ownership) {
-        return new GroupOwnershipView(
-                ownership.owners().stream().map(NodeName::text).toList(), ownership.detail());
-    }
-
-    private static Decision of(Status.Decision decision, Moment now) {
-        long ago = now.since(decision.at()).toMillis();
-        return new Decision(ago, decision.what(), decision.reason());
-    }
-
     /** The resource sets that this node holds, such as "the local groups". */
     public String describeHoldings() {
         if (holdings.is(Holdings.NONE)) {
@@ -477,59 +433,16 @@ public record StatusDocument(
 
     /** Finds a group by its name, or by a resource, address or script unique to it. */
     public Optional<GroupView> findGroup(String name) {
-        List<Group> lines = groups.stream().map(StatusDocument::toGroup).toList();
+        List<Group> lines = groups.stream().map(GroupView::toGroup).toList();
         List<Group> found = GroupFinder.findMatches(lines, name);
         return found.size() == 1
                 ? Optional.of(groups.get(lines.indexOf(found.getFirst())))
                 : Optional.empty();
     }
 
-    /**
-     * Converts a view back to a group. An observer's view has no resources, so the group's name
-     * stands in as its first resource.
-     */
-    private static Group toGroup(GroupView group) {
-        List<Resource> resources =
-                group.resources().stream().map(it -> Resource.parse(it.text())).toList();
-        return new Group(
-                new GroupName(group.name()),
-                NodeName.of(group.preferred()),
-                resources.isEmpty() ? List.of(Resource.parse(group.name())) : resources);
-    }
-
     /** Whether the group is disabled and maintenance does not postpone that. */
     public boolean isDisabled(GroupView group) {
         return admin.disabled().contains(group.name()) && !admin.unmanaged().contains(group.name());
-    }
-
-    /** The nodes known to run a group, in ha.cf order; more than one means split brain. */
-    public List<String> owners(GroupView group) {
-        if (isDisabled(group)) {
-            return List.of();
-        }
-        if (group.ownership().isPresent()) {
-            // With two nodes, this node counts only if the group is actually running here.
-            boolean countSelf = quorum.isPresent() || group.state().is(GroupStatus.RUNNING);
-            return group.ownership().get().owners().stream()
-                    .filter(owner -> countSelf || !owner.equals(self))
-                    .toList();
-        }
-        return nodes.stream()
-                .filter(node -> !node.isPingNode() && isHoldingGroup(node, group))
-                .map(Node::name)
-                .toList();
-    }
-
-    private boolean isHoldingGroup(Node node, GroupView group) {
-        if (node.self()) {
-            return group.state().is(GroupStatus.RUNNING);
-        }
-        boolean preferred = node.name().equals(group.preferred());
-        return !node.state().is(NodeStatus.DEAD)
-                && node.holdings()
-                        .flatMap(OpenEnum::constant)
-                        .filter(h -> preferred ? h.includesLocal() : h.includesForeign())
-                        .isPresent();
     }
 
     /** The findings of one kind. */
@@ -554,24 +467,12 @@ public record StatusDocument(
                 .toList();
     }
 
-    /** The text of the group's first finding of that kind. */
-    public Optional<String> firstFindingText(Finding.Kind kind, GroupView group) {
-        for (Finding finding : condition.findings()) {
-            if (finding.kind() == kind && finding.subject().equals(group.name())) {
-                return Optional.of(finding.text());
-            }
-        }
-        return Optional.empty();
-    }
-
     /** The script for which a start or stop of the group waits, with its node and age. */
     public Optional<String> describeRunningScript(GroupView group) {
-        return firstFindingText(Finding.Kind.TRANSITION, group);
-    }
-
-    /** Whether the group's owner is known to run only some of its resources. */
-    public boolean isPartlyRunning(GroupView group) {
-        return firstFindingText(Finding.Kind.PARTIAL, group).isPresent();
+        return findings(Finding.Kind.TRANSITION).stream()
+                .filter(it -> it.subject().equals(group.name()))
+                .map(Finding::text)
+                .findFirst();
     }
 
     /** The most recent decisions, newest first. */

@@ -1,8 +1,11 @@
-package heartbeat4j.control.status;
+package heartbeat4j.core.assessment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import heartbeat4j.core.status.OpenEnum;
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.VipStatus;
 
 import org.junit.jupiter.api.Test;
 
@@ -15,9 +18,10 @@ import java.util.OptionalLong;
 class DuplicateAddressRiskTest {
     private static final Status.Overlap LOCAL_HANG =
             new Status.Overlap(
-                    "this node stands still or its daemon dies",
-                    Optional.of(Duration.ZERO),
-                    "its addresses are gone in time");
+                            "this node stands still or its daemon dies",
+                            Optional.of(Duration.ZERO),
+                            "its addresses are gone in time")
+                    .asLocal();
     private static final Status.Overlap PEER_HANG =
             new Status.Overlap("bob stands still", Optional.of(Duration.ZERO), "the same");
 

@@ -1,6 +1,7 @@
-package heartbeat4j.control.status;
+package heartbeat4j.core.assessment;
 
 import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.StatusDocument;
 
 import java.util.List;
 import java.util.OptionalLong;
@@ -23,24 +24,15 @@ final class DuplicateAddressRisk {
                                                 && !address.interfaceName().isEmpty())
                         .map(StatusDocument.Address::address)
                         .collect(Collectors.joining(", "));
-        return overlaps.stream()
-                .map(StatusDocument::of)
-                .map(
-                        overlap ->
-                                unleased.isEmpty()
-                                        ? overlap
-                                        : adjustForMissingLease(overlap, unleased))
-                .toList();
+        return overlaps.stream().map(it -> toView(it, unleased)).toList();
     }
 
-    private static StatusDocument.Overlap adjustForMissingLease(
-            StatusDocument.Overlap overlap, String unleased) {
-        boolean localFailure = overlap.when().startsWith("this node ");
-        return localFailure && overlap.atMostMillis().isPresent()
-                ? new StatusDocument.Overlap(
-                        overlap.when(),
-                        OptionalLong.empty(),
-                        "the resource script of %s does not set a lease".formatted(unleased))
-                : overlap;
+    private static StatusDocument.Overlap toView(Status.Overlap overlap, String unleased) {
+        if (overlap.local() && overlap.atMost().isPresent() && !unleased.isEmpty()) {
+            String reason = "the resource script of %s does not set a lease".formatted(unleased);
+            return new StatusDocument.Overlap(overlap.failure(), OptionalLong.empty(), reason);
+        }
+        OptionalLong millis = overlap.atMost().stream().mapToLong(it -> it.toMillis()).findFirst();
+        return new StatusDocument.Overlap(overlap.failure(), millis, overlap.reason());
     }
 }

@@ -1,4 +1,4 @@
-package heartbeat4j.control.status;
+package heartbeat4j.core.status;
 
 import java.util.Locale;
 import java.util.function.UnaryOperator;
@@ -12,8 +12,14 @@ import java.util.function.UnaryOperator;
  *
  * @param subject the name of the affected object, of the code's {@link SubjectType}
  * @param text a sentence without a full stop; may quote resources and script output
+ * @param nextStep what the operator should do; depends only on the code and the subject
  */
-public record StatusProblem(Code code, Severity severity, String subject, String text) {
+public record StatusProblem(
+        Code code, Severity severity, String subject, String text, String nextStep) {
+    public StatusProblem(Code code, Severity severity, String subject, String text) {
+        this(code, severity, subject, text, code.nextStep.replace("%s", subject));
+    }
+
     /**
      * A warning means reduced redundancy; critical means that a service or its data is affected.
      */
@@ -292,11 +298,6 @@ public record StatusProblem(Code code, Severity severity, String subject, String
     /** A sentence that depends only on the code and the subject. */
     public String summary() {
         return code.summary.replace("%s", subject);
-    }
-
-    /** What the operator should do; depends only on the code and the subject. */
-    public String nextStep() {
-        return code.nextStep.replace("%s", subject);
     }
 
     /**

@@ -1,13 +1,19 @@
-package heartbeat4j.control.status;
+package heartbeat4j.core.assessment;
 
-import static heartbeat4j.control.status.StatusProblem.Severity.CRITICAL;
-import static heartbeat4j.control.status.StatusProblem.Severity.WARNING;
+import static heartbeat4j.core.status.StatusProblem.Severity.CRITICAL;
+import static heartbeat4j.core.status.StatusProblem.Severity.WARNING;
 
-import heartbeat4j.control.status.StatusDocument.Helper;
-import heartbeat4j.control.status.StatusProblem.Code;
-import heartbeat4j.control.status.StatusProblem.Severity;
+import heartbeat4j.core.status.HelperStatus;
+import heartbeat4j.core.status.NotifyStatus;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusDocument.Helper;
+import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.core.status.StatusProblem.Code;
+import heartbeat4j.core.status.StatusProblem.Severity;
+import heartbeat4j.core.status.VipStatus;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,7 +23,7 @@ import java.util.Set;
  */
 public final class HostProblems {
     private static final Set<VipStatus> UNUSABLE_ADDRESS =
-            Set.of(VipStatus.CONFLICT, VipStatus.MISSING, VipStatus.NOT_KEPT);
+            EnumSet.of(VipStatus.CONFLICT, VipStatus.MISSING, VipStatus.NOT_KEPT);
 
     private final String self;
     private final List<StatusProblem> problems = new ArrayList<>();
@@ -33,7 +39,7 @@ public final class HostProblems {
             List<StatusDocument.Address> addresses,
             List<NotifyStatus> notified) {
         HostProblems found = new HostProblems(self);
-        helpers.stream().filter(Helper::needsAttention).forEach(found::addHelperProblem);
+        helpers.forEach(found::addHelperProblem);
         balancer.ifPresent(found::addBalancerProblems);
         addresses.stream()
                 .filter(StatusDocument.Address::needsAttention)
@@ -43,23 +49,9 @@ public final class HostProblems {
     }
 
     private void addHelperProblem(Helper helper) {
-        Code code =
-                switch (helper.name().split(" ", 2)[0]) {
-                    case "watchdog" -> Code.WATCHDOG_FAILED;
-                    case "respawn", "failfast" -> Code.RESPAWN_FAILED;
-                    case "metrics" -> Code.METRICS_NOT_LISTENING;
-                    case "configuration" -> Code.CONFIGURATION_INVALID;
-                    case "member" -> Code.MEMBERS_NOT_LOADED;
-                    case "authkeys" -> Code.KEYS_NOT_LOADED;
-                    case "key" -> Code.KEY_ROTATION_UNFINISHED;
-                    case "state" -> Code.STATE_UNWRITABLE;
-                    case "script" -> Code.SCRIPTS_NOT_RUN;
-                    case "takeover" -> Code.TAKEOVER_AT_RISK;
-                    default -> Code.FENCE_DEVICE_FAILED;
-                };
         String text = helper.name() + " is " + helper.state() + ": " + helper.reason();
         Severity severity = helper.state().is(HelperStatus.UNSAFE) ? CRITICAL : WARNING;
-        add(code, severity, self, text);
+        helper.code().ifPresent(code -> add(code, severity, self, text));
     }
 
     private void addBalancerProblems(StatusDocument.Balancer balancer) {

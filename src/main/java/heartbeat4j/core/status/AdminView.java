@@ -1,7 +1,6 @@
-package heartbeat4j.control.status;
+package heartbeat4j.core.status;
 
 import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.status.AdminStatus;
 
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +46,7 @@ public record AdminView(
         transitions = List.copyOf(transitions);
     }
 
-    static AdminView of(AdminStatus status) {
+    public static AdminView of(AdminStatus status) {
         return new AdminView(
                 status.settings().stream().map(AdminView::of).toList(),
                 toStrings(status.unconfirmed()),
@@ -78,6 +77,14 @@ public record AdminView(
 
     private static List<String> toStrings(List<?> values) {
         return values.stream().map(Object::toString).toList();
+    }
+
+    /** The setting by which an operator has put that node in standby. */
+    public Optional<Setting> standbySetting(String node) {
+        return settings.stream()
+                .filter(it -> it.kind().is(SettingKind.STANDBY))
+                .filter(it -> it.target().equals(Optional.of(node)))
+                .findFirst();
     }
 
     /** The state of that group on that node, unless it is the wanted one. */

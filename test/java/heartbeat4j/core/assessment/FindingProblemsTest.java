@@ -1,12 +1,19 @@
-package heartbeat4j.control.status;
+package heartbeat4j.core.assessment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import heartbeat4j.control.status.StatusProblem.Code;
-import heartbeat4j.control.status.StatusProblems.Verdict;
+import heartbeat4j.control.status.StatusEditor;
+import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.control.status.StatusSchema;
 import heartbeat4j.core.status.Finding;
-import heartbeat4j.core.status.HostProblem;
+import heartbeat4j.core.status.GroupSummary;
+import heartbeat4j.core.status.MemberObstacle;
+import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.core.status.StatusProblem.Code;
+import heartbeat4j.core.status.StatusProblems;
+import heartbeat4j.core.status.StatusProblems.Verdict;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +28,7 @@ class FindingProblemsTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"TRANSITION", "PARTIAL", "RESTARTED"})
+            names = {"TRANSITION", "PARTIAL", "RESTARTED", "OTHER"})
     void findingYieldsOneProblemAndSchemaValidJson(Finding.Kind kind) {
         StatusDocument document = status.finding(kind.name(), "web").document();
 
@@ -31,20 +38,48 @@ class FindingProblemsTest {
 
     @ParameterizedTest
     @EnumSource
-    void findingOfAnUnknownKindHasTheDaemonsSeverity(StatusProblem.Severity severity) {
-        status.finding("future", "web")
-                .set("problems", "[{severity:%s,text:'the finding'}]".formatted(severity.id()));
+    void problemOfANewerDaemonKeepsItsSeverityAndRemedy(StatusProblem.Severity severity) {
+        String problem =
+                "{code:future,severity:%s,subject:web,text:t,nextStep:n}".formatted(severity.id());
+        String json =
+                StatusJson.write(status.document())
+                        .replace("\"problems\":[]", "\"problems\":[" + problem + "]");
 
         assertEquals(
-                List.of(new StatusProblem(Code.PEER_PROBLEM, severity, "primary", "the finding")),
-                StatusProblems.of(status.document()).list());
+                List.of(new StatusProblem(Code.PEER_PROBLEM, severity, "primary", "t", "n")),
+                read(json).problems());
     }
 
     @Test
-    void findingOfAnUnknownKindIsNoProblemUnlessTheDaemonListsIt() {
+    void clientKeepsTheVerdictOfACurrentDaemon() {
+        String json =
+                StatusJson.write(status.document())
+                        .replace("\"running\",\"reason", "\"blocked\",\"reason");
+
+        assertEquals(List.of(), read(json).problems());
+        assertEquals(
+                List.of(Code.GROUP_BLOCKED),
+                codes(StatusProblems.of(read(json.replace("\"cluster\":", "\"other\":")))));
+    }
+
+    private static StatusDocument read(String json) {
+        return ((StatusJson.Read.Valid) StatusJson.read(json)).document();
+    }
+
+    @Test
+    void findingOfAnUnknownKindIsNoProblemByItself() {
         status.finding("future", "web");
 
         assertEquals(Verdict.OK, StatusProblems.of(status.document()).verdict());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void memberObstacleHasTheCodeOfItsKind(MemberObstacle.Kind kind) {
+        status.set(
+                "condition.member_obstacles", "[{kind:%s,node:secondary,text:t}]".formatted(kind));
+
+        assertEquals(kind.name(), status.document().problems().getFirst().code().name());
     }
 
     @Test
@@ -78,19 +113,10 @@ class FindingProblemsTest {
     @Test
     void partlyStartedGroupDoesNotCountAsStarted() {
         GroupSummary group =
-                GroupSummary.of(status.finding("partial", "web").document()).getFirst();
+                status.finding("partial", "web").document().groups().getFirst().cluster();
 
         assertEquals("partial", group.state().text());
         assertFalse(group.isStarted());
-    }
-
-    @Test
-    void peerProblemCodesMatchTheStatusProblemCodes() {
-        assertEquals(Code.PING_NODE_DEAD.id(), HostProblem.PING_NODE_DEAD.code());
-        assertEquals(Code.CHECK_FAILING.id(), HostProblem.CHECK_FAILING.code());
-        assertEquals(Code.RESOURCE_UNKNOWN.id(), HostProblem.RESOURCE_UNKNOWN.code());
-        assertEquals(Code.REMOVED_NODE_SILENT.id(), HostProblem.REMOVED_NODE_SILENT.code());
-        assertEquals(Code.RELOAD_INCOMPLETE.id(), HostProblem.RELOAD_INCOMPLETE.code());
     }
 
     private static List<Code> codes(StatusProblems problems) {
