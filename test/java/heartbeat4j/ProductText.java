@@ -27,7 +27,7 @@ public enum ProductText {
     NFT_TABLE_CHANGED("was changed", "NftDataPlane.java"),
     NODE_DEAD("%s: is dead", "Membership.java"),
     NODE_IN_STANDBY("is in standby", "Administration.java"),
-    NODE_NEVER_HEARD("never", "CellColours.java"),
+    NODE_NEVER_HEARD("never", "Cell.java"),
     NODE_RETURNING("returning after partition", "Membership.java"),
     NO_LOCAL_HEARTBEAT("No local heartbeat", "StallResponse.java"),
     OBSERVED_DIFFERENCE("Difference: ", "ObservedResourceSet.java", 2),

@@ -294,7 +294,7 @@ class EndpointsTest {
         List<DirectorView.Server> servers =
                 IntStream.rangeClosed(0, 10_000)
                         .mapToObj(i -> "10.0.%d.%d:80".formatted(i % 10_000 / 250, i % 250))
-                        .map(it -> new DirectorView.Server(it, "masq", 3, "in", "hunter", 5))
+                        .map(it -> new DirectorView.Server(it, "masq", 3, "in", "hunter", 5, ""))
                         .toList();
         daemon.services =
                 List.of(new DirectorView.Service("192.0.2.10:80 tcp", "rr", true, "", servers));

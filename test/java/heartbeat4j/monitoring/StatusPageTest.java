@@ -13,8 +13,6 @@ import heartbeat4j.history.HistoryEvent;
 import heartbeat4j.history.TimedEvent;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +43,7 @@ class StatusPageTest {
                     .group("primary", "192.0.2.10/24/eth0 Filesystem::hunter Db::hunter nginx");
     private final List<Failover> failovers = new ArrayList<>();
     private final List<DirectorView.Server> servers =
-            new ArrayList<>(List.of(server(21, "in", "HTTP 200")));
+            new ArrayList<>(List.of(server(21, "in", "")));
 
     @Test
     void pageNamesTheClusterItsQuorumItsWitnessAndTheResources() throws IOException {
@@ -80,9 +78,9 @@ class StatusPageTest {
         losePeer();
         cluster.group("", "batch").set("admin.disabled", "[batch]");
         cluster.group("", "192.0.2.11 postfix").set("groups.2.state", "failed");
-        servers.add(server(22, "drained", "HTTP 200"));
-        servers.add(server(23, "out", "HTTP 503 after 12 ms, 2 of 2 failures"));
-        servers.add(server(24, "out", "login as hunter failed: hunter"));
+        servers.add(server(22, "drained", ""));
+        servers.add(server(23, "out", "HTTP 503"));
+        servers.add(server(24, "out", "login failed"));
         failovers.add(failover("192.0.2.10/24/eth0", START, 900, Failover.Result.OK));
         failovers.add(failover("192.0.2.11", START, 100, Failover.Result.FAILED));
 
@@ -134,32 +132,20 @@ class StatusPageTest {
         assertEquals(2, text.split("Group State Node", -1).length - 1);
     }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-                    connection refused after 1 ms | connection refused
-                    no answer after 5000 ms, 2 of 2 failures | timeout
-                    HTTP 200, but the page does not match "hunter" | unexpected response
-                    exit code 2: hunter | check command exited with 2
-                    TLS handshake failed: hunter | TLS error
-                    HTTP 200 after 1 ms, 1 of 3 successes | recovering
-                    HTTP 200 after 1 ms; agent: down # hunter | agent reports down
-                    OK, 3 of 3 successes; agent: 5% | health check failed or agent reported down
-                    greeting "hunter" | health check failed
-                    """)
-    void realServerFailureReasonOmitsCheckDetails(String result, String reason) {
-        assertEquals(reason, OutReason.of(result));
-    }
-
     private void losePeer() {
         cluster.peerDead().set("quorum.words", "'2 of 3 nodes in contact, 2 required'");
     }
 
-    private static DirectorView.Server server(int host, String state, String check) {
+    private static DirectorView.Server server(int host, String state, String outReason) {
         int weight = state.equals("in") ? 1 : 0;
-        return new DirectorView.Server("192.0.2." + host + ":80", "masq", weight, state, check, 5);
+        return new DirectorView.Server(
+                "192.0.2." + host + ":80",
+                "masq",
+                weight,
+                state,
+                "login as hunter failed",
+                5,
+                outReason);
     }
 
     private static Failover failover(String group, long deadAt, int took, Failover.Result result) {

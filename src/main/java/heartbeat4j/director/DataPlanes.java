@@ -1,6 +1,5 @@
 package heartbeat4j.director;
 
-import heartbeat4j.director.config.DataPlaneChoice;
 import heartbeat4j.director.dataplane.DataPlane;
 import heartbeat4j.director.ipvs.IpvsDataPlane;
 import heartbeat4j.director.model.DataPlaneKind;
@@ -95,8 +94,7 @@ final class DataPlanes implements DataPlane {
                         boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
                         context.log().info(name + " uses " + (ipvs ? "IPVS" : "nftables"));
                     }
-                    DataPlaneChoice.fallbackNote(file)
-                            .ifPresent(reason -> fallbacks.add(name + ": " + reason));
+                    file.fallbackNote().ifPresent(reason -> fallbacks.add(name + ": " + reason));
                 });
         fallbacks.stream().filter(it -> !notes.contains(it)).forEach(context.log()::info);
         notes = fallbacks;

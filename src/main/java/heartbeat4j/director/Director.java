@@ -9,6 +9,7 @@ import heartbeat4j.director.health.ServiceEvent;
 import heartbeat4j.director.health.Streak;
 import heartbeat4j.director.health.WeightOverride;
 import heartbeat4j.director.model.AlertSettings.State;
+import heartbeat4j.director.model.CheckFailure;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.Endpoint;
@@ -33,6 +34,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
@@ -360,9 +362,10 @@ public final class Director implements AutoCloseable {
         if (hasOtherServers
                 && dataPlaneWorker.snapshot().isServiceActive(serviceServer.service().virtual())
                 && !(check instanceof ServerCheck.Fixed)) {
-            publishServiceEvents(
-                    healthTracker.onPassiveFailure(
-                            now(), check, new CheckResult(false, reason, Duration.ZERO)));
+            var failure = new CheckFailure(CheckFailure.Cause.CLIENT_CONNECTIONS);
+            var result =
+                    new CheckResult(false, reason, Duration.ZERO, OptionalInt.empty(), failure);
+            publishServiceEvents(healthTracker.onPassiveFailure(now(), check, result));
             schedule.runEarly(now(), check);
         }
     }
@@ -664,7 +667,8 @@ public final class Director implements AutoCloseable {
                                 healthTracker.agentReport(server).describe())
                         .flatMap(Optional::stream)
                         .collect(Collectors.joining("; ")),
-                streak.map(s -> now().since(s.at()).toMillis()).orElse(-1L));
+                streak.map(s -> now().since(s.at()).toMillis()).orElse(-1L),
+                healthTracker.outReason(distribution.service(), server));
     }
 
     private boolean isAtConnectionLimit(VirtualService service, RealServer server) {

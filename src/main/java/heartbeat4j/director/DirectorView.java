@@ -48,6 +48,7 @@ public record DirectorView(
      * @param state in, out, drained, maintenance, full or unknown
      * @param check the last health check result, such as "HTTP 500 after 12 ms, 2 of 2 failures"
      * @param checkedMillis the age of that result; -1 if there is none
+     * @param outReason why it is out, in a fixed phrase that holds no secret; otherwise empty
      */
     public record Server(
             String address,
@@ -55,5 +56,6 @@ public record DirectorView(
             int weight,
             String state,
             String check,
-            long checkedMillis) {}
+            long checkedMillis,
+            String outReason) {}
 }

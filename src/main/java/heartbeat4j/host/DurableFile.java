@@ -69,7 +69,14 @@ public final class DurableFile {
     /** Describes the cause and remedy of a failed write, for the log. */
     public static String describeFailure(Path file, IOException failure) {
         String cause = describeCause(failure);
-        return "cannot write " + file + ": " + cause + "; " + remedyFor(file, cause);
+        return "cannot write "
+                + file
+                + ": "
+                + cause
+                + "; "
+                + (failure instanceof AccessDeniedException
+                        ? "start heartbeat as root"
+                        : remedyFor(file, cause));
     }
 
     /** The cause of a failed write, without the file's name. */
@@ -84,9 +91,10 @@ public final class DurableFile {
         return cause;
     }
 
+    /** The JDK reports these errors only by the text of strerror(3). */
     private static String remedyFor(Path file, String cause) {
         return switch (cause) {
-            case "permission denied", "Operation not permitted" -> "start heartbeat as root";
+            case "Operation not permitted" -> "start heartbeat as root";
             case "No space left on device", "Disk quota exceeded" ->
                     "free disk space (see: df -h " + file.getParent() + ")";
             case "Read-only file system" -> "mount it read-write";

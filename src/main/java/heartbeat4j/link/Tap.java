@@ -47,12 +47,12 @@ final class Tap {
     }
 
     /** Tries to open the capture once and starts the thread; returns the failure, if any. */
-    Optional<String> start() {
-        Optional<String> failure = Optional.empty();
+    Optional<IOException> start() {
+        Optional<IOException> failure = Optional.empty();
         try {
             openCaptureSocket().close();
         } catch (IOException e) {
-            failure = Optional.of(describeFailure(e));
+            failure = Optional.of(e);
         }
         Threads.start(thread);
         return failure;

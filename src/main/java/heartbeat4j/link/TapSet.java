@@ -1,5 +1,6 @@
 package heartbeat4j.link;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,7 +31,7 @@ public final class TapSet implements AutoCloseable {
     }
 
     /** Opens each tap and keeps retrying; returns the failures of the first attempt. */
-    public List<String> start() {
+    public List<IOException> start() {
         return taps.stream().flatMap(tap -> tap.start().stream()).toList();
     }
 

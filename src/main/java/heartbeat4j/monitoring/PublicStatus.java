@@ -87,9 +87,9 @@ record PublicStatus(
             Map<String, RealServer> servers = new LinkedHashMap<>();
             for (DirectorView.Server it : service.servers()) {
                 OpenEnum<ServerStatus> state = OpenEnum.parse(ServerStatus.values(), it.state());
-                String reason = state.is(ServerStatus.OUT) ? OutReason.of(it.check()) : "";
                 servers.putIfAbsent(
-                        it.address(), new RealServer(it.address(), state, it.weight(), reason));
+                        it.address(),
+                        new RealServer(it.address(), state, it.weight(), it.outReason()));
             }
             return new VirtualService(
                     service.address(), service.up(), List.copyOf(servers.values()));

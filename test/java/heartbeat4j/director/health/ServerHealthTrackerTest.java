@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.core.Moment;
 import heartbeat4j.director.config.DirectorFileParser;
 import heartbeat4j.director.config.FakeHostResolver;
+import heartbeat4j.director.model.CheckFailure;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.Endpoint;
@@ -22,9 +23,11 @@ import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 
@@ -79,6 +82,33 @@ public class ServerHealthTrackerTest {
 
     private static int lastOctet(Endpoint endpoint) {
         return endpoint.address().getAddress()[3];
+    }
+
+    @Test
+    void outReasonQuotesNothingFromTheCheckOrTheAgent() {
+        DirectorFile one =
+                file(
+                        """
+                virtual = 192.0.2.100:80
+                    real = 198.51.100.11:80 masq
+                    agentport = 81
+                    risecount = 2
+                """);
+        var health = new ServerHealthTracker(one);
+        RealServer server = server(one, 0);
+        var login = new CheckFailure(CheckFailure.Cause.LOGIN);
+        var refused = new CheckResult(false, "hunter", Duration.ZERO, OptionalInt.empty(), login);
+        List<String> reasons = new ArrayList<>();
+
+        for (CheckResult result : List.of(refused, GOOD, GOOD)) {
+            var _ = health.onCheckResult(START, server.healthCheck(), result);
+            reasons.add(health.outReason(one.services().getFirst(), server));
+        }
+        var down = new CheckResult(true, "down # hunter", Duration.ZERO);
+        var _ = health.onCheckResult(START, server.agent().orElseThrow(), down);
+        reasons.add(health.outReason(one.services().getFirst(), server));
+
+        assertEquals(List.of("login failed", "recovering", "", "agent reports down"), reasons);
     }
 
     @Test

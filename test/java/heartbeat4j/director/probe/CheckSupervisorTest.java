@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.core.Moment;
 import heartbeat4j.director.health.CheckSchedule;
 import heartbeat4j.director.health.ServerHealthTrackerTest;
+import heartbeat4j.director.model.CheckFailure;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.ServerCheck;
@@ -31,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +78,22 @@ class CheckSupervisorTest {
 
         var in = new DataInputStream(new ByteArrayInputStream(pipe.toByteArray()));
         assertEquals(check, CheckProtocol.readCheck(in));
+        assertEquals(-1, in.read());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void resultHasItsCauseOnlyIfTheDaemonHasAskedForIt(boolean withCause) throws IOException {
+        var failure = new CheckFailure(CheckFailure.Cause.HTTP_STATUS, 503);
+        var result = new CheckResult(false, "t", Duration.ZERO, OptionalInt.empty(), failure);
+        ByteArrayOutputStream pipe = new ByteArrayOutputStream();
+
+        CheckProtocol.write(new DataOutputStream(pipe), result, withCause);
+
+        var in = new DataInputStream(new ByteArrayInputStream(pipe.toByteArray()));
+        assertEquals(
+                withCause ? failure : CheckFailure.UNSPECIFIED,
+                CheckProtocol.readResult(in, withCause).failure());
         assertEquals(-1, in.read());
     }
 

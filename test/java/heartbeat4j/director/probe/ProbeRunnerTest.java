@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 
 import heartbeat4j.director.health.ServerHealthTrackerTest;
+import heartbeat4j.director.model.CheckFailure;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.ServerCheck;
 import heartbeat4j.director.runtime.ProgramRunner;
@@ -126,10 +127,12 @@ class ProbeRunnerTest {
         CheckResult other = probeWebServer("request = \"health\"\nreceive = \"fine\"");
         assertFalse(other.healthy());
         assertEquals("HTTP 200, but the page does not match \"fine\"", other.text());
+        assertEquals("unexpected response", other.failure().describe());
 
         CheckResult broken = probeWebServer("request = \"broken\"");
         assertFalse(broken.healthy());
         assertEquals("HTTP 500", broken.text());
+        assertEquals(new CheckFailure(CheckFailure.Cause.HTTP_STATUS, 500), broken.failure());
     }
 
     @Test

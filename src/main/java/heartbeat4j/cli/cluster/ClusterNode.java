@@ -63,6 +63,9 @@ final class ClusterNode {
     /** The links of the wanted files, once they are validated. */
     List<NodeLink> links = List.of();
 
+    /** The warnings about the wanted files, once they are validated. */
+    List<String> warnings = List.of();
+
     ClusterNode(Session session) {
         name = session.node();
         files = session.service(NodeFiles.class);

@@ -172,7 +172,7 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
                 has(Mode.UNDO) ? node.files.preview(node.wanted) : node.files.directory();
         String plan = node.ha("plan", "--config", directory).text();
         coordinator.print("");
-        plan.lines().dropWhile(it -> it.contains(": warning: ")).forEach(coordinator::print);
+        plan.lines().filter(it -> !node.warnings.contains(it)).forEach(coordinator::print);
         coordinator.print("");
     }
 

@@ -63,6 +63,7 @@ final class Rollout {
             NodeFiles.Validation verdict = node.files.validate(node.wanted);
             verdicts.add(verdict);
             node.links = verdict.links();
+            node.warnings = verdict.warnings();
             verdict.errors().forEach(it -> errors.add(node, it));
             verdict.missing().forEach(it -> missing.add(node, it));
             verdict.warnings().stream()

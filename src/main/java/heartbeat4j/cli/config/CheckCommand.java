@@ -219,7 +219,7 @@ public final class CheckCommand implements Callable<Integer> {
         String unusable =
                 countBySeverity(balancer.problems(), Severity.ERROR) > 0
                         ? "INVALID, the load balancer would not start"
-                        : balancer.isUnreadable() ? "not checked" : "missing";
+                        : balancer.unreadable() ? "not checked" : "missing";
         String verdict = balancer.valid() ? "valid" : unusable;
         // A rejected configuration has no groups, so whether one uses the file is unknown.
         boolean unused = !balancer.used() && result instanceof ConfigResult.Accepted;

@@ -14,10 +14,10 @@ import java.util.OptionalLong;
 final class AddressTable {
     private AddressTable() {}
 
-    static List<List<String>> addressRows(List<Address> addresses) {
-        List<List<String>> rows = new ArrayList<>();
+    static List<List<Cell>> addressRows(List<Address> addresses) {
+        List<List<Cell>> rows = new ArrayList<>();
         rows.add(
-                List.of(
+                Cell.row(
                         "ADDRESS",
                         "GROUP",
                         "LEASE",
@@ -29,7 +29,7 @@ final class AddressTable {
         for (Address address : addresses) {
             Optional<Lease> lease = address.lease();
             rows.add(
-                    List.of(
+                    Cell.row(
                             address.address(),
                             address.group(),
                             lease.map(AddressTable::formatLeaseLifetime).orElse("none"),
@@ -38,7 +38,7 @@ final class AddressTable {
                                     .orElse("-"),
                             lease.map(l -> l.lost() + "x").orElse("-"),
                             address.interfaceName(),
-                            address.state().text(),
+                            address.state(),
                             address.reason()));
         }
         return rows;
@@ -48,12 +48,12 @@ final class AddressTable {
         return lease.seconds().isPresent() ? lease.seconds().getAsInt() + " s" : "none";
     }
 
-    static List<List<String>> duplicateAddressRiskRows(StatusDocument document) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("FAILURE", "DUPLICATE ADDRESS FOR", "REASON"));
+    static List<List<Cell>> duplicateAddressRiskRows(StatusDocument document) {
+        List<List<Cell>> rows = new ArrayList<>();
+        rows.add(Cell.row("FAILURE", "DUPLICATE ADDRESS FOR", "REASON"));
         for (Overlap overlap : document.overlaps()) {
             rows.add(
-                    List.of(
+                    Cell.row(
                             overlap.when(),
                             formatUpperBound(overlap.atMostMillis()),
                             overlap.reason()));

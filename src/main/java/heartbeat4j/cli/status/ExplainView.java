@@ -83,7 +83,7 @@ record ExplainView(StatusDocument document, List<String> scriptErrors) {
         String prediction = wanted == null ? "would wait" : "would run it on " + wanted;
         lines.add("  heartbeat4j   " + prediction + ": " + group.reason());
         String announced =
-                new ObserverView(document, observed, false).describeAnnouncedOwners(group);
+                new ObserverView(document, observed, false).describeAnnouncedOwners(group).text();
         lines.add("  announced by  " + announced);
     }
 

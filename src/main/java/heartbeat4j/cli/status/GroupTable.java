@@ -14,23 +14,23 @@ final class GroupTable {
 
     private GroupTable() {}
 
-    static List<List<String>> rows(List<GroupView> groups) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("GROUP", "STATE", "NODE", "AGE", "RESOURCES"));
+    static List<List<Cell>> rows(List<GroupView> groups) {
+        List<List<Cell>> rows = new ArrayList<>();
+        rows.add(Cell.row("GROUP", "STATE", "NODE", "AGE", "RESOURCES"));
         for (GroupView it : groups) {
             List<String> nodes = it.cluster().nodes();
             rows.add(
                     new ArrayList<>(
-                            List.of(
+                            Cell.row(
                                     it.name(),
-                                    it.cluster().state().text(),
+                                    it.cluster().state(),
                                     nodes.isEmpty() ? "-" : String.join(",", nodes),
                                     formatAge(it.ageMillis()),
                                     "")));
         }
         int width = TextLayout.columnWidths(rows)[RESOURCES_COLUMN];
         for (int i = 0; i < groups.size(); i++) {
-            rows.get(i + 1).set(RESOURCES_COLUMN, formatResources(groups.get(i), width));
+            rows.get(i + 1).set(RESOURCES_COLUMN, Cell.of(formatResources(groups.get(i), width)));
         }
         return TextLayout.fitTableToWidth(rows);
     }

@@ -1,5 +1,6 @@
 package heartbeat4j.cli.status;
 
+import heartbeat4j.core.status.GroupStatus;
 import heartbeat4j.core.status.HealthCheckStatus;
 import heartbeat4j.core.status.NotifyStatus;
 import heartbeat4j.core.status.OpenEnum;
@@ -14,22 +15,22 @@ final class HealthView {
     private HealthView() {}
 
     /** One row for each service, and for each other resource that has a monitor. */
-    static List<List<String>> monitorRows(StatusDocument document) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("RESOURCE", "MONITOR", "GROUP"));
+    static List<List<Cell>> monitorRows(StatusDocument document) {
+        List<List<Cell>> rows = new ArrayList<>();
+        rows.add(Cell.row("RESOURCE", "MONITOR", "GROUP"));
         for (StatusDocument.GroupView group : document.groups()) {
             for (StatusDocument.ResourceView resource : group.resources()) {
                 resource.describeMonitor()
-                        .ifPresent(it -> rows.add(List.of(resource.text(), it, group.name())));
+                        .ifPresent(it -> rows.add(Cell.row(resource.text(), it, group.name())));
             }
         }
         return rows;
     }
 
-    static List<List<String>> healthCheckRows(StatusDocument document) {
-        List<List<String>> rows = new ArrayList<>();
+    static List<List<Cell>> healthCheckRows(StatusDocument document) {
+        List<List<Cell>> rows = new ArrayList<>();
         rows.add(
-                List.of(
+                Cell.row(
                         "CHECK",
                         "STATE",
                         "SINCE",
@@ -39,9 +40,9 @@ final class HealthView {
                         "LAST RESULT"));
         for (HealthCheckStatus check : document.checks()) {
             rows.add(
-                    List.of(
+                    Cell.row(
                             check.name(),
-                            OpenEnum.textOf(check.state()),
+                            check.state(),
                             formatAgo(check.sinceMillis(), "-"),
                             formatNextCheck(check.nextMillis()),
                             failureEffect(check),
@@ -51,8 +52,8 @@ final class HealthView {
         return rows;
     }
 
-    private static String formatAgo(OptionalLong millis, String fallback) {
-        return millis.isPresent() ? StatusView.formatAgo(millis.getAsLong()) : fallback;
+    private static Cell formatAgo(OptionalLong millis, Object fallback) {
+        return Cell.of(millis.isPresent() ? StatusView.formatAgo(millis.getAsLong()) : fallback);
     }
 
     private static String formatNextCheck(OptionalLong millis) {
@@ -69,15 +70,15 @@ final class HealthView {
         return check.weight().isEmpty() ? "unhealthy" : "penalty " + check.weight().getAsInt();
     }
 
-    static List<List<String>> notifyCommandRows(StatusDocument document) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("GROUP", "NOTIFIED", "ENDED", "COMMAND", "RESULT"));
+    static List<List<Cell>> notifyCommandRows(StatusDocument document) {
+        List<List<Cell>> rows = new ArrayList<>();
+        rows.add(Cell.row("GROUP", "NOTIFIED", "ENDED", "COMMAND", "RESULT"));
         for (NotifyStatus status : document.notified()) {
             rows.add(
-                    List.of(
+                    Cell.row(
                             status.group(),
                             status.role(),
-                            formatAgo(status.endedMillis(), "running"),
+                            formatAgo(status.endedMillis(), GroupStatus.RUNNING),
                             status.command(),
                             status.outcome()));
         }

@@ -1,5 +1,6 @@
 package heartbeat4j.cli.status;
 
+import heartbeat4j.core.status.GroupStatus;
 import heartbeat4j.core.status.NodeStatus;
 import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.core.status.StatusDocument.GroupView;
@@ -39,12 +40,12 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
     }
 
     private void addGroups(StatusView statusView, StringJoiner lines) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("GROUP", "ANNOUNCED BY", "PREFERS", "HEARTBEAT4J WOULD", "REASON"));
+        List<List<Cell>> rows = new ArrayList<>();
+        rows.add(Cell.row("GROUP", "ANNOUNCED BY", "PREFERS", "HEARTBEAT4J WOULD", "REASON"));
         for (GroupView group : document.groups()) {
             String wanted = observed.wanted().get(group.name());
             rows.add(
-                    List.of(
+                    Cell.row(
                             group.name(),
                             describeAnnouncedOwners(group),
                             group.preferred(),
@@ -55,10 +56,10 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
     }
 
     /** Heartbeat 3 announces only changes, so the owner is unknown at first. */
-    String describeAnnouncedOwners(GroupView group) {
+    Cell describeAnnouncedOwners(GroupView group) {
         List<String> owners = group.cluster().owners();
         if (!owners.isEmpty()) {
-            return String.join(", ", owners);
+            return Cell.of(String.join(", ", owners));
         }
         boolean unknown =
                 document.nodes().stream()
@@ -66,6 +67,6 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
                                 node ->
                                         node.holdings().isEmpty()
                                                 && node.state().is(NodeStatus.ACTIVE));
-        return unknown ? "unknown" : "nobody";
+        return unknown ? Cell.of(GroupStatus.UNKNOWN) : Cell.NOBODY;
     }
 }

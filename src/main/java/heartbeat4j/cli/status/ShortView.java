@@ -177,17 +177,17 @@ final class ShortView {
     }
 
     private void addNodes(StringJoiner lines) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("NODE", "STATE", "GROUPS", "LAST SEEN", "LINKS"));
+        List<List<Cell>> rows = new ArrayList<>();
+        rows.add(Cell.row("NODE", "STATE", "GROUPS", "LAST SEEN", "LINKS"));
         for (Node node : document.nodes()) {
             String started =
                     node.isPingNode()
                             ? "-"
                             : Long.toString(ClusterCounts.countStartedOn(node.name(), groups));
             rows.add(
-                    List.of(
+                    Cell.row(
                             node.name(),
-                            nodeStateText(node),
+                            stateCell(node),
                             node.witness() ? StatusView.WITNESS : started,
                             StatusView.formatLastSeen(node),
                             StatusView.formatLinks(node)));
@@ -195,11 +195,11 @@ final class ShortView {
         statusView.addTable(TextLayout.fitTableToWidth(rows), lines);
     }
 
-    private String nodeStateText(Node node) {
+    private Cell stateCell(Node node) {
         boolean standby =
                 node.effectiveState().is(NodeStatus.ACTIVE)
                         && document.admin().standbySetting(node.name()).isPresent();
-        return standby ? OpenEnum.textOf(SettingKind.STANDBY) : node.effectiveState().text();
+        return Cell.of(standby ? SettingKind.STANDBY : node.effectiveState());
     }
 
     private void addGroups(StringJoiner lines) {

@@ -1,5 +1,6 @@
 package heartbeat4j.cli.status;
 
+import heartbeat4j.core.status.LinkStatus;
 import heartbeat4j.core.status.OpenEnum;
 import heartbeat4j.core.status.StatusDocument;
 import heartbeat4j.core.status.StatusDocument.GroupView;
@@ -9,6 +10,7 @@ import heartbeat4j.core.status.StatusProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.StringJoiner;
 
 /** Formats the full detail of a status, for {@code ha status --verbose}. */
@@ -106,18 +108,18 @@ public record StatusView(StatusDocument document, boolean coloured) {
     }
 
     void addNodes(StringJoiner lines) {
-        List<List<String>> rows = new ArrayList<>();
+        List<List<Cell>> rows = new ArrayList<>();
         boolean hasVersions = document.nodes().stream().anyMatch(it -> it.version().isPresent());
         int columns = hasVersions ? 6 : 5;
         rows.add(
-                List.of("NODE", "STATE", "HOLDS", "LAST SEEN", "LINKS", "VERSION")
+                Cell.row("NODE", "STATE", "HOLDS", "LAST SEEN", "LINKS", "VERSION")
                         .subList(0, columns));
         for (Node node : document.nodes()) {
             String version = node.self() ? document.version() : node.version().orElse("-");
             rows.add(
-                    List.of(
+                    Cell.row(
                                     node.name(),
-                                    node.effectiveState().text(),
+                                    node.effectiveState(),
                                     node.witness() ? WITNESS : formatHoldings(node),
                                     formatLastSeen(node),
                                     formatLinks(node),
@@ -133,20 +135,21 @@ public record StatusView(StatusDocument document, boolean coloured) {
                 : node.holdings().map(OpenEnum::text).orElse("-");
     }
 
-    static String formatLastSeen(Node node) {
+    static Cell formatLastSeen(Node node) {
         if (node.self()) {
-            return "this node";
+            return Cell.of("this node");
         }
         return node.silentMillis().isPresent()
-                ? formatAgo(node.silentMillis().getAsLong())
-                : CellColours.NEVER;
+                ? Cell.of(formatAgo(node.silentMillis().getAsLong()))
+                : Cell.NEVER;
     }
 
-    static String formatLinks(Node node) {
+    static Cell formatLinks(Node node) {
         StringJoiner links = new StringJoiner(", ");
         links.setEmptyValue("-");
         node.links().forEach(link -> links.add(link.name() + " " + link.state()));
-        return links.toString();
+        boolean anyDead = node.links().stream().anyMatch(it -> it.state().is(LinkStatus.DEAD));
+        return anyDead ? Cell.coloured(links.toString(), RED) : Cell.of(links);
     }
 
     private void addGroups(StringJoiner lines) {
@@ -154,15 +157,15 @@ public record StatusView(StatusDocument document, boolean coloured) {
             lines.add("No resource groups are configured in haresources.");
             return;
         }
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("GROUP", "HERE", "RUNS ON", "PREFERS", "WANTED HERE", "REASON"));
+        List<List<Cell>> rows = new ArrayList<>();
+        rows.add(Cell.row("GROUP", "HERE", "RUNS ON", "PREFERS", "WANTED HERE", "REASON"));
         for (GroupView group : document.groups()) {
             List<String> owners = group.cluster().owners();
             rows.add(
-                    List.of(
+                    Cell.row(
                             group.name(),
-                            group.state().text(),
-                            owners.isEmpty() ? CellColours.NOBODY : String.join(", ", owners),
+                            group.state(),
+                            owners.isEmpty() ? Cell.NOBODY : String.join(", ", owners),
                             group.preferred(),
                             group.claimed() ? "yes" : "no",
                             group.reason()));
@@ -171,7 +174,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
     }
 
     /** Adds a table unless it has only its heading. */
-    void addTableIfNotEmpty(List<List<String>> rows, StringJoiner lines) {
+    void addTableIfNotEmpty(List<List<Cell>> rows, StringJoiner lines) {
         if (rows.size() > 1) {
             lines.add("");
             addTable(rows, lines);
@@ -182,9 +185,9 @@ public record StatusView(StatusDocument document, boolean coloured) {
         if (document.helpers().isEmpty()) {
             return;
         }
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("HELPER", "STATE", "REASON"));
-        document.helpers().forEach(h -> rows.add(List.of(h.name(), h.state().text(), h.reason())));
+        List<List<Cell>> rows = new ArrayList<>();
+        rows.add(Cell.row("HELPER", "STATE", "REASON"));
+        document.helpers().forEach(h -> rows.add(Cell.row(h.name(), h.state(), h.reason())));
         lines.add("");
         addTable(rows, lines);
     }
@@ -205,27 +208,25 @@ public record StatusView(StatusDocument document, boolean coloured) {
                         });
     }
 
-    void addTable(List<List<String>> rows, StringJoiner lines) {
+    void addTable(List<List<Cell>> rows, StringJoiner lines) {
         int columns = rows.getFirst().size();
         int[] widths = new int[columns];
-        for (List<String> row : rows) {
+        for (List<Cell> row : rows) {
             for (int i = 0; i < columns; i++) {
-                widths[i] = Math.max(widths[i], row.get(i).length());
+                widths[i] = Math.max(widths[i], row.get(i).text().length());
             }
         }
-        for (List<String> row : rows) {
+        for (List<Cell> row : rows) {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < columns; i++) {
-                String cell = row.get(i);
-                line.append(row == rows.getFirst() ? colourize(BOLD, cell) : colourByState(cell));
+                String cell = row.get(i).text();
+                Optional<String> colour =
+                        row == rows.getFirst() ? Optional.of(BOLD) : row.get(i).colour();
+                line.append(colour.map(it -> colourize(it, cell)).orElse(cell));
                 line.append(" ".repeat(i == columns - 1 ? 0 : widths[i] - cell.length() + 2));
             }
             lines.add(line.toString().stripTrailing());
         }
-    }
-
-    private String colourByState(String cell) {
-        return CellColours.of(cell).map(colour -> colourize(colour, cell)).orElse(cell);
     }
 
     void addDecisions(StringJoiner lines) {

@@ -80,13 +80,13 @@ final class TextLayout {
     }
 
     /** The column widths of a table: the widest columns shrink, and the last gets the rest. */
-    static int[] columnWidths(List<List<String>> rows) {
+    static int[] columnWidths(List<List<Cell>> rows) {
         int last = rows.getFirst().size() - 1;
         int[] widths = new int[last + 1];
         int free = WIDTH - GAP * last;
         for (int i = 0; i < last; i++) {
-            for (List<String> row : rows) {
-                widths[i] = Math.max(widths[i], row.get(i).length());
+            for (List<Cell> row : rows) {
+                widths[i] = Math.max(widths[i], row.get(i).text().length());
             }
             free -= widths[i];
         }
@@ -102,13 +102,14 @@ final class TextLayout {
     }
 
     /** Shortens the cells to the {@link #columnWidths} of their columns. */
-    static List<List<String>> fitTableToWidth(List<List<String>> rows) {
+    static List<List<Cell>> fitTableToWidth(List<List<Cell>> rows) {
         int[] widths = columnWidths(rows);
-        List<List<String>> fitted = new ArrayList<>();
-        for (List<String> row : rows) {
-            List<String> cells = new ArrayList<>();
+        List<List<Cell>> fitted = new ArrayList<>();
+        for (List<Cell> row : rows) {
+            List<Cell> cells = new ArrayList<>();
             for (int i = 0; i < widths.length; i++) {
-                cells.add(shortenCell(row.get(i), widths[i]));
+                Cell cell = row.get(i);
+                cells.add(new Cell(shortenCell(cell.text(), widths[i]), cell.colour()));
             }
             fitted.add(cells);
         }

@@ -73,7 +73,7 @@ public final class ConfigSummary {
     }
 
     private static String formatMedium(MediumConfig medium) {
-        return ConfigText.printable(Explanation.describeMedium(medium).replaceFirst("^link ", ""));
+        return ConfigText.printable(Explanation.describeMedium(medium, ""));
     }
 
     /** As in haresources: the nodes in order of preference, then the resources. */

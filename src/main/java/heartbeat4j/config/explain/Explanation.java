@@ -111,25 +111,43 @@ public final class Explanation {
                 .toList();
     }
 
-    static String describeMedium(MediumConfig medium) {
+    private static String describeMedium(MediumConfig medium) {
+        return describeMedium(medium, "link ");
+    }
+
+    /** The label precedes a heartbeat link, but not a ping node. */
+    static String describeMedium(MediumConfig medium, String linkLabel) {
         return switch (medium) {
             case MediumConfig.Bcast m ->
-                    "link " + m.networkInterface() + ": broadcast, port " + m.port();
+                    linkLabel + m.networkInterface() + ": broadcast, port " + m.port();
             case MediumConfig.Ucast m ->
-                    "link %s: to %s, port %d"
-                            .formatted(m.networkInterface(), describeUcastHost(m), m.port());
+                    linkLabel
+                            + "%s: to %s, port %d"
+                                    .formatted(
+                                            m.networkInterface(), describeUcastHost(m), m.port());
             case MediumConfig.Mcast m ->
-                    "link %s: multicast group %s, port %d"
-                            .formatted(m.networkInterface(), m.group().getHostAddress(), m.port());
+                    linkLabel
+                            + "%s: multicast group %s, port %d"
+                                    .formatted(
+                                            m.networkInterface(),
+                                            m.group().getHostAddress(),
+                                            m.port());
             case MediumConfig.Ucast6 m ->
-                    "link %s: to %s, port %d"
-                            .formatted(
-                                    m.networkInterface(), m.address().getHostAddress(), m.port());
+                    linkLabel
+                            + "%s: to %s, port %d"
+                                    .formatted(
+                                            m.networkInterface(),
+                                            m.address().getHostAddress(),
+                                            m.port());
             case MediumConfig.Mcast6 m ->
-                    "link %s: multicast group %s, port %d"
-                            .formatted(m.networkInterface(), m.group().getHostAddress(), m.port());
+                    linkLabel
+                            + "%s: multicast group %s, port %d"
+                                    .formatted(
+                                            m.networkInterface(),
+                                            m.group().getHostAddress(),
+                                            m.port());
             case MediumConfig.Serial m ->
-                    "link %s: serial line at %d baud".formatted(m.device(), m.baud());
+                    linkLabel + "%s: serial line at %d baud".formatted(m.device(), m.baud());
             case MediumConfig.Ping m -> describePingNode(m.host());
             case MediumConfig.PingGroup m ->
                     "ping group %s: reachable if any of its hosts replies: %s"

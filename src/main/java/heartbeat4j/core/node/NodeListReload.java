@@ -15,7 +15,9 @@ import java.util.Optional;
  * which adopts the running groups as after a planned restart.
  */
 public final class NodeListReload {
-    /** Ends the reason for a refusal that is only temporary. */
+    /**
+     * Ends the reason for a temporary refusal. Other releases test for it, so it must not change.
+     */
     public static final String REPEAT = "repeat the reload afterwards";
 
     private static final List<GroupState> BUSY =

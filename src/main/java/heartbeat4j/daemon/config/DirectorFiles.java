@@ -52,22 +52,18 @@ public final class DirectorFiles {
      *
      * @param used whether a group in haresources uses the file
      * @param description the description of its settings; empty if the file is invalid
+     * @param unreadable the file was skipped, because the calling user may not read it
      */
     public record Verdict(
             Path file,
             boolean used,
             boolean valid,
+            boolean unreadable,
             List<Problem> problems,
             List<String> description) {
         public Verdict {
             problems = List.copyOf(problems);
             description = List.copyOf(description);
-        }
-
-        /** Whether the file was skipped, because the calling user may not read it. */
-        public boolean isUnreadable() {
-            return problems.contains(
-                    ReadableConfig.unreadableFileWarning(ByteText.of(file.getFileName())));
         }
     }
 
@@ -155,11 +151,12 @@ public final class DirectorFiles {
         try {
             read = parse(file, new ServiceCache(), cluster);
         } catch (IOException e) {
+            boolean unreadable = LocalHostFacts.needsRootToRead(ByteText.of(file));
             Problem problem =
-                    LocalHostFacts.needsRootToRead(ByteText.of(file))
+                    unreadable
                             ? ReadableConfig.unreadableFileWarning(name)
                             : readFailureProblem(name, e);
-            return new Verdict(file, used, false, List.of(problem), List.of());
+            return new Verdict(file, used, false, unreadable, List.of(problem), List.of());
         }
         List<Problem> findings = new ArrayList<>(read.problems());
         boolean valid = read instanceof DirectorFile.Read.Accepted;
@@ -196,7 +193,7 @@ public final class DirectorFiles {
                                         .sorted(ORDER),
                                 firewall.stream())
                         .toList();
-        return new Verdict(file, used, valid, problems, description);
+        return new Verdict(file, used, valid, false, problems, description);
     }
 
     private static Problem readFailureProblem(String name, IOException failure) {

@@ -151,9 +151,9 @@ public final class ObserverDaemon implements TapListener {
     }
 
     private void startTaps(TapSet taps) throws StartRefusal {
-        for (String reason : taps.start()) {
-            if (reason.contains("CAP_NET_RAW")) {
-                throw new StartRefusal(Daemon.EXIT_FAILED, ERROR, reason);
+        for (IOException failure : taps.start()) {
+            if (PacketSocket.lacksPermission(failure)) {
+                throw new StartRefusal(Daemon.EXIT_FAILED, ERROR, failure.getMessage());
             }
         }
     }

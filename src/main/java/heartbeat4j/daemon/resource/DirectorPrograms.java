@@ -1,6 +1,8 @@
 package heartbeat4j.daemon.resource;
 
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.director.model.CheckFailure;
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.runtime.ProgramRunner;
 import heartbeat4j.host.process.OperatorCommands;
 import heartbeat4j.host.process.OperatorCommands.Command;
@@ -33,7 +35,17 @@ record DirectorPrograms(OperatorCommands runner, Supplier<Map<String, String>> e
                 OperatorCommands.describeResult(result),
                 result.timedOut() || isShellError(result)
                         ? OptionalInt.empty()
-                        : OptionalInt.of(result.exitCode()));
+                        : OptionalInt.of(result.exitCode()),
+                failureOf(result));
+    }
+
+    private static CheckFailure failureOf(ScriptResult result) {
+        if (result.wasNotRun()) {
+            return CheckFailure.UNSPECIFIED;
+        }
+        return result.timedOut()
+                ? new CheckFailure(Cause.TIMEOUT)
+                : new CheckFailure(Cause.EXIT_CODE, result.exitCode());
     }
 
     /**

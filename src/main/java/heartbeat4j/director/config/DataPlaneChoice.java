@@ -1,10 +1,8 @@
 package heartbeat4j.director.config;
 
-import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.ipvs.LinuxIpvs;
 import heartbeat4j.director.model.DataPlaneKind;
-import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.ForwardingMethod;
 import heartbeat4j.director.model.VirtualService;
 
@@ -13,13 +11,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /** Resolves the {@code dataplane} directive of one file for this host. */
-public final class DataPlaneChoice {
+final class DataPlaneChoice {
     static final List<String> VALUES = List.of("nftables", "ipvs", "auto");
-
-    private static final String FALLBACK = "dataplane = auto uses nftables here because ";
 
     private final HostResolver host;
     private final Problems problems;
+    private Optional<String> fallbackNote = Optional.empty();
 
     DataPlaneChoice(HostResolver host, Problems problems) {
         this.host = host;
@@ -81,16 +78,14 @@ public final class DataPlaneChoice {
 
     private DataPlaneKind resolveAuto(int line) {
         Optional<String> missing = ipvsUnavailableReason();
-        missing.ifPresent(reason -> problems.at(line).note("%s%s", FALLBACK, reason));
+        fallbackNote = missing.map(it -> "dataplane = auto uses nftables here because " + it);
+        fallbackNote.ifPresent(it -> problems.at(line).note("%s", it));
         return missing.isPresent() ? DataPlaneKind.NFTABLES : DataPlaneKind.IPVS;
     }
 
-    /** Returns the note that explains why {@code auto} chose nftables for a file. */
-    public static Optional<String> fallbackNote(DirectorFile file) {
-        return file.limits().stream()
-                .map(Problem::text)
-                .filter(it -> it.startsWith(FALLBACK))
-                .findFirst();
+    /** Why {@link #resolve} has chosen nftables for {@code auto}. */
+    Optional<String> fallbackNote() {
+        return fallbackNote;
     }
 
     /** Why this host cannot use IPVS, and the fix. */

@@ -106,6 +106,7 @@ final class ServiceAssembler {
                 booleanSetting(globals, "readdquiescent", false),
                 globals.directiveValue("maintenancedir"),
                 dataPlane,
+                features.fallbackNote(),
                 globals.syncSettings(),
                 List.copyOf(services.values()),
                 features.finishValidation(globals));

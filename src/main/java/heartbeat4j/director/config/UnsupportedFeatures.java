@@ -12,6 +12,7 @@ import heartbeat4j.director.model.VirtualService;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** Reports directives that are unsupported, or that behave differently than in ldirectord. */
@@ -25,9 +26,11 @@ final class UnsupportedFeatures {
 
     private final Problems problems = DirectorFileParser.newProblems();
     private final HostResolver host;
+    private final DataPlaneChoice dataPlaneChoice;
 
     UnsupportedFeatures(HostResolver host) {
         this.host = host;
+        this.dataPlaneChoice = new DataPlaneChoice(host, problems);
     }
 
     /**
@@ -36,10 +39,13 @@ final class UnsupportedFeatures {
      * @param services by line
      */
     DataPlaneKind chooseDataPlane(Section globals, SortedMap<Integer, VirtualService> services) {
-        DataPlaneKind plane =
-                new DataPlaneChoice(host, problems).resolve(globals.get("dataplane"), services);
+        DataPlaneKind plane = dataPlaneChoice.resolve(globals.get("dataplane"), services);
         DataPlaneLimits.report(plane, globals, services, host, problems);
         return plane;
+    }
+
+    Optional<String> fallbackNote() {
+        return dataPlaneChoice.fallbackNote();
     }
 
     /** Checks the global directives and returns all problems of the file, in line order. */

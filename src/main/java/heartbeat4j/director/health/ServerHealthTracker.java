@@ -1,6 +1,7 @@
 package heartbeat4j.director.health;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.director.model.CheckFailure;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.Endpoint;
@@ -444,6 +445,21 @@ public final class ServerHealthTracker {
                                 : "in";
             }
         };
+    }
+
+    /** Why the server is out, without text from its check; empty unless it is out. */
+    public String outReason(VirtualService service, RealServer server) {
+        if (serverState(service, server) != ServerState.OUT) {
+            return "";
+        }
+        Optional<CheckResult> last = resultStreak(server).map(Streak::last);
+        if (last.isPresent() && !last.get().healthy()) {
+            return last.get().failure().describe();
+        }
+        if (agentReport(server).down()) {
+            return "agent reports down";
+        }
+        return last.isPresent() ? "recovering" : CheckFailure.UNSPECIFIED.describe();
     }
 
     /** Whether any server has no health check result yet. */

@@ -10,8 +10,10 @@ import java.util.regex.Pattern;
  * @param text the observed outcome, such as "HTTP 500" or "connection refused"
  * @param duration the check's duration; zero for a passive check of client connections
  * @param weight the weight that a check command has chosen for the server
+ * @param failure has no meaning if the server is healthy
  */
-public record CheckResult(boolean healthy, String text, Duration duration, OptionalInt weight) {
+public record CheckResult(
+        boolean healthy, String text, Duration duration, OptionalInt weight, CheckFailure failure) {
     /** Longer text is truncated: the daemon keeps one for each of thousands of servers. */
     private static final int TEXT_CHARS_MAX = 500;
 
@@ -23,7 +25,7 @@ public record CheckResult(boolean healthy, String text, Duration duration, Optio
     }
 
     public CheckResult(boolean healthy, String text, Duration duration) {
-        this(healthy, text, duration, OptionalInt.empty());
+        this(healthy, text, duration, OptionalInt.empty(), CheckFailure.UNSPECIFIED);
     }
 
     /**

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  * @param maintenanceDir the directory in which a file named after a real server takes that server
  *     out of service
  * @param dataPlane the dataplane directive, resolved for this host
+ * @param fallbackNote why {@code dataplane = auto} uses nftables on this host
  * @param sync how IPVS connections are synchronised between the nodes
  * @param limits the features that are unsupported or behave differently than in ldirectord
  */
@@ -27,6 +28,7 @@ public record DirectorFile(
         boolean readdQuiescent,
         Optional<String> maintenanceDir,
         DataPlaneKind dataPlane,
+        Optional<String> fallbackNote,
         SyncSettings sync,
         List<VirtualService> services,
         List<Problem> limits) {
@@ -47,6 +49,7 @@ public record DirectorFile(
                         files.stream().anyMatch(file -> file.dataPlane() == DataPlaneKind.IPVS)
                                 ? DataPlaneKind.IPVS
                                 : DataPlaneKind.NFTABLES,
+                        Optional.empty(),
                         SyncSettings.DEFAULT,
                         files.stream().flatMap(file -> file.services().stream()).toList(),
                         files.stream().flatMap(file -> file.limits().stream()).toList());

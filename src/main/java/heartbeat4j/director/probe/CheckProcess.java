@@ -95,7 +95,8 @@ final class CheckProcess {
                 "-Dslf4j.internal.verbosity=ERROR",
                 "-cp",
                 resolveClassPath(System.getProperty("java.class.path")),
-                "heartbeat4j.director.probe.HealthCheckMain");
+                "heartbeat4j.director.probe.HealthCheckMain",
+                CheckProtocol.CAUSES_OPTION);
     }
 
     /** If an upgrade has removed one of the daemon's jars, the jars now installed are used. */
@@ -143,7 +144,9 @@ final class CheckProcess {
 
     private void readResultsUntilExit(Listener listener) {
         try (DataInputStream in = new DataInputStream(process.getInputStream())) {
-            if (in.readInt() != CheckProtocol.GREETING) {
+            int greeting = in.readInt();
+            boolean withCauses = greeting == CheckProtocol.GREETING_WITH_CAUSES;
+            if (!withCauses && greeting != CheckProtocol.GREETING) {
                 throw new IOException("version mismatch with the daemon; run ha restart");
             }
             ready = true;
@@ -151,7 +154,7 @@ final class CheckProcess {
                 active = true;
                 long id = in.readLong();
                 if (id != CheckProtocol.ALIVE) {
-                    listener.onResult(id, CheckProtocol.readResult(in));
+                    listener.onResult(id, CheckProtocol.readResult(in, withCauses));
                 }
             }
         } catch (EOFException _) {

@@ -2,6 +2,8 @@ package heartbeat4j.director.probe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartbeat4j.director.model.CheckFailure;
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.ServerCheck;
@@ -19,6 +21,8 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /**
  * The messages on the pipes between the daemon and its health check process. The process first
@@ -27,6 +31,12 @@ import java.util.Optional;
 final class CheckProtocol {
     /** Change it with the format: after an upgrade an old daemon may start a new process. */
     static final int GREETING = 0x48424301;
+
+    /** Replaces {@link #GREETING} if each result ends with the cause of a failure. */
+    static final int GREETING_WITH_CAUSES = 0x48424302;
+
+    /** The argument that asks the process for causes; a daemon before 4.3.0 passes none. */
+    static final String CAUSES_OPTION = "--causes";
 
     /**
      * The ID of a keepalive message, which has no result and shows that the process still enforces
@@ -39,14 +49,35 @@ final class CheckProtocol {
 
     private CheckProtocol() {}
 
-    static void write(DataOutputStream out, CheckResult result) throws IOException {
+    static void write(DataOutputStream out, CheckResult result, boolean withCause)
+            throws IOException {
         out.writeBoolean(result.healthy());
         out.writeUTF(result.text());
         out.writeLong(result.duration().toNanos());
+        if (withCause) {
+            out.writeUTF(result.failure().cause().name());
+            out.writeInt(result.failure().code());
+        }
     }
 
-    static CheckResult readResult(DataInputStream in) throws IOException {
-        return new CheckResult(in.readBoolean(), in.readUTF(), Duration.ofNanos(in.readLong()));
+    static CheckResult readResult(DataInputStream in, boolean withCause) throws IOException {
+        return new CheckResult(
+                in.readBoolean(),
+                in.readUTF(),
+                Duration.ofNanos(in.readLong()),
+                OptionalInt.empty(),
+                withCause ? readFailure(in) : CheckFailure.UNSPECIFIED);
+    }
+
+    /** The process of a newer release may know more causes. */
+    private static CheckFailure readFailure(DataInputStream in) throws IOException {
+        String name = in.readUTF();
+        int code = in.readInt();
+        return Stream.of(Cause.values())
+                .filter(it -> it.name().equals(name))
+                .map(it -> new CheckFailure(it, code))
+                .findFirst()
+                .orElse(CheckFailure.UNSPECIFIED);
     }
 
     static void write(DataOutputStream out, ServerCheck check) throws IOException {

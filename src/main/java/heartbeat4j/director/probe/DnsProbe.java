@@ -1,5 +1,6 @@
 package heartbeat4j.director.probe;
 
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.ReceivePattern;
 import heartbeat4j.director.model.ServerCheck.Exchange;
@@ -56,6 +57,7 @@ final class DnsProbe {
             seen.addAll(records);
         }
         return ProbeOutcome.failure(
+                seen.isEmpty() ? Cause.OTHER : Cause.MISMATCH,
                 seen.isEmpty()
                         ? "the answer has no records"
                         : "answer %s does not match \"%s\""

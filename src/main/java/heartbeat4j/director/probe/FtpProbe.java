@@ -1,5 +1,6 @@
 package heartbeat4j.director.probe;
 
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.model.FileText;
 import heartbeat4j.director.model.ServerCheck.Credentials;
 import heartbeat4j.director.model.ServerCheck.Exchange;
@@ -20,6 +21,7 @@ final class FtpProbe {
             Credentials credentials = check.credentials();
             if (!client.login(credentials.login(), credentials.password())) {
                 return ProbeOutcome.failure(
+                        Cause.LOGIN,
                         "login as %s failed: %s"
                                 .formatted(credentials.login(), client.getReplyString().strip()));
             }
@@ -44,6 +46,7 @@ final class FtpProbe {
                     ? ProbeOutcome.success(
                             check.request() + " exists" + (wanted.isEmpty() ? "" : " and matches"))
                     : ProbeOutcome.failure(
+                            Cause.MISMATCH,
                             "%s does not match \"%s\""
                                     .formatted(check.request(), FileText.decode(wanted)));
         }

@@ -48,17 +48,21 @@ public final class HealthCheckMain {
                     ProbeRunner.THREADS_MAX,
                     this::onLinkageError);
 
+    private final boolean withCauses;
     private long lastTick = System.nanoTime();
     private long stalls;
     private long ticks;
 
-    private HealthCheckMain() {}
+    private HealthCheckMain(boolean withCauses) {
+        this.withCauses = withCauses;
+    }
 
     public static void main(String[] arguments) {
         // Library output must not corrupt the protocol on standard output.
         System.setOut(System.err);
         try {
-            new HealthCheckMain().serveRequests();
+            new HealthCheckMain(List.of(arguments).contains(CheckProtocol.CAUSES_OPTION))
+                    .serveRequests();
         } catch (IOException _) {
             Runtime.getRuntime().halt(0);
         }
@@ -80,7 +84,7 @@ public final class HealthCheckMain {
     }
 
     private void serveRequests() throws IOException {
-        out.writeInt(CheckProtocol.GREETING);
+        out.writeInt(withCauses ? CheckProtocol.GREETING_WITH_CAUSES : CheckProtocol.GREETING);
         out.flush();
         probes.scheduleRepeating(TICK, this::tick);
         DataInputStream in = new DataInputStream(new BufferedInputStream(System.in));
@@ -126,7 +130,7 @@ public final class HealthCheckMain {
         sendOrHalt(
                 () -> {
                     out.writeLong(id);
-                    CheckProtocol.write(out, result);
+                    CheckProtocol.write(out, result, withCauses);
                 });
     }
 

@@ -2,6 +2,8 @@ package heartbeat4j.director.probe;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.director.model.CheckFailure;
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.FileText;
 import heartbeat4j.director.model.ServerCheck.Http;
@@ -77,7 +79,8 @@ final class HttpProbe {
         try {
             return new HttpProbe(httpCheck, sockets).run();
         } catch (NoHttpResponseException _) {
-            return ProbeOutcome.failure("the server closed the connection without a response");
+            return ProbeOutcome.failure(
+                    Cause.CLOSED, "the server closed the connection without a response");
         }
     }
 
@@ -95,7 +98,8 @@ final class HttpProbe {
                 }
                 Optional<URI> next = redirectTarget(uri, response);
                 if (next.isEmpty()) {
-                    return ProbeOutcome.failure("HTTP " + code);
+                    return ProbeOutcome.failure(
+                            new CheckFailure(Cause.HTTP_STATUS, code), "HTTP " + code);
                 }
                 uri = next.get();
             }
@@ -210,6 +214,7 @@ final class HttpProbe {
         return found.equals(wanted)
                 ? ProbeOutcome.success("HTTP " + code + ", the digest matches")
                 : ProbeOutcome.failure(
+                        Cause.MISMATCH,
                         "HTTP %d, but the page has the digest %s instead of %s"
                                 .formatted(code, found, wanted));
     }
@@ -222,6 +227,7 @@ final class HttpProbe {
         return ReceiveSearch.containsMatch(wanted, body, sockets)
                 ? ProbeOutcome.success("HTTP " + code + ", the page matches")
                 : ProbeOutcome.failure(
+                        Cause.MISMATCH,
                         "HTTP %d, but the page does not match \"%s\""
                                 .formatted(code, FileText.decode(wanted)));
     }

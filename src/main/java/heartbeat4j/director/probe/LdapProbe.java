@@ -1,5 +1,6 @@
 package heartbeat4j.director.probe;
 
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.model.FileText;
 import heartbeat4j.director.model.ReceivePattern;
 import heartbeat4j.director.model.ServerCheck.Credentials;
@@ -42,6 +43,7 @@ final class LdapProbe {
             return ReceivePattern.containsMatch(wanted, name)
                     ? ProbeOutcome.success("entry \"" + name + '"')
                     : ProbeOutcome.failure(
+                            Cause.MISMATCH,
                             "entry \"%s\" does not match \"%s\""
                                     .formatted(name, FileText.decode(wanted)));
         } catch (NameNotFoundException _) {

@@ -1,5 +1,6 @@
 package heartbeat4j.director.probe;
 
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.model.ServerCheck.Credentials;
 import heartbeat4j.director.model.ServerCheck.Exchange;
 import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
@@ -50,6 +51,7 @@ final class MailProbe {
         return loggedIn
                 ? ProbeOutcome.success("logged in as " + credentials.login())
                 : ProbeOutcome.failure(
+                        Cause.LOGIN,
                         "login as %s failed: %s"
                                 .formatted(
                                         credentials.login(),

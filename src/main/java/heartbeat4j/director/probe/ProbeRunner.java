@@ -1,6 +1,8 @@
 package heartbeat4j.director.probe;
 
 import heartbeat4j.core.Durations;
+import heartbeat4j.director.model.CheckFailure;
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.ServerCheck;
@@ -10,7 +12,9 @@ import heartbeat4j.director.runtime.ProgramRunner;
 import heartbeat4j.threads.CachedPool;
 import heartbeat4j.threads.Threads;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
@@ -71,9 +75,9 @@ public final class ProbeRunner implements AutoCloseable {
     }
 
     /** The result of a check, with the server's text unmodified. */
-    record ProbeOutcome(boolean healthy, String text, OptionalInt weight) {
+    record ProbeOutcome(boolean healthy, String text, OptionalInt weight, CheckFailure failure) {
         ProbeOutcome(boolean healthy, String text) {
-            this(healthy, text, OptionalInt.empty());
+            this(healthy, text, OptionalInt.empty(), CheckFailure.UNSPECIFIED);
         }
 
         static ProbeOutcome success(String text) {
@@ -82,6 +86,14 @@ public final class ProbeRunner implements AutoCloseable {
 
         static ProbeOutcome failure(String text) {
             return new ProbeOutcome(false, text);
+        }
+
+        static ProbeOutcome failure(Cause cause, String text) {
+            return failure(new CheckFailure(cause), text);
+        }
+
+        static ProbeOutcome failure(CheckFailure failure, String text) {
+            return new ProbeOutcome(false, text, OptionalInt.empty(), failure);
         }
     }
 
@@ -165,9 +177,9 @@ public final class ProbeRunner implements AutoCloseable {
             Duration left = check.totalTimeout().plus(waited).minusNanos(System.nanoTime() - start);
             Duration waitLeft = slotWaitMax.minus(waited);
             if (!left.isPositive()) {
-                String reason = sockets.timeoutReason();
+                ProbeOutcome timedOut = sockets.timeoutOutcome();
                 if (task.cancel(true)) {
-                    complete(ProbeOutcome.failure(reason));
+                    complete(timedOut);
                 }
             } else if (!waitLeft.isPositive() && sockets.budget().isWaitingForSlot()) {
                 if (task.cancel(true)) {
@@ -193,7 +205,8 @@ public final class ProbeRunner implements AutoCloseable {
                                 outcome.healthy(),
                                 maskSecrets(check, outcome.text()),
                                 took,
-                                outcome.weight()));
+                                outcome.weight(),
+                                outcome.failure()));
                 sockets.close();
             }
         }
@@ -204,8 +217,27 @@ public final class ProbeRunner implements AutoCloseable {
             onLinkageError.accept(error);
             return ProbeOutcome.failure("a class cannot be loaded: " + e);
         }
-        return ProbeOutcome.failure(
-                e instanceof InterruptedException ? "no answer" : describeFailure(ioCause(e)));
+        if (e instanceof InterruptedException) {
+            return ProbeSockets.NO_ANSWER;
+        }
+        Throwable cause = ioCause(e);
+        return ProbeOutcome.failure(classify(cause), describeFailure(cause));
+    }
+
+    /** The JDK reports some errors of a socket only by the text of strerror(3). */
+    private static Cause classify(Throwable e) {
+        String error = String.valueOf(e.getMessage());
+        return switch (e) {
+            case SSLException _ -> Cause.TLS;
+            case InterruptedIOException _ -> Cause.TIMEOUT;
+            case EOFException _ -> Cause.CLOSED;
+            case NoRouteToHostException _ -> Cause.NO_ROUTE;
+            case IOException _ when error.startsWith("Network is unreachable") -> Cause.NO_ROUTE;
+            case IOException _ when error.startsWith("Connection timed out") -> Cause.TIMEOUT;
+            case IOException _ when error.startsWith("Connection reset") -> Cause.RESET;
+            case PortUnreachableException _, ConnectException _ -> Cause.REFUSED;
+            default -> Cause.OTHER;
+        };
     }
 
     /** Masks credentials: some servers echo a rejected request, including its password. */
@@ -247,7 +279,13 @@ public final class ProbeRunner implements AutoCloseable {
 
     private ProbeTask taskFor(ServerCheck check) {
         return switch (check) {
-            case Fixed(boolean healthy) -> _ -> new ProbeOutcome(healthy, "health check disabled");
+            case Fixed(boolean healthy) ->
+                    _ ->
+                            new ProbeOutcome(
+                                    healthy,
+                                    "health check disabled",
+                                    OptionalInt.empty(),
+                                    new CheckFailure(Cause.DISABLED));
             case ServerCheck.Ping ping -> _ -> ping(ping);
             case ServerCheck.Connect(Endpoint server, _) ->
                     sockets -> {
@@ -276,7 +314,7 @@ public final class ProbeRunner implements AutoCloseable {
                 return ProbeOutcome.success("ping reply received");
             }
         }
-        return ProbeOutcome.failure("no ping reply");
+        return ProbeOutcome.failure(Cause.NO_PING_REPLY, "no ping reply");
     }
 
     private ProbeOutcome runProgram(ServerCheck.Program check) throws InterruptedException {
@@ -286,8 +324,9 @@ public final class ProbeRunner implements AutoCloseable {
         String description = result.description().isEmpty() ? "exit code 0" : result.description();
         int weight = result.exitCode().orElse(0) - ServerCheck.Program.FIRST_WEIGHT_CODE;
         return check.dynamicWeight() && weight >= 0
-                ? new ProbeOutcome(true, description, OptionalInt.of(weight))
-                : new ProbeOutcome(result.succeeded(), description);
+                ? new ProbeOutcome(true, description, OptionalInt.of(weight), result.failure())
+                : new ProbeOutcome(
+                        result.succeeded(), description, OptionalInt.empty(), result.failure());
     }
 
     @Override

@@ -1,7 +1,9 @@
 package heartbeat4j.director.probe;
 
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.TlsTrust;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import org.apache.commons.net.DefaultSocketFactory;
 import org.apache.commons.net.SocketClient;
@@ -28,6 +30,8 @@ import javax.net.ssl.SSLSocket;
  * thread that waits on them.
  */
 final class ProbeSockets extends SocketFactory implements AutoCloseable {
+    static final ProbeOutcome NO_ANSWER = ProbeOutcome.failure(Cause.TIMEOUT, "no answer");
+
     private final Optional<TlsTrust> trust;
     private final List<Closeable> openSockets;
 
@@ -35,7 +39,7 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
     private final ProbeSockets root;
 
     private final CheckBudget budget;
-    private volatile String timeoutReason = "no answer";
+    private volatile ProbeOutcome timeoutOutcome = NO_ANSWER;
     private boolean closed;
 
     ProbeSockets() {
@@ -56,15 +60,15 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
         return budget;
     }
 
-    /** Sets the reason that is reported if the check times out now; returns the previous one. */
-    String setTimeoutReason(String reason) {
-        String before = root.timeoutReason;
-        root.timeoutReason = reason;
+    /** Sets the result that is reported if the check times out now; returns the previous one. */
+    ProbeOutcome setTimeoutOutcome(ProbeOutcome outcome) {
+        ProbeOutcome before = root.timeoutOutcome;
+        root.timeoutOutcome = outcome;
         return before;
     }
 
-    String timeoutReason() {
-        return root.timeoutReason;
+    ProbeOutcome timeoutOutcome() {
+        return root.timeoutOutcome;
     }
 
     /** A factory for TLS connections that belongs to the same check. */

@@ -4,6 +4,7 @@ import heartbeat4j.director.model.ServerCheck.Exchange;
 import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import java.io.BufferedReader;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
@@ -73,7 +74,7 @@ final class ProtocolProbe {
             c = in.read();
         }
         if (line.isEmpty() && c < 0) {
-            throw new IOException("connection closed without an answer");
+            throw new EOFException("connection closed without an answer");
         }
         return line.toString().strip();
     }

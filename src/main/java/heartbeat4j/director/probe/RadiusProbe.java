@@ -1,6 +1,7 @@
 package heartbeat4j.director.probe;
 
 import heartbeat4j.core.Durations;
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.model.ServerCheck.Credentials;
 import heartbeat4j.director.model.ServerCheck.Exchange;
 import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
@@ -57,7 +58,8 @@ final class RadiusProbe {
                 case AccessAccept _ ->
                         ProbeOutcome.success("Access-Accept for " + credentials.login());
                 case AccessReject _ ->
-                        ProbeOutcome.failure("Access-Reject for " + credentials.login());
+                        ProbeOutcome.failure(
+                                Cause.LOGIN, "Access-Reject for " + credentials.login());
                 default -> ProbeOutcome.failure("answer " + answer.getClass().getSimpleName());
             };
         }

@@ -1,8 +1,10 @@
 package heartbeat4j.director.probe;
 
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.model.ReceivePattern;
 import heartbeat4j.director.model.ReceivePattern.Start;
 import heartbeat4j.director.probe.CheckBudget.Slot;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 import heartbeat4j.threads.Threads;
 
 import java.io.IOException;
@@ -126,14 +128,16 @@ final class ReceiveSearch {
     private static boolean bufferContainsMatch(
             ReceivePattern pattern, byte[] bytes, int from, int length, ProbeSockets sockets)
             throws IOException {
-        String before = sockets.setTimeoutReason("no match for receive within the timeout");
+        String reason = "no match for receive within the timeout";
+        ProbeOutcome before =
+                sockets.setTimeoutOutcome(ProbeOutcome.failure(Cause.MISMATCH, reason));
         try {
             return pattern.containsMatch(bytes, from, length);
         } catch (StackOverflowError _) {
             return matchOnDeepStack(
                     new FutureTask<>(() -> pattern.containsMatch(bytes, from, length)), sockets);
         } finally {
-            sockets.setTimeoutReason(before);
+            sockets.setTimeoutOutcome(before);
         }
     }
 

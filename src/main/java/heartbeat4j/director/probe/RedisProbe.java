@@ -1,5 +1,6 @@
 package heartbeat4j.director.probe;
 
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.model.FileText;
 import heartbeat4j.director.model.ServerCheck.Credentials;
 import heartbeat4j.director.model.ServerCheck.Exchange;
@@ -45,6 +46,7 @@ final class RedisProbe {
                                     + " succeeded"
                                     + (wanted.isEmpty() ? "" : ", the reply matches"))
                     : ProbeOutcome.failure(
+                            Cause.MISMATCH,
                             "the reply to %s does not match \"%s\""
                                     .formatted(command, FileText.decode(wanted)));
         }

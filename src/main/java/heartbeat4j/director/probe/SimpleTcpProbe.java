@@ -3,6 +3,7 @@ package heartbeat4j.director.probe;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartbeat4j.director.model.CheckFailure.Cause;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.FileText;
 import heartbeat4j.director.model.ServerCheck.Exchange;
@@ -71,7 +72,7 @@ final class SimpleTcpProbe {
             match = sendAndMatchOverTcp(check.request(), false);
         }
         return match.or(() -> mismatch)
-                .orElse(ProbeOutcome.failure("connection closed without an answer"));
+                .orElse(ProbeOutcome.failure(Cause.CLOSED, "connection closed without an answer"));
     }
 
     private Optional<ProbeOutcome> sendAndMatchOverTcp(String request, boolean halfClose)
@@ -173,8 +174,8 @@ final class SimpleTcpProbe {
                 String reason =
                         "answer \"%s\" does not match \"%s\""
                                 .formatted(text, FileText.decode(wanted));
-                mismatch = Optional.of(ProbeOutcome.failure(reason));
-                sockets.setTimeoutReason(reason);
+                mismatch = Optional.of(ProbeOutcome.failure(Cause.MISMATCH, reason));
+                sockets.setTimeoutOutcome(mismatch.get());
             }
         }
         return Optional.empty();

@@ -1,5 +1,7 @@
 package heartbeat4j.director.runtime;
 
+import heartbeat4j.director.model.CheckFailure;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -21,10 +23,12 @@ public interface ProgramRunner {
      *
      * @param description a description for operators; may be empty
      * @param exitCode empty if the command could not be run, crashed or timed out
+     * @param failure the cause, if it has not succeeded
      */
-    record ProgramResult(boolean succeeded, String description, OptionalInt exitCode) {
+    record ProgramResult(
+            boolean succeeded, String description, OptionalInt exitCode, CheckFailure failure) {
         public ProgramResult(boolean succeeded, String description) {
-            this(succeeded, description, OptionalInt.empty());
+            this(succeeded, description, OptionalInt.empty(), CheckFailure.UNSPECIFIED);
         }
     }
 }

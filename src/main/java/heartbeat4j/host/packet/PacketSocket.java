@@ -85,6 +85,12 @@ public final class PacketSocket implements AutoCloseable {
         }
     }
 
+    /** Whether {@link #open} has failed because the process lacks CAP_NET_RAW. */
+    public static boolean lacksPermission(IOException failure) {
+        return failure.getCause() instanceof NativeCallException cause
+                && cause.errno() == NativeCallException.EPERM;
+    }
+
     private static IOException failureWithRemedy(String operation, NativeCallException cause) {
         String fix =
                 cause.errno() == NativeCallException.EPERM
