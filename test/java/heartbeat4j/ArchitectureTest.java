@@ -231,7 +231,7 @@ class ArchitectureTest {
                 Set.of(
                         "Candidacy.release",
                         "Candidacy.retryFailedStart",
-                        "PeerOwnershipState.clearStartFailure"),
+                        "PeerReport.clearStartFailure"),
                 commands);
     }
 }

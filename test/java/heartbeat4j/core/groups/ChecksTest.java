@@ -40,10 +40,7 @@ class ChecksTest {
                     Fixture.policy(Failback.ON),
                     List.of(),
                     new ResourceExclusion(
-                            new ConfigConsistency(
-                                    Fixture.policy(Failback.ON),
-                                    List.of(),
-                                    Fixture.OUR_GENERATION)),
+                            new ConfigConsistency(Fixture.policy(Failback.ON), List.of())),
                     outbox);
 
     private Checks newChecks(Check... checks) {

@@ -40,8 +40,7 @@ class RoleNotifierTest {
             new ResourceTable(
                     policy,
                     List.of(),
-                    new ResourceExclusion(
-                            new ConfigConsistency(policy, List.of(), Fixture.OUR_GENERATION)),
+                    new ResourceExclusion(new ConfigConsistency(policy, List.of())),
                     outbox);
     private final List<String> notifications = new ArrayList<>();
     private final Checks checks = new Checks(START, HealthRules.NONE, resources, outbox);

@@ -17,6 +17,7 @@ import heartbeat4j.core.Holdings;
 import heartbeat4j.core.membership.Jitter;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.step.Outbox;
@@ -24,6 +25,7 @@ import heartbeat4j.core.step.Outbox;
 import org.junit.jupiter.api.Test;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 
 class LegacyPeerStateTest {
     private final Transmitter transmitter =
@@ -32,13 +34,23 @@ class LegacyPeerStateTest {
             new LegacyPeerState(new Peer(BOB, START, seconds(5), new Jitter(1)));
 
     private void receiveClaim(long sequence, Holdings holdings, boolean stable) {
-        bob.onClaim(
-                START, sequence, new Body.Claim(holdings, stable, OUR_GENERATION, 1), transmitter);
+        receiveClaim(sequence, new Body.Claim(holdings, stable, OUR_GENERATION, 1));
     }
 
     private void receiveClaimForPreviousGeneration(long sequence, Holdings holdings) {
         Generation former = new Generation(OUR_GENERATION.number() - 1);
-        bob.onClaim(START, sequence, new Body.Claim(holdings, true, former, 1), transmitter);
+        receiveClaim(sequence, new Body.Claim(holdings, true, former, 1));
+    }
+
+    private void receiveClaim(long sequence, Body.Claim claim) {
+        Body heartbeat =
+                new Body.Status(Peer.ACTIVE, OptionalLong.empty(), true, Optional.of(claim));
+        bob.onClaim(
+                START,
+                sequence,
+                claim,
+                Acknowledgement.in(heartbeat, Fixture.ALICE, OUR_GENERATION),
+                transmitter);
     }
 
     private void receiveReport(long sequence, Holdings holdings, boolean full, String info) {

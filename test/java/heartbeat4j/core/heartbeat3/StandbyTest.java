@@ -17,6 +17,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.membership.Jitter;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Body.AskResources;
 import heartbeat4j.core.message.Body.AskResources.Step;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 class StandbyTest {
     /** Tracks the held resource sets. The test decides when the scripts finish or fail. */
@@ -90,6 +92,7 @@ class StandbyTest {
                 START,
                 ++sequence,
                 new Body.Claim(holdings, stable, OUR_GENERATION, 1),
+                new Acknowledgement(OptionalLong.of(1), 0),
                 transmitter);
     }
 

@@ -17,6 +17,8 @@ import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Acknowledgement;
+import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.ConfigDigest;
 import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.message.HealthReport;
@@ -63,7 +65,7 @@ public final class VotingFixture {
         transmitter = new Transmitter(policy, OUR_UUID, OUR_GENERATION, outbox);
         membership =
                 new Membership(policy, transmitter, outbox, now, Duration.ZERO, new TreeMap<>());
-        consistency = new ConfigConsistency(policy, membership.peers(), OUR_GENERATION);
+        consistency = new ConfigConsistency(policy, membership.peers());
         ResourceExclusion exclusion = new ResourceExclusion(consistency);
         ResourceTable resources = new ResourceTable(policy, List.of(), exclusion, outbox);
         resources.evaluate(now);
@@ -138,12 +140,15 @@ public final class VotingFixture {
                                 .withConfigDigest(configDigest),
                         List.of());
         membership.receive(now, message, ETH0);
-        consistency.onMessage(peer(node).peer(), message);
+        OwnershipReport report =
+                new OwnershipReport(true, true, seconds(8), echoes, List.of(entries));
+        consistency.onMessage(peer(node).peer(), message, Acknowledgement.NONE);
+        Body heartbeat = Fixture.status(Peer.ACTIVE).withOwnership(report);
         peer(node)
                 .applyReport(
                         sequence,
-                        new OwnershipReport(true, true, seconds(8), echoes, List.of(entries)),
-                        ALICE,
+                        report,
+                        Acknowledgement.in(heartbeat, ALICE, OUR_GENERATION),
                         transmitter);
         electorate.updateLocalView(true, HealthPenalty.NONE);
     }

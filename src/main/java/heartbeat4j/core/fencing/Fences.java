@@ -29,6 +29,8 @@ import heartbeat4j.core.step.Wait;
 import heartbeat4j.core.voting.Electorate;
 import heartbeat4j.core.voting.OffEvidence;
 import heartbeat4j.core.voting.PeerOwnershipState;
+import heartbeat4j.core.voting.PeerOwnershipState.Fencing;
+import heartbeat4j.core.voting.PeerState;
 import heartbeat4j.core.voting.Voting;
 
 import java.time.Duration;
@@ -178,14 +180,15 @@ public final class Fences {
                 pairDelay.get().setSameHaresources(electorate.hasSameHaresources());
             }
             boolean fenceable = isFenceable(member);
-            member.setFenceable(fenceable);
+
             boolean mayBeRunning = fenceable && !isKnownStopped(member);
             if (mayBeRunning) {
                 // If the peer was off, another node has seen a newer generation of it.
                 member.clearConfirmedOff();
             }
             boolean needed = mayBeRunning && needsFence(member);
-            member.setAwaitsFence(needed && member.peer().isDead());
+            Fencing possible = fenceable ? Fencing.AVAILABLE : Fencing.UNAVAILABLE;
+            member.setFencing(needed && member.peer().isDead() ? Fencing.AWAITED : possible);
             reportToMemberChange(now, member);
             boolean responsible =
                     needed
@@ -206,10 +209,7 @@ public final class Fences {
         MemberChange change = electorate.memberChange();
         if (isKnownStopped(member)) {
             change.onMemberStopped(
-                    member.name(),
-                    member.isConfirmedOff()
-                            ? member.lastGenerationKnownOff()
-                            : member.newestKnownGeneration());
+                    member.name(), member.generationOffOr(member.newestKnownGeneration()));
         } else if (member.isGone(now)
                 && !electorate.isReachableElsewhere(member)
                 && !voting.watchdog().needsManualFenceConfirm(member)) {
@@ -326,12 +326,10 @@ public final class Fences {
             boolean shutDown =
                     member.peer().hasShutDownCleanly()
                             && member.peer().generation().equals(known.get());
-            member.confirmOff(
-                    known.get(), shutDown ? OffEvidence.SHUTDOWN : OffEvidence.PEER_REPORT);
+            OffEvidence evidence = shutDown ? OffEvidence.SHUTDOWN : OffEvidence.PEER_REPORT;
+            member.confirmOff(known.get(), evidence);
             outbox.logDecision(
-                    INFO,
-                    "Node %s is off".formatted(member.name()),
-                    "it " + member.offEvidence().describe());
+                    INFO, "Node %s is off".formatted(member.name()), "it " + evidence.describe());
             // A node that this generation has never seen may have shut down long ago.
             if (member.peer().hasBeenSeen()
                     && !member.peer().hasShutDownCleanly()
@@ -366,7 +364,9 @@ public final class Fences {
         // any heartbeat means that the previous daemon knew the peer to be idle. In a larger
         // cluster it may have been relayed, so it does not count.
         boolean inheritedIdle =
-                pairDelay.isPresent() && member.isReportCurrent() && !member.peer().hasBeenSeen();
+                pairDelay.isPresent()
+                        && member.state().isReportCurrent()
+                        && !member.peer().hasBeenSeen();
         boolean mayActUnnoticed =
                 !electorate.majority().isRequired()
                         && (!(ownsAll || inheritedIdle) || hasFenceDelay());
@@ -383,12 +383,8 @@ public final class Fences {
 
     /** Whether the peer was fenced or has shut down, and no newer generation is known. */
     public boolean isKnownStopped(PeerOwnershipState member) {
-        Generation generation =
-                member.isConfirmedOff()
-                        ? member.lastGenerationKnownOff()
-                        : member.peer().generation();
-        return (member.isConfirmedOff() || member.hasShutDown())
-                && !isNewer(newestGeneration(member), generation);
+        Generation generation = member.generationOffOr(member.peer().generation());
+        return member.state().hasEnded() && !isNewer(newestGeneration(member), generation);
     }
 
     /** The peer's newest generation, seen here or reported by another node. */
@@ -554,9 +550,8 @@ public final class Fences {
     /** Whether the node would be fenced automatically now, with the reason. */
     public String explainDecision(Moment now, NodeName node) {
         PeerOwnershipState member = electorate.findPeer(node).orElseThrow();
-        if (member.isConfirmedOff()) {
-            return "no: it %s and has sent no heartbeat since"
-                    .formatted(member.offEvidence().describe());
+        if (member.state() instanceof PeerState.Off off) {
+            return "no: it %s and has sent no heartbeat since".formatted(off.evidence().describe());
         }
         if (awaitReasonOf(member).isPresent()) {
             return "no: " + awaitReasonOf(member).get().describe(node);
@@ -607,12 +602,9 @@ public final class Fences {
     public List<FencingState.Silent> peerFencingStates() {
         List<FencingState.Silent> reportEntries = new ArrayList<>();
         for (PeerOwnershipState member : electorate.peers()) {
-            boolean stopped = member.isConfirmedOff() || member.hasShutDown();
+            boolean stopped = member.state().hasEnded();
             if (stopped || member.awaitsFence()) {
-                Generation generation =
-                        member.isConfirmedOff()
-                                ? member.lastGenerationKnownOff()
-                                : member.newestKnownGeneration();
+                Generation generation = member.generationOffOr(member.newestKnownGeneration());
                 reportEntries.add(new FencingState.Silent(member.name(), generation, stopped));
             }
         }

@@ -89,6 +89,7 @@ final class HeldGroups {
         return electorate
                 .majority()
                 .majoritySupportedAt(
-                        member -> member.hasVotedFor(claim.name(), electorate.self(), 0, 0));
+                        member ->
+                                member.votes().hasVotedFor(claim.name(), electorate.self(), 0, 0));
     }
 }

@@ -124,8 +124,8 @@ final class PeerWatchdogs {
 
     private void recordPeerWithoutSelfFence(Moment now, PeerOwnershipState member) {
         Unconfigured known = unconfigured.get(member.name());
-        if (known == null || known.incarnation() != member.incarnation()) {
-            unconfigured.put(member.name(), new Unconfigured(member.incarnation(), now));
+        if (known == null || known.incarnation() != member.votes().incarnation()) {
+            unconfigured.put(member.name(), new Unconfigured(member.votes().incarnation(), now));
             outbox.log(
                     WARN,
                     "%s runs without self_fence watchdog; add the directive to its ha.cf"
@@ -144,10 +144,7 @@ final class PeerWatchdogs {
                                             + " \"ha fence-confirm %s\" on this node")
                                     .formatted(member.name(), member.name()));
                 }
-                ownerMayBeSilent |=
-                        !member.hasTwoWayContact()
-                                && !member.hasShutDown()
-                                && !member.isConfirmedOff();
+                ownerMayBeSilent |= !member.hasTwoWayContact() && !member.state().hasEnded();
             }
         }
         return ownerMayBeSilent
@@ -165,15 +162,12 @@ final class PeerWatchdogs {
 
     /** Whether the peer is silent, may run resources, and has no watchdog that will reset it. */
     static boolean isSilentWithoutWatchdog(PeerOwnershipState member) {
-        if (!member.peer().hasBeenSeen()
-                || !member.peer().isDead()
-                || member.hasShutDown()
-                || member.isConfirmedOff()) {
+        if (!member.peer().hasBeenSeen() || !member.peer().isDead() || member.state().hasEnded()) {
             return false;
         }
         return switch (selfFenceState(member)) {
             case OFF -> true;
-            case UNARMED -> !member.heldBundles().isEmpty();
+            case UNARMED -> !member.report().heldBundles().isEmpty();
             case ARMED -> false;
         };
     }

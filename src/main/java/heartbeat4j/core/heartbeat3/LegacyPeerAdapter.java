@@ -11,6 +11,7 @@ import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Body.AskResources.Step;
 import heartbeat4j.core.message.HealthReport;
@@ -189,12 +190,12 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
     // ---- peer messages ----
 
     @Override
-    public void onMessage(Message message) {
+    public void onMessage(Message message, Acknowledgement acknowledgement) {
         long sequence = message.header().sequence();
         switch (message.body()) {
             case Body.Status status -> {
                 if (status.claim().isPresent()) {
-                    onClaim(sequence, status.claim().get());
+                    onClaim(sequence, status.claim().get(), acknowledgement);
                 } else if (status.state().equals(Peer.ACTIVE)) {
                     peerState.markHeartbeat3();
                 }
@@ -206,7 +207,7 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
             }
             case Body.ResourceReport report -> {
                 if (report.claim().isPresent()) {
-                    onClaim(sequence, report.claim().get());
+                    onClaim(sequence, report.claim().get(), acknowledgement);
                 } else if (phase().joined() && !peerState.sendsClaims()) {
                     onResourceReport(sequence, report);
                 }
@@ -248,9 +249,9 @@ public final class LegacyPeerAdapter extends ForwardingOwnership {
         }
     }
 
-    private void onClaim(long sequence, Body.Claim claim) {
+    private void onClaim(long sequence, Body.Claim claim, Acknowledgement acknowledgement) {
         boolean wasStable = peerState.isStable();
-        peerState.onClaim(now, sequence, claim, transmitter);
+        peerState.onClaim(now, sequence, claim, acknowledgement, transmitter);
         reportIfPeerBecameStable(wasStable);
     }
 

@@ -5,6 +5,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.ownership.PeerAcknowledgements;
 import heartbeat4j.core.voting.OnlyPeer;
@@ -245,10 +246,15 @@ final class LegacyPeerState implements OnlyPeer {
     }
 
     /** A claim counts only for the generation that it acknowledges; older claims are ignored. */
-    void onClaim(Moment now, long sequence, Body.Claim claim, Transmitter transmitter) {
+    void onClaim(
+            Moment now,
+            long sequence,
+            Body.Claim claim,
+            Acknowledgement acknowledgement,
+            Transmitter transmitter) {
         sendsClaims = true;
         seenWithoutClaim = false;
-        boolean forThisGeneration = claim.heard().equals(transmitter.generation());
+        boolean forThisGeneration = acknowledgement.asPeer().isPresent();
         if (forThisGeneration) {
             firstReportSequence = Math.min(firstReportSequence, sequence);
         }
@@ -265,7 +271,7 @@ final class LegacyPeerState implements OnlyPeer {
             return;
         }
         oneWayHoldings = Holdings.NONE;
-        acknowledgedSequence = claim.acknowledged();
+        acknowledgedSequence = acknowledgement.asPeer().getAsLong();
         acknowledgedSentAt = transmitter.heartbeatSentAt(acknowledgedSequence);
         if (!acknowledgedSentAt.equals(Moment.NEVER)) {
             lastContactAt = Moment.later(lastContactAt, acknowledgedSentAt);

@@ -9,6 +9,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.MemberReport;
 import heartbeat4j.core.message.MemberReport.Stage;
@@ -97,8 +98,8 @@ public final class MemberChange {
     }
 
     /** Reads any authentic message, whether or not ha.cf lists its sender. */
-    public void onMessage(Moment moment, Message message) {
-        view.onMessage(moment, message);
+    public void onMessage(Moment moment, Message message, Acknowledgement acknowledgement) {
+        view.onMessage(moment, message, acknowledgement);
     }
 
     /**
@@ -246,7 +247,7 @@ public final class MemberChange {
      */
     private boolean hasAcknowledgedChange(MemberHeartbeat heartbeat) {
         return heartbeat.memberReport().isEmpty()
-                || (view.acknowledgedSequence(heartbeat) >= changeSequence
+                || (heartbeat.acknowledgement().asMember() >= changeSequence
                         && isWithinHoldTime(view.acknowledgedAt(heartbeat)));
     }
 

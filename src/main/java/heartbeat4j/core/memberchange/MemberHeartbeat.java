@@ -5,6 +5,7 @@ import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.AdminReport;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.MemberReport;
@@ -20,7 +21,6 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The newest heartbeat of a present or former member, as {@link MemberChange} reads it. Nothing
@@ -34,7 +34,8 @@ public record MemberHeartbeat(
         long sequence,
         Moment receivedAt,
         Moment firstReceivedAt,
-        Body.Status status) {
+        Body.Status status,
+        Acknowledgement acknowledgement) {
     /** Absent from Heartbeat 3 and from releases up to 4.1.0. */
     Optional<MemberReport> memberReport() {
         return status.members();
@@ -123,27 +124,6 @@ public record MemberHeartbeat(
                 || status.reception().isPresent()
                 || status.ownership().isPresent()
                 || status.claim().isPresent();
-    }
-
-    /** Whether the sender has received that generation of a node, in either protocol of a pair. */
-    boolean acknowledges(NodeName node, Generation ofGeneration) {
-        return acknowledgedSequence(node, ofGeneration) > 0
-                || (status.ownership().isEmpty()
-                        && !omitsMember(node)
-                        && status.claim()
-                                .filter(it -> it.heard().equals(ofGeneration))
-                                .isPresent());
-    }
-
-    /** The newest heartbeat of that generation of a node that the sender has received, or 0. */
-    long acknowledgedSequence(NodeName node, Generation ofGeneration) {
-        return Stream.concat(
-                        memberReport().stream().flatMap(it -> it.echoes().stream()),
-                        status.ownership().stream().flatMap(it -> it.echoes().stream()))
-                .filter(echo -> echo.node().equals(node) && echo.generation().equals(ofGeneration))
-                .mapToLong(OwnershipReport.Echo::beat)
-                .max()
-                .orElse(0);
     }
 
     /** The silence that the sender asks its peers to tolerate. */

@@ -5,6 +5,7 @@ import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.MemberReport.Stage;
 import heartbeat4j.core.message.Message;
@@ -69,7 +70,7 @@ final class MemberView {
 
     // ---- input ----
 
-    void onMessage(Moment now, Message message) {
+    void onMessage(Moment now, Message message, Acknowledgement acknowledgement) {
         Message.Header header = message.header();
         NodeName sender = header.source();
         MemberHeartbeat last = newest.get(sender);
@@ -82,7 +83,13 @@ final class MemberView {
             Moment since = sameGeneration ? last.firstReceivedAt() : now;
             MemberHeartbeat heartbeat =
                     new MemberHeartbeat(
-                            sender, header.generation(), header.sequence(), now, since, status);
+                            sender,
+                            header.generation(),
+                            header.sequence(),
+                            now,
+                            since,
+                            status,
+                            acknowledgement);
             if (ledger.tracks(sender)) {
                 applyHeartbeat(heartbeat);
             } else {
@@ -218,7 +225,7 @@ final class MemberView {
      * for a superseded generation that is able to acknowledge.
      */
     boolean isHeartbeatCurrent(MemberHeartbeat heartbeat) {
-        return heartbeat.acknowledges(policy.self(), transmitter.generation())
+        return heartbeat.acknowledgement().isPresent()
                 || (heartbeat
                                 .receivedAt()
                                 .hasReached(heartbeat.firstReceivedAt().plus(voteTimeout()))
@@ -380,14 +387,9 @@ final class MemberView {
                 .findFirst();
     }
 
-    /** The newest heartbeat of this generation that the sender has received, or 0. */
-    long acknowledgedSequence(MemberHeartbeat heartbeat) {
-        return heartbeat.acknowledgedSequence(policy.self(), transmitter.generation());
-    }
-
     /** When this node sent the newest heartbeat that the sender has received. */
     Moment acknowledgedAt(MemberHeartbeat heartbeat) {
-        Moment sentAt = transmitter.heartbeatSentAt(acknowledgedSequence(heartbeat));
+        Moment sentAt = transmitter.heartbeatSentAt(heartbeat.acknowledgement().asMember());
         return sentAt.equals(Moment.NEVER) ? Moment.LONG_AGO : sentAt;
     }
 

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * The content of a message, with one record for each Heartbeat 3 message type that the core
@@ -88,163 +89,84 @@ public sealed interface Body {
             this(state, deadtimeMillis, protocol, claim, ownership, AddressReport.NONE);
         }
 
-        /** A copy with this address report. */
-        public Status withAddresses(AddressReport value) {
-            return new Status(
-                    state,
-                    deadtimeMillis,
-                    protocol,
-                    claim,
-                    ownership,
-                    value,
-                    health,
-                    fence,
-                    files,
-                    reception,
-                    admin,
-                    members,
-                    services);
+        public Status withAddresses(AddressReport report) {
+            return copy(it -> it.addresses = report);
         }
 
-        /** A copy with this health report. */
         public Status withHealth(HealthReport report) {
-            return new Status(
-                    state,
-                    deadtimeMillis,
-                    protocol,
-                    claim,
-                    ownership,
-                    addresses,
-                    report,
-                    fence,
-                    files,
-                    reception,
-                    admin,
-                    members,
-                    services);
+            return copy(it -> it.health = report);
         }
 
         public Status withOwnership(OwnershipReport report) {
-            return new Status(
-                    state,
-                    deadtimeMillis,
-                    protocol,
-                    claim,
-                    Optional.of(report),
-                    addresses,
-                    health,
-                    fence,
-                    files,
-                    reception,
-                    admin,
-                    members,
-                    services);
+            return copy(it -> it.ownership = Optional.of(report));
         }
 
         public Status withFencingState(FencingState value) {
-            return new Status(
-                    state,
-                    deadtimeMillis,
-                    protocol,
-                    claim,
-                    ownership,
-                    addresses,
-                    health,
-                    value,
-                    files,
-                    reception,
-                    admin,
-                    members,
-                    services);
+            return copy(it -> it.fence = value);
         }
 
         public Status withConfigDigest(ConfigDigest value) {
-            return new Status(
-                    state,
-                    deadtimeMillis,
-                    protocol,
-                    claim,
-                    ownership,
-                    addresses,
-                    health,
-                    fence,
-                    value,
-                    reception,
-                    admin,
-                    members,
-                    services);
+            return copy(it -> it.files = value);
         }
 
         /** Adds the parts that are composed only for a heartbeat that is really sent. */
         public Status withReceptionAndAdmin(
                 ReceptionReport accepted, Optional<AdminReport> report) {
-            return new Status(
-                    state,
-                    deadtimeMillis,
-                    protocol,
-                    claim,
-                    ownership,
-                    addresses,
-                    health,
-                    fence,
-                    files,
-                    Optional.of(accepted),
-                    report,
-                    members,
-                    services);
+            return copy(it -> it.reception = Optional.of(accepted)).copy(it -> it.admin = report);
         }
 
         public Status withMembers(MemberReport list) {
-            return new Status(
-                    state,
-                    deadtimeMillis,
-                    protocol,
-                    claim,
-                    ownership,
-                    addresses,
-                    health,
-                    fence,
-                    files,
-                    reception,
-                    admin,
-                    Optional.of(list),
-                    services);
+            return copy(it -> it.members = Optional.of(list));
         }
 
         public Status withServices(ServiceReport report) {
-            return new Status(
-                    state,
-                    deadtimeMillis,
-                    protocol,
-                    claim,
-                    ownership,
-                    addresses,
-                    health,
-                    fence,
-                    files,
-                    reception,
-                    admin,
-                    members,
-                    Optional.of(report));
+            return copy(it -> it.services = Optional.of(report));
         }
 
         /** A copy that asks the peers to tolerate a silence of this length. */
         public Status withToleratedSilence(Duration silence) {
             long millis = Math.max(silence.toMillis(), deadtimeMillis.orElse(0));
-            return new Status(
-                    state,
-                    OptionalLong.of(millis),
-                    protocol,
-                    claim,
-                    ownership.map(report -> report.withVoteTimeoutAtLeast(silence)),
-                    addresses,
-                    health,
-                    fence,
-                    files,
-                    reception,
-                    admin,
-                    members,
-                    services);
+            Optional<OwnershipReport> report =
+                    ownership.map(it -> it.withVoteTimeoutAtLeast(silence));
+            return copy(it -> it.deadtimeMillis = OptionalLong.of(millis))
+                    .copy(it -> it.ownership = report);
+        }
+
+        private Status copy(Consumer<Builder> change) {
+            Builder builder = new Builder();
+            change.accept(builder);
+            return builder.build();
+        }
+
+        /** The components that a copy may replace, initially with the values of this heartbeat. */
+        private final class Builder {
+            OptionalLong deadtimeMillis = Status.this.deadtimeMillis;
+            Optional<OwnershipReport> ownership = Status.this.ownership;
+            AddressReport addresses = Status.this.addresses;
+            HealthReport health = Status.this.health;
+            FencingState fence = Status.this.fence;
+            ConfigDigest files = Status.this.files;
+            Optional<ReceptionReport> reception = Status.this.reception;
+            Optional<AdminReport> admin = Status.this.admin;
+            Optional<MemberReport> members = Status.this.members;
+            Optional<ServiceReport> services = Status.this.services;
+
+            Status build() {
+                return new Status(
+                        state,
+                        deadtimeMillis,
+                        protocol,
+                        claim,
+                        ownership,
+                        addresses,
+                        health,
+                        fence,
+                        files,
+                        reception,
+                        admin,
+                        members,
+                        services);
+            }
         }
 
         /** Whether both report the same state, ignoring acknowledgements. */

@@ -33,6 +33,7 @@ import heartbeat4j.core.membership.Roster;
 import heartbeat4j.core.membership.SilentNodes;
 import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.ownership.ClusterSnapshot;
@@ -157,7 +158,7 @@ public final class Node implements ClusterView {
         this.stallDetector = new StallDetector(now);
         this.commonSilence = new CommonSilence(membership, pingMonitor, stallDetector);
         membership.setLocalHealth(stallDetector.localHealth());
-        this.consistency = new ConfigConsistency(policy, membership.peers(), generation);
+        this.consistency = new ConfigConsistency(policy, membership.peers());
         this.exclusion = new ResourceExclusion(consistency);
         this.resources = new ResourceTable(policy, leftRunning, exclusion, outbox);
         this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
@@ -451,7 +452,9 @@ public final class Node implements ClusterView {
         if (ownership.areHeartbeatsSuspended()) {
             return;
         }
-        condition.memberChange().onMessage(now, wireMessage);
+        Acknowledgement acknowledgement =
+                Acknowledgement.in(wireMessage.body(), policy.self(), transmitter.generation());
+        condition.memberChange().onMessage(now, wireMessage, acknowledgement);
         if (!condition.memberChange().passesShutdownReplayCheck(wireMessage)) {
             return;
         }
@@ -470,7 +473,7 @@ public final class Node implements ClusterView {
                     return;
                 }
                 Message message = compactor.decode(wireMessage);
-                consistency.onMessage(peer, message);
+                consistency.onMessage(peer, message, acknowledgement);
                 if (ownership.isMember(peer)) {
                     ownership.onPeerGenerationChanged(peer, change);
                     ipfail.onPeerGenerationChanged(change);
@@ -479,7 +482,7 @@ public final class Node implements ClusterView {
                 }
                 if (toUs) {
                     ipfail.onMessage(now, message);
-                    dispatchByType(now, peer, message);
+                    dispatchByType(now, peer, message, acknowledgement);
                     clients.onMessage(wireMessage);
                     predictor.prepareIncomingHandover(ownership);
                 }
@@ -511,7 +514,8 @@ public final class Node implements ClusterView {
     }
 
     /** Dispatches a message by its type. */
-    private void dispatchByType(Moment now, Peer peer, Message message) {
+    private void dispatchByType(
+            Moment now, Peer peer, Message message, Acknowledgement acknowledgement) {
         switch (message.body()) {
             case Body.Ack(long sequence) ->
                     peer.recordAcknowledgement(sequence, transmitter.lastSentSequence());
@@ -520,7 +524,7 @@ public final class Node implements ClusterView {
                 if (!ownership.phase().isRejoining()) {
                     transmitter.retransmit(now, peer, request);
                 }
-                forwardToOwnership(peer, message);
+                forwardToOwnership(peer, message, Acknowledgement.NONE);
             }
             case Body.CannotRetransmit(long sequence, _) ->
                     peer.receiveWindow().stopRequesting(sequence);
@@ -533,7 +537,7 @@ public final class Node implements ClusterView {
                     Body.AskResources _,
                     Body.MoveRequest _,
                     Body.ShutdownDone _ ->
-                    forwardToOwnership(peer, message);
+                    forwardToOwnership(peer, message, acknowledgement);
             case Body.TakeoverRequest _ -> runHandlerAndForward("hb_takeover", peer, message);
             case Body.FenceReport _ -> runHandlerAndForward("stonith", peer, message);
             case Body.GroupRequest _ -> runHandlerAndForward("ip-request", peer, message);
@@ -546,13 +550,13 @@ public final class Node implements ClusterView {
 
     private void runHandlerAndForward(String handler, Peer peer, Message message) {
         outbox.add(new Action.RunHandler(handler, message));
-        forwardToOwnership(peer, message);
+        forwardToOwnership(peer, message, Acknowledgement.NONE);
     }
 
     /** Nodes that are not in ha.cf take no part in the ownership protocol. */
-    private void forwardToOwnership(Peer peer, Message message) {
+    private void forwardToOwnership(Peer peer, Message message, Acknowledgement acknowledgement) {
         if (ownership.isMember(peer)) {
-            ownership.onMessage(message);
+            ownership.onMessage(message, acknowledgement);
         }
     }
 

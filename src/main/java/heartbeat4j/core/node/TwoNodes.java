@@ -7,6 +7,7 @@ import heartbeat4j.core.heartbeat3.LegacyPeerAdapter;
 import heartbeat4j.core.membership.Membership.PeerChange;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.StallDetector;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.ownership.ForwardingOwnership;
@@ -147,11 +148,11 @@ final class TwoNodes extends ForwardingOwnership {
     }
 
     @Override
-    public void onMessage(Message message) {
+    public void onMessage(Message message, Acknowledgement acknowledgement) {
         if (consistency.groupMovesOf(peer).isEmpty() && isHeartbeat3Message(message.body())) {
             switchProtocolIfNeeded(GroupMoves.AS_HEARTBEAT);
         }
-        protocol.onMessage(message);
+        protocol.onMessage(message, acknowledgement);
     }
 
     @Override

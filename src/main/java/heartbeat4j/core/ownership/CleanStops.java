@@ -136,8 +136,8 @@ public final class CleanStops {
             return candidacies.all().stream().anyMatch(it -> holds(now, node, it));
         }
         PeerOwnershipState member = electorate.peer(node);
-        return !candidacies.bundles().groupsOf(member.heldBundles()).isEmpty()
-                || (!electorate.hasSameHaresources() && !member.heldBundles().isEmpty());
+        return !candidacies.bundles().groupsOf(member.report().heldBundles()).isEmpty()
+                || (!electorate.hasSameHaresources() && !member.report().heldBundles().isEmpty());
     }
 
     private boolean hasMajorityWithout(Moment now, NodeName node, NodeName stopping) {
@@ -167,7 +167,7 @@ public final class CleanStops {
         PeerOwnershipState member = electorate.peer(node);
         Peer peer = member.peer();
         return member.isLiveMember()
-                && member.hasReported()
+                && member.report().received().isPresent()
                 && peer.wasRecentlySeen(now)
                 && !AddressLease.isPlannedRestartDeadtime(peer.deadtime(), policy.timing());
     }
@@ -188,6 +188,7 @@ public final class CleanStops {
                 Moment.earlier(lastHeartbeatOf(now, receiver), lastHeartbeatOf(now, sender));
         return electorate
                 .peer(receiver)
+                .report()
                 .lastReceptionOf(sender)
                 .filter(it -> !bothSending.hasReached(it.plus(policy.voteHoldTime())))
                 .isPresent();

@@ -3,6 +3,7 @@ package heartbeat4j.core.ownership;
 import static heartbeat4j.core.Notice.Level.ERROR;
 
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Connectivity;
 import heartbeat4j.core.message.OwnershipReport;
@@ -29,7 +30,8 @@ record HeartbeatReader(
             Bundles bundles,
             PeerOwnershipState member,
             long sequence,
-            Body.Status status) {
+            Body.Status status,
+            Acknowledgement acknowledgement) {
         if (status.ownership().isEmpty()) {
             if (status.state().equals(Peer.ACTIVE) && policy.nodes().size() > 2) {
                 markPeerIncompatible(member);
@@ -54,7 +56,7 @@ record HeartbeatReader(
                     member.applyReport(
                             sequence,
                             bundles.withMergedBundleEntries(report),
-                            policy.self(),
+                            acknowledgement,
                             context.transmitter());
             dirtyGroups.mark(changedGroups);
             if (!changedGroups.isEmpty() && !context.phaseTracker().phase().isRejoining()) {
@@ -64,7 +66,7 @@ record HeartbeatReader(
         }
         if (sequence == member.peer().lastHeartbeatSequence()) {
             status.claim().ifPresent(resourceSets::onPeerClaim);
-            member.applyConfigDigest(status.files(), readable);
+            member.report().applyConfigDigest(status.files(), readable);
             dirtyGroups.mark(voting.reportRelay().applyRelayedReports(member));
             if (report.connectivity().filter(Connectivity::renewing).isPresent()) {
                 voting.voteRenewal()

@@ -4,6 +4,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.StallDetector;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.placement.PingLimits;
 import heartbeat4j.core.policy.Policy;
@@ -50,7 +51,7 @@ public interface OwnershipProtocol
 
     void onPeerGenerationChanged(Peer peer, Membership.PeerChange change);
 
-    void onMessage(Message message);
+    void onMessage(Message message, Acknowledgement acknowledgement);
 
     /** Sets which moves the ping nodes allow. */
     void setPingLimits(PingLimits limits);

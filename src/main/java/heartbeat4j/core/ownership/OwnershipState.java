@@ -115,8 +115,7 @@ public final class OwnershipState {
     }
 
     private static Member capturePeer(PeerOwnershipState member) {
-        Presence absent =
-                member.hasShutDown() || member.isConfirmedOff() ? Presence.OFF : Presence.SILENT;
+        Presence absent = member.state().hasEnded() ? Presence.OFF : Presence.SILENT;
         HealthReport health =
                 member.isLiveMember() ? member.peer().healthReport() : HealthReport.HEALTHY;
         return new Member(
@@ -140,7 +139,7 @@ public final class OwnershipState {
         if (member.hasTwoWayContact() && policy.quorum().witnesses().contains(name)) {
             return connectivityObstacle(member);
         }
-        return member.notReadyReason()
+        return Eligibility.notReadyReason(member)
                 .map(reason -> name + " " + reason)
                 .or(() -> connectivityObstacle(member));
     }

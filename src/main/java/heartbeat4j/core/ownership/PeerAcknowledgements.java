@@ -30,7 +30,7 @@ public record PeerAcknowledgements(long acknowledged, Optional<NodeName> heartbe
                         .mapToLong(
                                 member ->
                                         member.hasTwoWayContact()
-                                                ? member.acknowledgedSequence()
+                                                ? member.votes().acknowledgedSequence()
                                                 : 0)
                         .min()
                         .orElse(NO_LIVE_PEER),

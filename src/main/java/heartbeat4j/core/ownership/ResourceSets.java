@@ -16,7 +16,9 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.voting.Candidacy;
 import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.core.voting.Eligibility;
 import heartbeat4j.core.voting.PeerOwnershipState;
+import heartbeat4j.core.voting.PeerState;
 import heartbeat4j.core.voting.Phase;
 
 import java.util.Collection;
@@ -163,7 +165,7 @@ public final class ResourceSets {
             outbox.logDecision(
                     INFO,
                     "Cancelling pending standby operation",
-                    other.name() + " " + other.notReadyReason().orElseThrow());
+                    other.name() + " " + Eligibility.notReadyReason(other).orElseThrow());
             loggedOutgoing = Holdings.NONE;
             loggedIncoming = Holdings.NONE;
         }
@@ -175,8 +177,8 @@ public final class ResourceSets {
                     "Resources being acquired from %s.".formatted(other.name()),
                     other.hasShutDown()
                             ? "it has shut down cleanly"
-                            : other.isConfirmedOff()
-                                    ? "it " + other.offEvidence().describe()
+                            : other.state() instanceof PeerState.Off off
+                                    ? "it " + off.evidence().describe()
                                     : "no heartbeats are received from it");
         }
         peerWasGone = other.isGone(now);

@@ -185,8 +185,7 @@ public final class RestartRules {
         if (fences.isKnownStopped(member)) {
             return Optional.of(member.isConfirmedOff() ? Reason.OFF : Reason.SHUT_DOWN);
         }
-        if (member.hasShutDown()
-                || member.isConfirmedOff()
+        if (member.state().hasEnded()
                 || !member.isGone(now)
                 || electorate.isReachableElsewhere(member)
                 || voting.watchdog().needsManualFenceConfirm(member)) {
@@ -211,9 +210,7 @@ public final class RestartRules {
                 peer.lastHeartbeatSequence(),
                 peer.lastHeartbeatAt(),
                 member.voteTimeout(),
-                member.isConfirmedOff()
-                        ? member.lastGenerationKnownOff()
-                        : member.newestKnownGeneration());
+                member.generationOffOr(member.newestKnownGeneration()));
     }
 
     /** Applies the previous daemon's state; names that are no longer members are ignored. */

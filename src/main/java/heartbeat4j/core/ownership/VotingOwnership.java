@@ -16,6 +16,7 @@ import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.HealthReport;
 import heartbeat4j.core.message.Message;
@@ -258,7 +259,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public void onMessage(Message message) {
+    public void onMessage(Message message, Acknowledgement acknowledgement) {
         PeerOwnershipState member = electorate.findPeer(message.header().source()).orElseThrow();
         switch (message.body()) {
             case Body.Status status ->
@@ -267,7 +268,8 @@ public final class VotingOwnership implements OwnershipProtocol {
                             candidacies.bundles(),
                             member,
                             message.header().sequence(),
-                            status);
+                            status,
+                            acknowledgement);
             case Body.MoveRequest request -> {
                 moves.onMoveRequested(now, phase(), member.name(), request);
                 dirtyGroups.markAll();
@@ -517,7 +519,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     private int countGroupsHeldBy(PeerOwnershipState member) {
-        return candidacies.bundles().groupsOf(member.heldBundles()).size();
+        return candidacies.bundles().groupsOf(member.report().heldBundles()).size();
     }
 
     private void reportHeldGroupsToFences() {

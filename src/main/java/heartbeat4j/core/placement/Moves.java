@@ -169,7 +169,7 @@ public final class Moves {
     /** Handles the only peer's request for these groups. */
     public void onTakeoverRequested(Moment now, Phase phase, List<Candidacy> groups) {
         PeerOwnershipState requester = electorate.onlyPeer().orElseThrow();
-        groups.forEach(each -> requester.clearStartFailure(each.name()));
+        groups.forEach(each -> requester.report().clearStartFailure(each.name()));
         NodeName other = requester.name();
         CommandResult result =
                 beginHandover(

@@ -59,7 +59,7 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
 
     /** The pending handover of the bundle, by this node or by a peer. */
     public Optional<Handover> pendingHandover(ClaimState claim) {
-        if (!electorate.anyPeerMatches(PeerOwnershipState::hasHandovers)) {
+        if (!electorate.anyPeerMatches(it -> !it.report().handovers().isEmpty())) {
             return claim.handover();
         }
         return claim.handover()
@@ -115,7 +115,11 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
     boolean isEligibleOrJoiningPeer(Moment now, NodeName node, ClaimState claim) {
         return !node.equals(electorate.self())
                 && eligibility.exclusionReason(now, node, claim).isEmpty()
-                && (eligibility.isEligible(now, node, claim) || electorate.peer(node).isJoining());
+                && (eligibility.isEligible(now, node, claim) || isJoining(electorate.peer(node)));
+    }
+
+    private static boolean isJoining(PeerOwnershipState member) {
+        return member.isLiveMember() && !member.isReadyToOwnGroups();
     }
 
     /** Whether this node is next in line for a group that the given node owns. */

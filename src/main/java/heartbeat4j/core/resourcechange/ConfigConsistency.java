@@ -3,6 +3,7 @@ package heartbeat4j.core.resourcechange;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.Acknowledgement;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.ConfigDigest;
 import heartbeat4j.core.message.ConfigDigest.Held;
@@ -49,7 +50,7 @@ public final class ConfigConsistency {
     }
 
     private final Collection<Peer> peers;
-    private final Generation ownGeneration;
+
     private final Map<NodeName, PeerFiles> lastHeartbeats = new LinkedHashMap<>();
 
     /** The heartbeats whose checksums all equal this node's; cached, as every step needs it. */
@@ -62,9 +63,9 @@ public final class ConfigConsistency {
     private Policy policy;
     private ConfigDigest ownFiles;
 
-    public ConfigConsistency(Policy policy, Collection<Peer> peers, Generation ownGeneration) {
+    public ConfigConsistency(Policy policy, Collection<Peer> peers) {
         this.peers = peers;
-        this.ownGeneration = ownGeneration;
+
         computeChecksums(policy);
     }
 
@@ -87,10 +88,10 @@ public final class ConfigConsistency {
     }
 
     /** Records a message if it is the peer's newest heartbeat. */
-    public void onMessage(Peer peer, Message message) {
+    public void onMessage(Peer peer, Message message, Acknowledgement acknowledgement) {
         if (message.body() instanceof Body.Status status
                 && message.header().sequence() == peer.lastHeartbeatSequence()) {
-            long acknowledged = acknowledgedSequence(status);
+            long acknowledged = acknowledgement.asPeer().orElse(0);
             PeerFiles last =
                     new PeerFiles(
                             peer.generation(), status.files(), acknowledged, status.ownership());
@@ -104,19 +105,6 @@ public final class ConfigConsistency {
         if (last.files().sums().equals(ownFiles.sums())) {
             identical.put(node, last.generation());
         }
-    }
-
-    private long acknowledgedSequence(Body.Status status) {
-        return status.claim()
-                .filter(claim -> claim.heard().equals(ownGeneration))
-                .map(Body.Claim::acknowledged)
-                .or(
-                        () ->
-                                status.ownership()
-                                        .flatMap(report -> report.findEcho(policy.self()))
-                                        .filter(echo -> echo.generation().equals(ownGeneration))
-                                        .map(OwnershipReport.Echo::beat))
-                .orElse(0L);
     }
 
     // ---- this node's files ----

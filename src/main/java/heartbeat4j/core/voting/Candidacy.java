@@ -174,7 +174,7 @@ public final class Candidacy {
     }
 
     private boolean reportsStance(Moment now, PeerOwnershipState member, Stance expected) {
-        return member.isReportCurrent() && member.stance(now, name()) == expected;
+        return member.state().isReportCurrent() && member.stance(now, name()) == expected;
     }
 
     private void stopAtStartup(OwnershipReason reason, String detail) {
@@ -192,7 +192,8 @@ public final class Candidacy {
     private boolean hasVotedForThisNode(PeerOwnershipState voter) {
         long minIncarnation = minIncarnations.getOrDefault(voter.name(), 0L);
         return stance().holdsVotes()
-                && voter.hasVotedFor(name(), electorate.self(), requestSequence, minIncarnation);
+                && voter.votes()
+                        .hasVotedFor(name(), electorate.self(), requestSequence, minIncarnation);
     }
 
     /**
@@ -201,7 +202,7 @@ public final class Candidacy {
      */
     public void onVoterRestarted(PeerOwnershipState voter) {
         if (stance() != Stance.OWNING) {
-            minIncarnations.put(voter.name(), voter.incarnation());
+            minIncarnations.put(voter.name(), voter.votes().incarnation());
         }
     }
 

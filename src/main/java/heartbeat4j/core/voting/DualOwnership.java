@@ -48,7 +48,8 @@ public final class DualOwnership {
             } else if (declaredDead.containsKey(member.name())
                     && member.hasTwoWayContact()
                     && (member.usesLegacyProtocol()
-                            || member.acknowledgedSequence() >= declaredDead.get(member.name()))
+                            || member.votes().acknowledgedSequence()
+                                    >= declaredDead.get(member.name()))
                     && !consistency.isResourceListPending(member.peer())
                     && claims.stream().noneMatch(it -> overlapsWith(now, member, it))) {
                 declaredDead.remove(member.name());
@@ -168,7 +169,9 @@ public final class DualOwnership {
 
     /** Whether that peer has declared this node dead; an earlier release does not report it. */
     private Optional<Boolean> hasDeclaredUsDead(PeerOwnershipState other) {
-        return other.connectivity().map(it -> it.declaredDead().contains(electorate.self()));
+        return other.report()
+                .connectivity()
+                .map(it -> it.declaredDead().contains(electorate.self()));
     }
 
     private static boolean owns(Moment now, PeerOwnershipState member, ClaimState claim) {

@@ -244,10 +244,7 @@ public final class Electorate {
 
     /** Whether a peer receives a newer generation of the node than any known here to have ended. */
     public boolean hasRestartedElsewhere(PeerOwnershipState silent) {
-        Generation endedGeneration =
-                silent.isConfirmedOff()
-                        ? silent.lastGenerationKnownOff()
-                        : silent.peer().generation();
+        Generation endedGeneration = silent.generationOffOr(silent.peer().generation());
         return reliesOnFencing()
                 && silent.peer().isDead()
                 && echoesOf(silent)
@@ -264,7 +261,12 @@ public final class Electorate {
     /** Whether a peer still considers the node off, and would take over without fencing it. */
     boolean isReportedOff(Moment now, NodeName node) {
         return reliesOnFencing()
-                && anyPeerMatches(each -> !each.isGone(now) && each.reportsNodeOff(node));
+                && anyPeerMatches(each -> !each.isGone(now) && reportsOff(each, node));
+    }
+
+    private static boolean reportsOff(PeerOwnershipState reporter, NodeName node) {
+        return reporter.peer().fencingState().silent().stream()
+                .anyMatch(it -> it.off() && it.node().equals(node));
     }
 
     // ---- claims ----
@@ -276,7 +278,8 @@ public final class Electorate {
 
     /** Whether a current report says that a peer runs or is stopping the group. */
     public boolean isHeldByPeer(Moment now, GroupName group) {
-        return anyPeerMatches(member -> member.isKnownToHold(now, group));
+        return anyPeerMatches(
+                it -> it.state().isReportCurrent() && it.stance(now, group).mayBeRunning());
     }
 
     /** Whether another node requests or holds the group. */
@@ -310,11 +313,15 @@ public final class Electorate {
                         .toList();
         Map<GroupName, List<NodeName>> owners = new LinkedHashMap<>();
         for (NodeName node : policy.nodes()) {
-            for (GroupName bundle : node.equals(self()) ? own : peer(node).ownedBundles(now)) {
+            for (GroupName bundle : node.equals(self()) ? own : ownedBundles(now, peer(node))) {
                 owners.computeIfAbsent(bundle, _ -> new ArrayList<>()).add(node);
             }
         }
         return owners;
+    }
+
+    private static List<GroupName> ownedBundles(Moment now, PeerOwnershipState member) {
+        return member.isGone(now) ? List.of() : member.report().ownedBundles();
     }
 
     public Stance stanceOf(Moment now, NodeName node, ClaimState claim) {
@@ -358,7 +365,10 @@ public final class Electorate {
     /** The groups that peers report handing over to this node. */
     public List<GroupName> incomingHandoverBundles() {
         return peersByName.values().stream()
-                .flatMap(member -> member.bundlesHandedTo(self()).stream())
+                .filter(PeerOwnershipState::hasTwoWayContact)
+                .flatMap(member -> member.report().handovers().stream())
+                .filter(entry -> entry.handover().orElseThrow().to().equals(self()))
+                .map(OwnershipReport.Entry::group)
                 .toList();
     }
 

@@ -2,6 +2,7 @@ package heartbeat4j.core.voting;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.message.OwnershipReport.Handover;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 
@@ -27,15 +28,46 @@ public record Eligibility(Electorate electorate, AdminRules admin, WatchdogGuard
         }
         Optional<String> notReadyReason =
                 node.equals(electorate.self())
-                        ? PeerOwnershipState.notReadyReason(
+                        ? notReadyReason(
                                 electorate.isWillingToOwnGroups(), electorate.hasQuorum(now))
-                        : electorate.peer(node).notReadyReason();
+                        : notReadyReason(electorate.peer(node));
         if (notReadyReason.isPresent()) {
             return notReadyReason;
         }
         return electorate.stanceOf(now, node, claim) == Stance.UNFIT
                 ? Optional.of("recently failed to start it")
                 : exclusionReason(now, node, claim);
+    }
+
+    /**
+     * Why the peer would not take a group, as a phrase that follows its name, such as "is dead".
+     */
+    public static Optional<String> notReadyReason(PeerOwnershipState member) {
+        Optional<OwnershipReport> report = member.ownershipReport();
+        return report.isPresent()
+                ? notReadyReason(report.get().ready(), report.get().quorate())
+                : Optional.of(noContactReason(member));
+    }
+
+    private static Optional<String> notReadyReason(boolean ready, boolean quorate) {
+        return ready && quorate
+                ? Optional.empty()
+                : Optional.of(ready ? "has no quorum" : "is starting or stopping");
+    }
+
+    private static String noContactReason(PeerOwnershipState member) {
+        if (member.peer().isDead() || member.isConfirmedOff()) {
+            return "is dead";
+        }
+        if (member.hasShutDown()) {
+            return "has shut down";
+        }
+        if (!member.peer().isAlive()) {
+            return "has sent no heartbeat yet";
+        }
+        return member.usesLegacyProtocol()
+                ? "has not reported its resources"
+                : "receives no heartbeats from this node";
     }
 
     /**

@@ -66,7 +66,8 @@ public final class Majority {
 
     /** When the peer's vote and acknowledgement expire. */
     Moment voteExpiresAt(PeerOwnershipState voter) {
-        return lease.validForOwnerUntil(voter.acknowledgedSequence(), voter.acknowledgedAt());
+        return lease.validForOwnerUntil(
+                voter.votes().acknowledgedSequence(), voter.lastContactAt());
     }
 
     /** Until when the peers' votes, plus this node's if given, suffice. */
@@ -101,7 +102,7 @@ public final class Majority {
     /** See {@link MemberChange#majoritySupportedAt}. */
     public Moment majoritySupportedAt(Predicate<PeerOwnershipState> hasVoted) {
         Map<NodeName, Moment> votes = new TreeMap<>();
-        peers.stream().filter(hasVoted).forEach(it -> votes.put(it.name(), it.acknowledgedAt()));
+        peers.stream().filter(hasVoted).forEach(it -> votes.put(it.name(), it.lastContactAt()));
         return memberChange.majoritySupportedAt(node -> votes.getOrDefault(node, Moment.LONG_AGO));
     }
 

@@ -5,6 +5,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.message.Connectivity;
 import heartbeat4j.core.message.Connectivity.Holder;
 import heartbeat4j.core.message.Connectivity.Report;
+import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resourcechange.ConfigConsistency;
 
@@ -43,19 +44,18 @@ public final class ReportRelay {
     /** Applies the reports in a peer's newest heartbeat; returns the groups that they change. */
     public List<GroupName> applyRelayedReports(PeerOwnershipState sender) {
         List<GroupName> changed = new ArrayList<>();
-        if (sender.hasTwoWayContact()) {
-            for (Report report :
-                    sender.connectivity().map(Connectivity::relayed).orElse(List.of())) {
-                electorate
-                        .findPeer(report.node())
-                        .ifPresent(
-                                it ->
-                                        changed.addAll(
-                                                it.applyRelayedReport(
-                                                        sender.peer().lastHeartbeatAt(), report)));
-            }
+        Moment receivedAt = sender.peer().lastHeartbeatAt();
+        for (Report report : connectivityOf(sender).map(Connectivity::relayed).orElse(List.of())) {
+            electorate
+                    .findPeer(report.node())
+                    .ifPresent(it -> changed.addAll(it.applyRelayedReport(receivedAt, report)));
         }
         return changed;
+    }
+
+    /** Only a peer in two-way contact is trusted to report on others. */
+    private static Optional<Connectivity> connectivityOf(PeerOwnershipState sender) {
+        return sender.ownershipReport().flatMap(OwnershipReport::connectivity);
     }
 
     /** The reports that some peer lacks. */
@@ -63,10 +63,11 @@ public final class ReportRelay {
         List<Report> reports = new ArrayList<>();
         for (PeerOwnershipState member : electorate.peers()) {
             if (member.isFenceable()
+                    && member.state().isReportCurrent()
                     && electorate.anyPeerMatches(
                             each -> each != member && each.missesHeartbeatsOf(member.name()))
                     && (member.isLiveMember() || electorate.isReachableElsewhere(member))) {
-                member.reportToRelay().ifPresent(reports::add);
+                reports.add(member.report().toRelay());
             }
         }
         return reports;
@@ -76,14 +77,15 @@ public final class ReportRelay {
     List<Holder> holdersWithOtherConfig(Moment now) {
         List<Holder> holders = new ArrayList<>();
         for (PeerOwnershipState member : electorate.peers()) {
+            PeerReport report = member.report();
             if (electorate.anyPeerMatches(
                             each ->
                                     each != member
                                             && each.hasTwoWayContact()
-                                            && member.mayHoldUnderOtherConfig(
-                                                    each.haresourcesChecksum()))
+                                            && report.mayHoldUnderOtherConfig(
+                                                    each.report().haresourcesChecksum()))
                     && !member.isGone(now)) {
-                holders.add(new Holder(member.name(), member.haresourcesChecksum()));
+                holders.add(new Holder(member.name(), report.haresourcesChecksum()));
             }
         }
         return holders;
@@ -119,7 +121,7 @@ public final class ReportRelay {
      * owner that still relies on its previous generation's vote.
      */
     private boolean hasCompleteHolderList(Moment now, PeerOwnershipState peer) {
-        return peer.acknowledgedSequence() >= reloadSequence
+        return peer.votes().acknowledgedSequence() >= reloadSequence
                 && peer.hasReportedFor(now, electorate.longestVoteTimeout());
     }
 
@@ -145,16 +147,14 @@ public final class ReportRelay {
 
     private boolean mayHoldUnderOtherConfig(Moment now, PeerOwnershipState member) {
         return !member.hasTwoWayContact()
-                && ((member.mayHoldUnderOtherConfig(haresourcesChecksum) && !member.isGone(now))
+                && ((member.report().mayHoldUnderOtherConfig(haresourcesChecksum)
+                                && !member.isGone(now))
                         || electorate.anyPeerMatches(each -> listsAsHolder(each, member.name())));
     }
 
     private boolean listsAsHolder(PeerOwnershipState sender, NodeName node) {
-        return sender.hasTwoWayContact()
-                && sender.connectivity().map(Connectivity::holders).orElse(List.of()).stream()
-                        .anyMatch(
-                                it ->
-                                        it.node().equals(node)
-                                                && !it.haresources().equals(haresourcesChecksum));
+        return connectivityOf(sender).map(Connectivity::holders).orElse(List.of()).stream()
+                .filter(it -> it.node().equals(node))
+                .anyMatch(it -> !it.haresources().equals(haresourcesChecksum));
     }
 }

@@ -41,7 +41,8 @@ final class ReturningPeers {
         for (PeerOwnershipState member : electorate.peers()) {
             Contact contact = contacts.computeIfAbsent(member.name(), _ -> new Contact());
             boolean listsUsAsDead =
-                    member.connectivity()
+                    member.report()
+                            .connectivity()
                             .filter(it -> it.declaredDead().contains(electorate.self()))
                             .isPresent();
             contact.wasDead |= member.peer().isDead();
@@ -76,7 +77,7 @@ final class ReturningPeers {
         if (!newGeneration) {
             return Optional.of(Reclaim.ofAll(member.name() + " was out of contact" + doubt));
         }
-        if (member.connectivity().filter(Connectivity::rejoined).isPresent()) {
+        if (member.report().connectivity().filter(Connectivity::rejoined).isPresent()) {
             return Optional.of(Reclaim.ofAll(member.name() + " has rejoined" + doubt));
         }
         // A new daemon does not know what the last one did. After an ordinary reboot, a
@@ -99,7 +100,7 @@ final class ReturningPeers {
     private boolean mayHaveTakenOver(PeerOwnershipState member, Contact contact) {
         return !electorate.majority().isRequired()
                 && (contact.declaredUsDead
-                        || member.connectivity().isEmpty()
+                        || member.report().connectivity().isEmpty()
                         || !member.peer().generation().equals(contact.generation));
     }
 }

@@ -56,7 +56,7 @@ final class StartupWait {
                 !peer.wasSeenByAnyGeneration()
                         && member.voteTimeout().equals(policy.timing().initdead());
         return peer.hasBeenSeen()
-                ? peer.isDead() && !member.hasAdvertisedVoteTimeout()
+                ? peer.isDead() && !member.hasEverReported()
                 : !peer.isDead() || assumesInitdead;
     }
 

@@ -107,7 +107,7 @@ final class Voter {
         Optional<PeerOwnershipState> member = electorate.findPeer(node);
         return member.isEmpty()
                 || member.get().isGone(now)
-                || (member.get().isReportCurrent()
+                || (member.get().state().isReportCurrent()
                         && !member.get().stance(now, group).holdsVotes());
     }
 
@@ -132,7 +132,9 @@ final class Voter {
         return member.awaitsFence()
                 || (awaited && member.peer().awaitReason().isPresent())
                 || (awaited && electorate.reliesOnFencing())
-                || (member.isFenceable() && !member.isReportCurrent() && !member.isGone(now));
+                || (member.isFenceable()
+                        && !member.state().isReportCurrent()
+                        && !member.isGone(now));
     }
 
     /** When the votes of the previous generation expire. */

@@ -1,0 +1,49 @@
+package heartbeat4j.core.voting;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.voting.PeerState.Acknowledging;
+import heartbeat4j.core.voting.PeerState.Off;
+import heartbeat4j.core.voting.PeerState.OneWay;
+import heartbeat4j.core.voting.PeerState.ShutDown;
+import heartbeat4j.core.voting.PeerState.Unverified;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+class PeerStateTest {
+    private static final Generation GENERATION = new Generation(7);
+    private static final PeerState OFF = new Off(GENERATION, OffEvidence.FENCED, false);
+
+    @Test
+    void reportWithoutAnAcknowledgementCountsOnlyOnceItIsVerified() {
+        assertEquals(new Unverified(), new Unverified().afterReport(false, false));
+        assertEquals(new OneWay(), new Unverified().afterReport(false, true));
+        assertEquals(new Acknowledging(), new Unverified().afterReport(true, false));
+    }
+
+    @Test
+    void reportStaysCurrentWhenTheAcknowledgementsEnd() {
+        assertEquals(new OneWay(), new Acknowledging().afterReport(false, false));
+    }
+
+    @Test
+    void shutdownOutlastsAConfirmationInEitherOrder() {
+        PeerState shutDownFirst = new ShutDown().afterConfirmedOff(GENERATION, OffEvidence.FENCED);
+
+        assertEquals(shutDownFirst, OFF.afterShutdownNotice());
+        assertEquals(new ShutDown(), shutDownFirst.withoutConfirmation());
+        assertEquals(new Unverified(), OFF.withoutConfirmation());
+    }
+
+    @Test
+    void reportOfAnEndedGenerationIsRejected() {
+        for (PeerState ended : List.of(new ShutDown(), OFF)) {
+            assertThrows(IllegalStateException.class, () -> ended.afterReport(true, true));
+            assertThrows(IllegalStateException.class, () -> ended.afterIndirectReport(true));
+        }
+    }
+}
