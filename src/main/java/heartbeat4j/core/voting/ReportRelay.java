@@ -133,6 +133,7 @@ public final class ReportRelay {
     public Optional<NodeName> findUnreachableHolder(Moment now) {
         for (PeerOwnershipState member : electorate.peers()) {
             if (member.hasUnknownResources(now)
+                    || hasMissedReload(now, member)
                     || (absentPeersUnverified && mayHoldUnderOtherConfig(now, member))) {
                 return Optional.of(member.name());
             }
@@ -143,6 +144,18 @@ public final class ReportRelay {
                         .map(PeerOwnershipState::name)
                         .findFirst()
                 : Optional.empty();
+    }
+
+    /**
+     * The last heartbeat of a dead peer may show this node's new file, although the peer has since
+     * loaded the former one. With a majority, or a node that reaches both, the holder lists tell.
+     */
+    private boolean hasMissedReload(Moment now, PeerOwnershipState member) {
+        return !electorate.majority().isRequired()
+                && member.peer().isDead()
+                && member.votes().acknowledgedSequence() < reloadSequence
+                && !member.isGone(now)
+                && !electorate.isReachableElsewhere(member);
     }
 
     private boolean mayHoldUnderOtherConfig(Moment now, PeerOwnershipState member) {
