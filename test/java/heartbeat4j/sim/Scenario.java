@@ -7,6 +7,7 @@ import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.placement.PlacementFactory;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.FlapLimit;
@@ -62,6 +63,7 @@ final class Scenario {
     private final List<String> output = new ArrayList<>();
     private final List<Group> groups = new ArrayList<>();
     private final Sabotage sabotage;
+    private final PlacementFactory placement;
     private Failback failback = Failback.ON;
     private AddressLease lease = new AddressLease.Auto();
     private List<String> nodes = List.of("alice", "bob");
@@ -81,8 +83,9 @@ final class Scenario {
     private StopFailure stopFailure = StopFailure.BLOCK;
     private Optional<World> world = Optional.empty();
 
-    private Scenario(Sabotage sabotage) {
+    private Scenario(Sabotage sabotage, PlacementFactory placement) {
         this.sabotage = sabotage;
+        this.placement = placement;
     }
 
     /** Returns the file's lines with the transcript that its commands produce. */
@@ -95,6 +98,11 @@ final class Scenario {
         List<String> settings = new ArrayList<>(lines);
         settings.addFirst("groups_move " + moves);
         return play(settings);
+    }
+
+    /** Plays the scenario with another placement on every node. */
+    static List<String> play(List<String> lines, PlacementFactory placement) {
+        return execute(lines, Sabotage.NONE, placement).output;
     }
 
     /** Plays the scenario with a rule broken on purpose. */
@@ -113,7 +121,12 @@ final class Scenario {
     }
 
     private static Scenario execute(List<String> lines, Sabotage sabotage) {
-        Scenario scenario = new Scenario(sabotage);
+        return execute(lines, sabotage, PlacementFactory.STANDARD);
+    }
+
+    private static Scenario execute(
+            List<String> lines, Sabotage sabotage, PlacementFactory placement) {
+        Scenario scenario = new Scenario(sabotage, placement);
         for (String line : lines) {
             if (line.startsWith("#") || line.isEmpty()) {
                 scenario.output.add(line);
@@ -212,6 +225,7 @@ final class Scenario {
             if (defaultTimeouts) {
                 world.get().setLimits(DefaultPolicy.POLICY.limits());
             }
+            world.get().setPlacement(placement);
             world.get().setPingNodes(pings);
             world.get().setLease(lease);
             world.get().setSelfFence(selfFence);

@@ -479,6 +479,9 @@ public final class VotingOwnership implements OwnershipProtocol {
 
     /** Updates the votes and candidacies of the groups that may have changed. */
     private void runElection() {
+        if (!context.placementFactory().allowsIncrementalEvaluation()) {
+            dirtyGroups.markAll();
+        }
         boolean evaluateAll =
                 dirtyGroups.beginFullEvaluationIfDue(
                         now, inputsAffectingAllGroups(), policy.timing());

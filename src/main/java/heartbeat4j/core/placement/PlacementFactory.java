@@ -10,4 +10,9 @@ public interface PlacementFactory {
     PlacementFactory STANDARD = BundlePlacement::new;
 
     BundlePlacement create(ClaimState claim, PlacementContext context);
+
+    /** Whether a step may skip the groups whose inputs have not changed. */
+    default boolean allowsIncrementalEvaluation() {
+        return true;
+    }
 }

@@ -46,13 +46,11 @@ public final class PeerOwnershipState implements OnlyPeer {
     /** The part of the peer's state that affects all groups, for change detection. */
     public record Summary(
             boolean alive,
-            boolean acknowledgesUs,
-            boolean reportCurrent,
+            PeerState state,
+            Fencing fencing,
             boolean ready,
             boolean gone,
-            boolean shutDown,
-            boolean confirmedOff,
-            boolean awaitsFence,
+            boolean oneWayLink,
             boolean awaitsTiebreak,
             boolean abstains,
             boolean heartbeat3,
@@ -417,13 +415,11 @@ public final class PeerOwnershipState implements OnlyPeer {
     public Summary summaryForChangeDetection(Moment now) {
         return new Summary(
                 peer.isAlive(),
-                state instanceof Acknowledging,
-                state.isReportCurrent(),
+                state,
+                fencing,
                 isReadyToOwnGroups(),
                 isGone(now),
-                hasShutDown(),
-                isConfirmedOff(),
-                awaitsFence(),
+                hasOneWayLink(now),
                 awaitsTiebreak,
                 abstains,
                 heartbeat3,
