@@ -57,6 +57,9 @@ enum Sabotage {
     NOTHING_IS_MONITORED,
     /** Notification scripts do not learn that a group was released. */
     RELEASE_IS_NOT_TOLD,
+
+    /** While haresources changes, nodes do not learn which resources their peers run or want. */
+    RESOURCES_ARE_NOT_LISTED,
     /** With more than two nodes, a minority may own groups, as with {@code quorum off}. */
     MINORITY_MAY_OWN,
     /** A voter tells each node that it votes for that node. */

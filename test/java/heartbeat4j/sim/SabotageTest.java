@@ -61,7 +61,8 @@ class SabotageTest {
                 "EARLIER_VOTES_COUNT",
                 "HEALTH_IS_NOT_TOLD",
                 "DEAF_NODE_SAYS_THAT_IT_HEARS",
-                "MOVES_ARE_NOT_COUNTED"
+                "MOVES_ARE_NOT_COUNTED",
+                "RESOURCES_ARE_NOT_LISTED"
             })
     void everySabotageIsDetected(Sabotage sabotage) {
         OptionalLong seed =
@@ -101,7 +102,10 @@ class SabotageTest {
         "START_BEFORE_FENCED, renamed-group-waits-for-fencing",
         "VOTE_IS_FREED_EARLY, self-fence-hung-stop",
         "VOTE_IS_FORGOTTEN_AT_RESTART, voter-between-two-starts-again",
-        "HEALTH_IS_NOT_TOLD, fence-delay-after-a-stall"
+        "HEALTH_IS_NOT_TOLD, fence-delay-after-a-stall",
+        "RESOURCES_ARE_NOT_LISTED, disk-waits-while-files-differ",
+        "RESOURCES_ARE_NOT_LISTED, disk-waits-for-its-former-owner",
+        "RESOURCES_ARE_NOT_LISTED, disk-wanted-by-both-nodes"
     })
     void sabotageIsDetectedInAScenario(Sabotage sabotage, String name) throws IOException {
         List<String> scenario = Files.readAllLines(Path.of("test/scenarios/" + name + ".txt"));

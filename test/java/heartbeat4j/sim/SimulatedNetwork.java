@@ -44,6 +44,7 @@ final class SimulatedNetwork {
     private final Forger forger;
     private final ForgedVotes votes;
     private final ForgedHealth health;
+    private final ForgedResourceLists resourceLists;
     private final ForgedAcknowledgements acknowledgements;
     private final TreeMap<Path, Long> cutUntil = new TreeMap<>();
     private final TreeMap<Path, Integer> toLose = new TreeMap<>();
@@ -59,6 +60,7 @@ final class SimulatedNetwork {
         this.forger = world.forger();
         this.votes = new ForgedVotes(world, forger);
         this.health = new ForgedHealth(world, forger);
+        this.resourceLists = new ForgedResourceLists(world, forger);
         this.acknowledgements = new ForgedAcknowledgements(world, forger);
     }
 
@@ -198,7 +200,8 @@ final class SimulatedNetwork {
                 votes.forge(
                         path.from(),
                         path.to(),
-                        acknowledgements.forge(path.to(), health.forge(packet)));
+                        acknowledgements.forge(
+                                path.to(), health.forge(resourceLists.forge(packet))));
         boolean damaged = random.nextDouble() < faults.flips();
         deliver(path, damaged ? corrupt(outgoing) : outgoing, damaged ? 0 : heartbeat);
         if (random.nextDouble() < faults.duplicates()) {

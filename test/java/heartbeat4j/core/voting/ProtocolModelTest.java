@@ -51,7 +51,8 @@ class ProtocolModelTest {
         "members.pml, CHANGE=BECOME_PAIR, 26346",
         "members.pml, CHANGE=MAKE_WITNESS, 79516",
         "members.pml, CHANGE=QUORUM_OFF, 129510",
-        "members.pml, CHANGE=REPLACE, 602083"
+        "members.pml, CHANGE=REPLACE, 602083",
+        "haresources.pml, WITHOUT=0, 665666"
     })
     void noReachableStateHasTwoOwners(String model, String macros, int states)
             throws IOException, InterruptedException {
@@ -88,11 +89,20 @@ class ProtocolModelTest {
         "members.pml, CHANGE=BECOME_PAIR, M3_OLD_MEMBERS",
         "members.pml, CHANGE=MAKE_WITNESS, M3_WITNESS_STOPS",
         "members.pml, CHANGE=QUORUM_OFF, M3_FENCE_AGAIN",
-        "members.pml, CHANGE=MAKE_WITNESS, M5_NO_TIMEOUT"
+        "members.pml, CHANGE=MAKE_WITNESS, M5_NO_TIMEOUT",
+        "haresources.pml, '', H1_LIST_RUNNING",
+        "haresources.pml, '', H1_LIST_INHERITED",
+        "haresources.pml, '', H2_RELOAD_ACKED",
+        "haresources.pml, '', H3_STOP_FIRST",
+        "haresources.pml, '', H4_LISTING_ACKED",
+        "haresources.pml, '', H5_PEER_RUNS",
+        "haresources.pml, '', H5_PRIORITY",
+        "haresources.pml, '', H6_UNREACHABLE",
+        "haresources.pml, '', H6_MISSED_RELOAD"
     })
     void removingARuleAllowsTwoOwners(String model, String macros, String rule)
             throws IOException, InterruptedException {
-        String report = search(model, macros + " WITHOUT=" + rule, "-O0");
+        String report = search(model, (macros + " WITHOUT=" + rule).strip(), "-O0");
 
         // Spin reports an invalid array index as a violated assertion too.
         assertTrue(
