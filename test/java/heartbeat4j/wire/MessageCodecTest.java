@@ -61,13 +61,8 @@ class MessageCodecTest {
     static Stream<Body> bodies() {
         return Stream.of(
                 new Body.Status("active", OptionalLong.of(6000), true, Optional.empty()),
-                new Body.Status(
-                        "up",
-                        OptionalLong.empty(),
-                        false,
-                        CLAIM,
-                        OWNERSHIP_REPORT,
-                        new AddressReport(OptionalInt.of(3), true)),
+                new Body.Status("up", OptionalLong.empty(), false, CLAIM, OWNERSHIP_REPORT)
+                        .withAddresses(new AddressReport(OptionalInt.of(3), true)),
                 new Body.Status(
                         "active", OptionalLong.of(6000), true, Optional.empty(), OWNERSHIP_REPORT),
                 new Body.MoveRequest(

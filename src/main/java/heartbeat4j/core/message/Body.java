@@ -47,21 +47,20 @@ public sealed interface Body {
             Optional<MemberReport> members,
             Optional<ServiceReport> services)
             implements Body {
-        /** A heartbeat without health, fencing or configuration data. */
+        /** A heartbeat without address, health, fencing or configuration data. */
         public Status(
                 String state,
                 OptionalLong deadtimeMillis,
                 boolean protocol,
                 Optional<Claim> claim,
-                Optional<OwnershipReport> ownership,
-                AddressReport addresses) {
+                Optional<OwnershipReport> ownership) {
             this(
                     state,
                     deadtimeMillis,
                     protocol,
                     claim,
                     ownership,
-                    addresses,
+                    AddressReport.NONE,
                     HealthReport.HEALTHY,
                     FencingState.NONE,
                     ConfigDigest.NONE,
@@ -77,16 +76,6 @@ public sealed interface Body {
                 boolean protocol,
                 Optional<Claim> claim) {
             this(state, deadtimeMillis, protocol, claim, Optional.empty());
-        }
-
-        /** A heartbeat from a node without address leases. */
-        public Status(
-                String state,
-                OptionalLong deadtimeMillis,
-                boolean protocol,
-                Optional<Claim> claim,
-                Optional<OwnershipReport> ownership) {
-            this(state, deadtimeMillis, protocol, claim, ownership, AddressReport.NONE);
         }
 
         public Status withAddresses(AddressReport report) {

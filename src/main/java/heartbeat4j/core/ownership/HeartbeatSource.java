@@ -12,14 +12,10 @@ public interface HeartbeatSource extends PhaseView, FenceSource {
     Body.Status buildHeartbeat(String state, Duration deadtime);
 
     /** Adds this protocol's fields to the node's health report. */
-    default HealthReport completeHealthReport(HealthReport base) {
-        return base;
-    }
+    HealthReport completeHealthReport(HealthReport base);
 
     /** How long changes are batched after a heartbeat, since every node answers each heartbeat. */
-    default Duration batchDelay() {
-        return Duration.ZERO;
-    }
+    Duration batchDelay();
 
     /** When a heartbeat is due ahead of schedule, to renew votes; usually never. */
     Moment extraHeartbeatAt(Moment lastSentAt);

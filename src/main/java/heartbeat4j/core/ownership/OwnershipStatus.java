@@ -15,9 +15,7 @@ public interface OwnershipStatus extends OwnershipView, FenceSource {
     List<Wait> acquisitionWaits();
 
     /** The state of the tie-breakers, for status output; may be empty. */
-    default String describeTiebreakers() {
-        return "";
-    }
+    String describeTiebreakers();
 
     /** Absent with a peer that uses Heartbeat 3's protocol. */
     default Optional<OwnershipState> ownershipState() {

@@ -36,7 +36,5 @@ public interface OwnershipView extends PhaseView {
     CleanStops cleanStops();
 
     /** The quorum status; present only with more than two nodes. */
-    default Optional<Status.Quorate> quorum() {
-        return Optional.empty();
-    }
+    Optional<Status.Quorate> quorum();
 }
