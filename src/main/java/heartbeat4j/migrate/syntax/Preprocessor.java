@@ -63,6 +63,7 @@ public final class Preprocessor {
     private int substitutionCount;
     private int fileCount;
     private boolean conditional;
+    private Repetitions repetitions;
 
     /** Ends the preprocessing after an error has been reported. */
     private static final class LimitExceeded extends RuntimeException {
@@ -87,6 +88,7 @@ public final class Preprocessor {
         this.coverage = coverage;
         this.problems = problems;
         this.remarks = remarks;
+        this.repetitions = new Repetitions(remarks);
         definitions.put("_INSTANCE", List.of(id));
         definitions.put("_HASH", List.of("#"));
         definitions.put("_BANG", List.of("!"));
@@ -99,10 +101,16 @@ public final class Preprocessor {
             while (!pending.isEmpty()) {
                 processLine(pending.removeFirst());
             }
-            return output;
         } catch (LimitExceeded _) {
             return List.of();
         }
+        return repetitions.forSecondPass().map(it -> readAgain(text, it)).orElse(output);
+    }
+
+    private List<SourceLine> readAgain(String text, Repetitions corrected) {
+        Preprocessor second = new Preprocessor(id, mainFile, includes, coverage, problems, remarks);
+        second.repetitions = corrected;
+        return second.read(text);
     }
 
     /** Whether the file has conditional lines, and so describes other nodes too. */
@@ -180,7 +188,7 @@ public final class Preprocessor {
                 coverage.recordDefinition(definition.group(1), line);
                 definitions.put(definition.group(1), readDefinition(definition.group(2)));
                 return;
-            } else if (Repetition.isRepetition(line.text())) {
+            } else if (Repetitions.isRepetition(line.text())) {
                 expandRepetition(line);
                 return;
             }
@@ -237,15 +245,7 @@ public final class Preprocessor {
 
     private void expandRepetition(SourceLine line) {
         coverage.markConsumed(line);
-        Repetition.expand(line.text(), numbers -> substitute(line, numbers))
-                .ifPresentOrElse(
-                        lines -> readNext(lines.map(line::withText)),
-                        () ->
-                                remarks.reportTolerated(
-                                        line.place(),
-                                        "%s: ignored, as in keepalived; write ~SEQ(NAME, FIRST,"
-                                                + " STEP, LAST) or ~LST(NAME, VALUE, ...)",
-                                        ConfigText.quoted(line.text())));
+        readNext(repetitions.expand(line, numbers -> substitute(line, numbers)));
     }
 
     /**

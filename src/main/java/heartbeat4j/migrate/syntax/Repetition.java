@@ -21,10 +21,6 @@ final class Repetition {
 
     private Repetition() {}
 
-    static boolean isRepetition(String text) {
-        return text.startsWith("~SEQ") || text.startsWith("~LST");
-    }
-
     /**
      * Returns the lines lazily, because they may exceed any limit; empty if the line is invalid.
      *
@@ -44,7 +40,10 @@ final class Repetition {
     }
 
     private static Optional<Stream<String>> expandSequence(Matcher form, String limits) {
-        List<Long> numbers = splitAtCommas(limits).stream().map(Long::decode).toList();
+        List<Long> numbers =
+                splitAtCommas(limits).stream()
+                        .map(it -> it.isEmpty() ? 0 : Long.decode(it))
+                        .toList();
         long last = numbers.getLast();
         long first = numbers.size() > 1 ? numbers.getFirst() : last < 0 ? -1 : 1;
         long step = numbers.size() > 2 ? numbers.get(1) : first <= last ? 1 : -1;
@@ -69,17 +68,21 @@ final class Repetition {
                         .map(Repetition::splitAtCommas)
                         .toList();
         List<String> names = entries.getFirst();
+        if (entries.stream().anyMatch(it -> it.size() > names.size() || !arePlainWords(it))) {
+            return Optional.empty();
+        }
         List<String> lines = new ArrayList<>();
         for (List<String> values : entries.subList(1, entries.size())) {
-            if (values.size() > names.size() || !String.join("", values).matches("[^\\s{}]*")) {
-                return Optional.empty();
-            }
             for (int i = 0; i < names.size(); i++) {
                 lines.add(definition(names.get(i), i < values.size() ? values.get(i) : ""));
             }
             lines.add(rest);
         }
         return lines.isEmpty() ? Optional.empty() : Optional.of(lines.stream());
+    }
+
+    private static boolean arePlainWords(List<String> words) {
+        return String.join("", words).matches("[^\\s{}]*");
     }
 
     private static List<String> splitAtCommas(String text) {
