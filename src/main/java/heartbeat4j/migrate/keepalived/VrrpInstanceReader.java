@@ -133,13 +133,17 @@ final class VrrpInstanceReader {
             case "group" -> instance.memberNames.addAll(line.listEntries());
             case "virtual_routes" ->
                     line.children().stream()
-                            .flatMap(it -> VirtualRouteReader.readRoute(it, remarks).stream())
+                            .flatMap(
+                                    it ->
+                                            VirtualRouteReader.readRoute(it, values, remarks)
+                                                    .stream())
                             .forEach(instance.routes::add);
             case "virtual_rules" ->
                     line.children().stream()
                             .flatMap(
                                     it ->
-                                            VirtualRouteReader.readRule(it, globals, remarks)
+                                            VirtualRouteReader.readRule(
+                                                    it, globals, values, remarks)
                                                     .stream())
                             .forEach(instance.routes::add);
             case "track_script" -> trackLists.read(Kind.SCRIPT, line);
