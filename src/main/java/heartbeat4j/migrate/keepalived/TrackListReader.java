@@ -79,11 +79,15 @@ final class TrackListReader {
             return Optional.empty();
         }
         String direction = options.size() > 2 ? options.get(2) : "";
-        if (item.kind() == Kind.FILE && !direction.matches("|reverse|noreverse")) {
+        // An interface has no definition whose direction noreverse could override.
+        boolean knownDirection =
+                direction.matches(
+                        item.kind() == Kind.INTERFACE ? "|reverse" : "|reverse|noreverse");
+        if (item.kind() == Kind.FILE && !knownDirection) {
             remarks.reportIgnored(line, "only reverse or noreverse may follow the weight");
             return Optional.empty();
         }
-        if (options.size() > 3 || !direction.matches("|reverse|noreverse")) {
+        if (options.size() > 3 || !knownDirection) {
             remarks.reportTolerated(
                     line.place(),
                     "%s: unknown words after the weight are ignored, as in keepalived",

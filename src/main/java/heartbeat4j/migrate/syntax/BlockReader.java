@@ -207,8 +207,11 @@ public final class BlockReader {
             } else if (KnownKeywords.shapeOf(scope, line.keyword()).isEmpty()) {
                 unknownKeywords.put(next++, scope);
             } else if (line.keyword().equals("group") && hasMembers) {
-                skipBlock("it is the second one; it also ends " + title.title());
-                return children;
+                if (isAt(next + 1, "{")) {
+                    skipBlock("it is the second one; it also ends " + title.title());
+                    return children;
+                }
+                skipBlock("it is the second one");
             } else {
                 children.add(readStatement(scope));
                 hasMembers |=
