@@ -106,7 +106,7 @@ final class CheckReader {
             commands.readCheck(check)
                     .ifPresentOrElse(
                             command -> miscCommands.put(check, command),
-                            () -> remarks.reportIgnored(check, "it has no valid misc_path"));
+                            () -> remarks.reportIgnored(check, "it has no command that runs"));
             return miscCommands.containsKey(check);
         }
         return true;

@@ -89,7 +89,11 @@ final class CommandReader {
         }
         List<String> account = parts.get().stream().skip(2).limit(2).toList();
         return splitWords(line, parts.get())
-                .filter(_ -> account.isEmpty() || isKnownUser(line, account.getFirst()))
+                .filter(
+                        _ ->
+                                account.isEmpty()
+                                        ? hasDefaultUser(line)
+                                        : isKnownUser(line, account.getFirst()))
                 .filter(_ -> account.size() < 2 || isKnownGroup(line, account))
                 .map(words -> new Command(words, account));
     }
@@ -155,6 +159,40 @@ final class CommandReader {
                             .formatted(ConfigText.quoted(account.getLast())));
         }
         return known;
+    }
+
+    /** Whether a check has a valid account: that of its {@code user} line, or the default one. */
+    boolean hasAccount(Statement block, Optional<Statement> userLine) {
+        return userLine.map(it -> hasKnownGroup(it, "the check"))
+                .orElseGet(() -> hasDefaultUser(block));
+    }
+
+    /**
+     * Whether the group of a {@code user} or {@code script_user} line exists, if it names one.
+     *
+     * @param affected what keepalived ignores otherwise
+     */
+    boolean hasKnownGroup(Statement line, String affected) {
+        List<String> account = accountOf(line);
+        boolean known =
+                account.size() < 2 || globals.isGroup(account.getLast(), account.getFirst());
+        if (!known) {
+            remarks.reportTolerated(
+                    line,
+                    "%s: the group %s does not exist on this machine, so %s is ignored, as in"
+                            + " keepalived; correct it, or import on a host that has the group",
+                    line.printable(),
+                    ConfigText.quoted(account.getLast()),
+                    affected);
+        }
+        return known;
+    }
+
+    private boolean hasDefaultUser(Statement line) {
+        if (globals.hasInvalidUser) {
+            remarks.reportIgnored(line, "it names no user, and script_user is not valid");
+        }
+        return !globals.hasInvalidUser;
     }
 
     static boolean isAccountName(String name) {

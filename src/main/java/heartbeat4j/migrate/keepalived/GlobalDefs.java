@@ -25,6 +25,10 @@ public final class GlobalDefs {
     public Optional<Boolean> smtpAlertVrrp = Optional.empty();
     Optional<Boolean> smtpAlertChecker = Optional.empty();
     Optional<String> user = Optional.empty();
+
+    /** Set by a script_user with an unknown group; no later line clears it. */
+    boolean hasInvalidUser;
+
     String device = "eth0";
     int version = 2;
     int downAdverts = DOWN_ADVERTS_DEFAULT;

@@ -84,11 +84,7 @@ public final class KeepalivedConfigReader {
             case "smtp_alert_checker" -> readSmtpAlertChecker(line);
             case "smtp_alert_vrrp" ->
                     values.parseFlag(line).ifPresent(on -> globals.smtpAlertVrrp = Optional.of(on));
-            case "script_user" -> {
-                if (values.firstOrIgnore(line).isPresent()) {
-                    globals.user = commands.userOf(line, CommandReader.accountOf(line));
-                }
-            }
+            case "script_user" -> readScriptUser(line);
             case "enable_script_security" -> {
                 globals.securityPlace = Optional.of(line.place());
                 remarks.reportUnhandled(line);
@@ -104,6 +100,17 @@ public final class KeepalivedConfigReader {
             case "vrrp_down_timer_adverts" ->
                     values.parseNumber(line, 1, 100).ifPresent(n -> globals.downAdverts = n);
             default -> remarks.reportUnhandled(line);
+        }
+    }
+
+    private void readScriptUser(Statement line) {
+        if (values.firstOrIgnore(line).isEmpty()) {
+            return;
+        }
+        if (commands.hasKnownGroup(line, "every command that names no user")) {
+            host.globals.user = commands.userOf(line, CommandReader.accountOf(line));
+        } else {
+            host.globals.hasInvalidUser = true;
         }
     }
 

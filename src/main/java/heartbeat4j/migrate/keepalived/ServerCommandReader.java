@@ -27,10 +27,11 @@ final class ServerCommandReader {
 
     /** Reads the command of a MISC_CHECK block. */
     Optional<String> readCheck(Statement block) {
-        List<String> account =
-                findLast(block, "user").map(CommandReader::accountOf).orElse(List.of());
+        Optional<Statement> userLine = findLast(block, "user");
+        List<String> account = userLine.map(CommandReader::accountOf).orElse(List.of());
         Optional<Statement> line = findLast(block, "misc_path");
         return line.flatMap(commands::readCheck)
+                .filter(_ -> commands.hasAccount(block, userLine))
                 .map(it -> new Command(it.words(), account))
                 .flatMap(it -> asUser(line.get(), it, ShellText.of(it.words())));
     }

@@ -43,7 +43,7 @@ final class TrackedItemReader {
     private Optional<Command> command = Optional.empty();
     private boolean disabled;
     private Optional<String> target = Optional.empty();
-    private Optional<String> user = Optional.empty();
+    private Optional<Statement> userLine = Optional.empty();
     private int weight;
     private Optional<SourcePosition> weightPlace = Optional.empty();
     private boolean reverse;
@@ -70,6 +70,10 @@ final class TrackedItemReader {
         block.children().forEach(this::readSetting);
         if (command.isEmpty() && target.isEmpty()) {
             remarks.reportIgnored(block, "it has no valid script, process or file");
+            return Optional.empty();
+        }
+        if (kind == Kind.SCRIPT && !commands.hasAccount(block, userLine)) {
+            block.markReported();
             return Optional.empty();
         }
         remarks.reportOverridden(block.children(), "");
@@ -107,7 +111,7 @@ final class TrackedItemReader {
                             .ifPresent(n -> setOption(line, n, IMPORTED_PROCESSES_MAX, ""));
             case "user" -> {
                 values.requireFirst(line, "a user name");
-                user = commands.userOf(line, CommandReader.accountOf(line));
+                userLine = Optional.of(line);
             }
             case "weight" -> readWeight(line);
             case "init_file" -> readInitialValue(line);
@@ -121,7 +125,10 @@ final class TrackedItemReader {
     }
 
     private void convertCommand(Statement line, Command last) {
-        Optional<String> effectiveUser = user.or(commands::defaultUser);
+        Optional<String> effectiveUser =
+                commands.userOf(
+                        userLine.orElse(line),
+                        userLine.map(CommandReader::accountOf).orElse(List.of()));
         effectiveUser.ifPresent(it -> options.put("user", it));
         disabled = !commands.isFoundAs(effectiveUser, line, last);
         target = disabled ? Optional.empty() : commands.formatForDirective(line, last);
