@@ -5,6 +5,8 @@ import heartbeat4j.migrate.syntax.IpAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,6 +43,11 @@ final class KeepalivedDump {
     private static final Pattern TRACKING = Pattern.compile("(.*), weight (-?\\d+)( reverse)?");
     private static final Pattern ADDRESS =
             Pattern.compile("([^/ ]+)(?:/(\\d+))?.* dev (\\S+) scope \\S+(?: label (\\S+))?.*");
+
+    /** The generated files have no gateways and no route types. */
+    private static final Pattern ROUTE =
+            Pattern.compile("prepend (\\S+)( dev \\S+)?(?: (?:proto|metric|no_track).*)?");
+
     private static final Pattern COMPLAINT = Pattern.compile("\\((?:(\\S+): )?Line (\\d+)\\) (.*)");
 
     /**
@@ -165,7 +172,9 @@ final class KeepalivedDump {
         facts.add("delay " + millis(instance.value("Preempt delay")));
         facts.add("advert " + millis(instance.value("Advert interval")));
         facts.add("adverts " + instance.value("Down timer adverts"));
-        facts.add("routes " + instance.list("Virtual Routes").size());
+        List<String> routes = routes(instance).filter(it -> !isRejected(it)).toList();
+        facts.add("routes " + routes.size());
+        routes.forEach(it -> facts.add("route " + it));
         String source = instance.value("Using src_ip");
         // After an invalid source, keepalived uses the address of the interface, if it has one.
         if (source.contains("from configuration") && !source.matches("(198.51.100.5|.none.) .*")) {
@@ -174,6 +183,46 @@ final class KeepalivedDump {
         instance.list("Unicast Peer").forEach(it -> facts.add("peer " + expand(it.split(" ")[0])));
         instance.list("Virtual IP").forEach(it -> facts.add("address " + address(it)));
         return facts;
+    }
+
+    /** The routes, each as ADDRESS/LENGTH, followed by its interface if it has one. */
+    private static Stream<String> routes(Entry instance) {
+        return instance.list("Virtual Routes").stream().map(KeepalivedDump::route);
+    }
+
+    private static String route(String line) {
+        Matcher parts = ROUTE.matcher(line);
+        if (!parts.matches()) {
+            throw new AssertionError("unknown form of route: " + line);
+        }
+        return withLength(parts.group(1)) + Optional.ofNullable(parts.group(2)).orElse("");
+    }
+
+    static String withLength(String prefix) {
+        String[] parts = prefix.split("/");
+        return expand(parts[0])
+                + "/"
+                + (parts.length > 1 ? parts[1] : prefix.contains(":") ? 128 : 32);
+    }
+
+    /** The destination addresses of the routes that keepalived lists, but cannot add. */
+    List<IpAddress> rejectedRoutes() {
+        return ofType("VRRP Instance").stream()
+                .flatMap(KeepalivedDump::routes)
+                .filter(KeepalivedDump::isRejected)
+                .map(it -> IpAddress.parse(it.split("/")[0]).orElseThrow())
+                .toList();
+    }
+
+    /** The kernel needs an interface, and for IPv4 the address of a network. */
+    private static boolean isRejected(String route) {
+        if (!route.contains(" dev ")) {
+            return true;
+        }
+        String[] parts = route.split("[/ ]");
+        byte[] address = InetAddress.ofLiteral(parts[0]).getAddress();
+        int hostBits = 32 - Integer.parseInt(parts[1]);
+        return address.length == 4 && ByteBuffer.wrap(address).getInt() % (1L << hostBits) != 0;
     }
 
     private static long millis(String time) {

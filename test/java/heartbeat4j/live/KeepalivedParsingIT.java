@@ -19,6 +19,7 @@ import heartbeat4j.migrate.keepalived.VrrpInstance;
 import heartbeat4j.migrate.syntax.BlockReader;
 import heartbeat4j.migrate.syntax.ImportCoverage;
 import heartbeat4j.migrate.syntax.Includes;
+import heartbeat4j.migrate.syntax.IpAddress;
 import heartbeat4j.migrate.syntax.Preprocessor;
 import heartbeat4j.migrate.syntax.Remark;
 import heartbeat4j.migrate.syntax.Remarks;
@@ -107,8 +108,20 @@ class KeepalivedParsingIT {
                 Map<String, String> unreported = dump.complaints(main);
                 unreported.keySet().removeAll(reportedLines(ready.remarks(), host));
                 assertEquals(Map.of(), unreported, diagnostics);
+                for (IpAddress route : dump.rejectedRoutes()) {
+                    assertTrue(
+                            hasOmissionStep(ready, route), () -> route + " " + diagnostics.get());
+                }
             }
         }
+    }
+
+    /** A route that the kernel rejects would fail the start, so the import must omit it. */
+    private static boolean hasOmissionStep(ImportResult.Ready ready, IpAddress destination) {
+        return ready.remarks().stream()
+                .filter(it -> it.kind() == Remark.Kind.LEFT_OUT)
+                .flatMap(it -> Stream.of(it.text().split("[/ ]|: ")))
+                .anyMatch(word -> IpAddress.parse(word).equals(Optional.of(destination)));
     }
 
     /** The lines with a remark, and those in a block that is reported as a whole. */
@@ -194,6 +207,7 @@ class KeepalivedParsingIT {
         facts.add("advert " + instance.advertMillis);
         facts.add("adverts " + instance.downAdverts);
         facts.add("routes " + instance.routes.size());
+        instance.routes.forEach(it -> facts.add("route " + route(it.arguments())));
         instance.source.ifPresent(it -> facts.add("source " + it.text()));
         instance.peers.forEach(it -> facts.add("peer " + it.text()));
         instance.addresses.forEach(
@@ -208,6 +222,12 @@ class KeepalivedParsingIT {
                                     describe(check)));
         }
         return facts;
+    }
+
+    private static String route(List<String> arguments) {
+        int device = arguments.indexOf("dev");
+        return KeepalivedDump.withLength(arguments.getFirst())
+                + (device < 0 ? "" : " dev " + arguments.get(device + 1));
     }
 
     private static List<String> notifications(VrrpInstance instance) {
