@@ -52,11 +52,17 @@ final class KeepalivedDump {
 
     /**
      * Messages that need no remark at their line: keepalived logs them for each line of an ignored
-     * block, at its start or end, within a definition or an include, or for a valid setting.
+     * block, at its start, within a definition or an include, or for a valid setting.
      */
     private static final String NOT_ABOUT_ITS_LINE =
-            "(Unknown keyword|Unexpected '|Extra '|Missing '|No \\w+ set for|Unterminated quote"
+            "(Unknown keyword|Unexpected '|Extra '|Missing '|Unterminated quote"
                     + "|Config\\w* file).*|.* (is deprecated|empty \\w+ block).*";
+
+    /** Logged at the closing brace of a definition that keepalived discards. */
+    private static final Pattern DISCARDED =
+            Pattern.compile(
+                    "(?:No \\w+ set for \\w+ |Unable to set default user for vrrp script "
+                            + "|track process '(?=\\S+ process name not specified))(\\w+)");
 
     private static final String PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
     private static final String NOBODY = "65534:";
@@ -132,12 +138,19 @@ final class KeepalivedDump {
             // An included file reaches the others through the directory of the main file.
             String name = Optional.ofNullable(complaint.group(1)).orElse(main.toString());
             Path file = main.resolveSibling(name.replace("../", ""));
-            if (!complaint.group(3).matches(NOT_ABOUT_ITS_LINE) && !hasLongLine(file)) {
+            if (!complaint.group(3).matches(NOT_ABOUT_ITS_LINE)
+                    && !DISCARDED.matcher(complaint.group(3)).lookingAt()
+                    && !hasLongLine(file)) {
                 complaints.putIfAbsent(
                         file.normalize() + ":" + complaint.group(2), complaint.group(3));
             }
         }
         return complaints;
+    }
+
+    /** The names of the scripts, files and processes whose definition keepalived has discarded. */
+    List<String> discardedDefinitions() {
+        return DISCARDED.matcher(messages()).results().map(it -> it.group(1)).toList();
     }
 
     /** keepalived counts the rest of a long line as another line, which shifts its numbers. */

@@ -108,12 +108,22 @@ class KeepalivedParsingIT {
                 Map<String, String> unreported = dump.complaints(main);
                 unreported.keySet().removeAll(reportedLines(ready.remarks(), host));
                 assertEquals(Map.of(), unreported, diagnostics);
+                for (String name : dump.discardedDefinitions()) {
+                    assertTrue(isReportedIgnored(ready, name), () -> name + diagnostics.get());
+                }
                 for (IpAddress route : dump.rejectedRoutes()) {
                     assertTrue(
                             hasOmissionStep(ready, route), () -> route + " " + diagnostics.get());
                 }
             }
         }
+    }
+
+    private static boolean isReportedIgnored(ImportResult.Ready ready, String definition) {
+        String step = "(vrrp_\\w+|track_file) " + definition + "\\b.*: ignored, .*";
+        return ready.remarks().stream()
+                .filter(it -> it.kind() == Remark.Kind.TOLERATED)
+                .anyMatch(it -> it.text().matches(step));
     }
 
     /** A route that the kernel rejects would fail the start, so the import must omit it. */
