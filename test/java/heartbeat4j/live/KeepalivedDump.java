@@ -130,8 +130,8 @@ final class KeepalivedDump {
         return log.split("------<", 2)[0];
     }
 
-    /** The first message about each line, by FILE:LINE. */
-    Map<String, String> complaints(Path main) throws IOException {
+    /** The first message about each line that is not among the reported ones, by FILE:LINE. */
+    Map<String, String> unreportedComplaints(Path main, Set<String> reported) throws IOException {
         Map<String, String> complaints = new LinkedHashMap<>();
         Matcher complaint = COMPLAINT.matcher(messages());
         while (complaint.find()) {
@@ -141,11 +141,25 @@ final class KeepalivedDump {
             if (!complaint.group(3).matches(NOT_ABOUT_ITS_LINE)
                     && !DISCARDED.matcher(complaint.group(3)).lookingAt()
                     && !hasLongLine(file)) {
-                complaints.putIfAbsent(
-                        file.normalize() + ":" + complaint.group(2), complaint.group(3));
+                int line = Integer.parseInt(complaint.group(2));
+                String prefix = file.normalize() + ":";
+                boolean maybeNext = complaint.group(1) == null && precedesUncountedLine(main, line);
+                if (!reported.contains(prefix + line)
+                        && !(maybeNext && reported.contains(prefix + (line + 1)))) {
+                    complaints.putIfAbsent(prefix + line, complaint.group(3));
+                }
             }
         }
         return complaints;
+    }
+
+    /**
+     * The main process, whose messages have no file name, gives a last line without a line break
+     * the number of the line before it.
+     */
+    private static boolean precedesUncountedLine(Path main, int line) throws IOException {
+        String text = Files.readString(main);
+        return !text.endsWith("\n") && text.lines().count() == line + 1;
     }
 
     /** The names of the scripts, files and processes whose definition keepalived has discarded. */

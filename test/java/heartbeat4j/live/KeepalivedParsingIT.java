@@ -105,9 +105,8 @@ class KeepalivedParsingIT {
                 assertInstanceOf(ImportResult.Ready.class, result, diagnostics);
             }
             if (result instanceof ImportResult.Ready ready) {
-                Map<String, String> unreported = dump.complaints(main);
-                unreported.keySet().removeAll(reportedLines(ready.remarks(), host));
-                assertEquals(Map.of(), unreported, diagnostics);
+                Set<String> reported = reportedLines(ready.remarks(), host);
+                assertEquals(Map.of(), dump.unreportedComplaints(main, reported), diagnostics);
                 for (String name : dump.discardedDefinitions()) {
                     assertTrue(isReportedIgnored(ready, name), () -> name + diagnostics.get());
                 }
