@@ -152,7 +152,9 @@ public final class BlockReader {
             reportBrace(
                     title,
                     "\"{\" is missing; the following lines count for " + earlier.printable());
-            topLevel.put(previous, earlier.withMoreChildren(readBlock(title, Shape.BLOCK)));
+            boolean hasMembers = earlier.children().stream().anyMatch(BlockReader::listsMembers);
+            List<Statement> more = readBlock(title, Shape.BLOCK, hasMembers);
+            topLevel.put(previous, earlier.withMoreChildren(more));
         }
     }
 
@@ -180,7 +182,7 @@ public final class BlockReader {
             reportBrace(
                     line, "\"{\" is missing; all lines up to the next \"}\" belong to this block");
         }
-        return line.toStatement(scope, readBlock(line, shape));
+        return line.toStatement(scope, readBlock(line, shape, false));
     }
 
     private Line consume() {
@@ -188,10 +190,10 @@ public final class BlockReader {
         return lines.get(next++);
     }
 
-    private List<Statement> readBlock(Line title, Shape shape) {
+    private List<Statement> readBlock(Line title, Shape shape, boolean hadMembers) {
         String scope = title.keyword();
         List<Statement> children = new ArrayList<>();
-        boolean hasMembers = false;
+        boolean hasMembers = hadMembers;
         while (next < lines.size()) {
             Line line = lines.get(next);
             if (isAt(next, "}")) {
@@ -214,12 +216,16 @@ public final class BlockReader {
                 skipBlock("it is the second one");
             } else {
                 children.add(readStatement(scope));
-                hasMembers |=
-                        line.keyword().equals("group") && !children.getLast().children().isEmpty();
+                hasMembers |= listsMembers(children.getLast());
             }
         }
         reportBrace(title, "\"}\" is missing; the block ends with the file");
         return children;
+    }
+
+    private static boolean listsMembers(Statement statement) {
+        return statement.peekWords().getFirst().text().equals("group")
+                && !statement.children().isEmpty();
     }
 
     private void reportBrace(Line title, String problem) {
