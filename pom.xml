@@ -69,7 +69,7 @@
     <google-java-format.version>1.30.0</google-java-format.version>
     <!-- For runs of a few minutes: with less inlining, the optimising compiler is done much sooner. -->
     <!-- The simulator's objects die young, which suits the serial collector with a large young generation. -->
-    <!-- Native calls are made by heartbeat4j.host only; sun.nio.ch gives the socket's descriptor to SO_BINDTODEVICE. -->
+    <!-- Native calls are made by heartbeat4j.linux only; sun.nio.ch gives the socket's descriptor to SO_BINDTODEVICE. -->
     <test.jvm.flags>-XX:MaxInlineLevel=6 -XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xmx1g -Xmn512m -Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</test.jvm.flags>
   </properties>
 
@@ -451,7 +451,7 @@
               <arguments>
                 <argument>src/build/build-info.sh</argument>
                 <argument>${build.kind}</argument>
-                <argument>${project.build.outputDirectory}/heartbeat4j/control/build.properties</argument>
+                <argument>${project.build.outputDirectory}/heartbeat4j/daemon/control/build.properties</argument>
               </arguments>
             </configuration>
           </execution>

@@ -1,4 +1,4 @@
-import heartbeat4j.cli.CommandSpecs;
+import heartbeat4j.tools.CommandSpecs;
 import heartbeat4j.config.model.Directive;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -99,8 +99,8 @@ run_java() { # run_java CLASS ARGUMENT...: one of the benchmarks that are writte
     # shellcheck source=../../src/main/launcher/heartbeat-java.sh
     . "$home/lib/heartbeat-java.sh"
     find_java
-    # An older HEARTBEAT_HOME lacks classes that the benchmarks use.
+    # The benchmarks need this build's classes, also with an older HEARTBEAT_HOME.
     # shellcheck disable=SC2154  # find_java sets it.
     (cd "$project" && exec "$java" -XX:+UseSerialGC -Xmx128m --enable-native-access=ALL-UNNAMED \
-        -Dheartbeat.home="$home" -cp "$classes:$home/lib/*:$project/target/classes" "$@")
+        -Dheartbeat.home="$home" -cp "$classes:$project/target/classes:$home/lib/*" "$@")
 }

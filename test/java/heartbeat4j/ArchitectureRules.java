@@ -153,7 +153,7 @@ final class ArchitectureRules {
     static ArchRule processesHaveOneOwner() {
         return noClasses()
                 .that()
-                .haveNameNotMatching(".*[.]host[.](HelperProcess|process[.]ProcessLauncher)")
+                .haveNameNotMatching(".*[.]linux[.](HelperProcess|process[.]ProcessLauncher)")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("java[.]lang[.]ProcessBuilder.*|org[.]apache[.]commons[.]exec.*")
@@ -186,7 +186,7 @@ final class ArchitectureRules {
                                 .or(members(CompletableFuture.class, "delayedExecutor"))
                                 .or(named("parallel", "parallelStream"))
                                 .or(commonPool))
-                .as("only the package threads creates threads and executors");
+                .as("only the package linux.threads creates threads and executors");
     }
 
     /** The class Durations has replacements for these methods. */

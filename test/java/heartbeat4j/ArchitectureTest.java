@@ -174,7 +174,7 @@ class ArchitectureTest {
     @Test
     void coreIsDeterministic() {
         ArchitectureRules.deterministic()
-                .check(product.that(resideInAPackage("heartbeat4j.core..")));
+                .check(product.that(resideInAPackage("heartbeat4j.protocol..").and(resideOutsideOfPackage("heartbeat4j.protocol.wire.."))));
     }
 
     @Test
@@ -190,13 +190,13 @@ class ArchitectureTest {
     @Test
     void onlyOnePackageCreatesThreads() {
         ArchitectureRules.noThreadCreation()
-                .check(product.that(resideOutsideOfPackage("heartbeat4j.threads")));
+                .check(product.that(resideOutsideOfPackage("heartbeat4j.linux.threads")));
     }
 
     @Test
     void nativeCallsStayInTheSystemLayer() {
         ArchitectureRules.noNativeCalls()
-                .check(product.that(resideOutsideOfPackage("heartbeat4j.host..")));
+                .check(product.that(resideOutsideOfPackage("heartbeat4j.linux..")));
     }
 
     @Test
@@ -209,13 +209,13 @@ class ArchitectureTest {
     void placementGivesTheSafetyCoreOnlyHarmlessCommands() {
         var safetyCore =
                 resideInAnyPackage(
-                        "..core.voting",
-                        "..core.fencing",
-                        "..core.memberchange",
-                        "..core.resourcechange");
+                        "..protocol.safety.voting",
+                        "..protocol.safety.fencing",
+                        "..protocol.safety.memberchange",
+                        "..protocol.safety.resourcechange");
 
         Set<String> commands =
-                product.that(resideInAPackage("heartbeat4j.core.placement")).stream()
+                product.that(resideInAPackage("heartbeat4j.protocol.placement")).stream()
                         .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
                         .filter(call -> safetyCore.test(call.getTargetOwner()))
                         .filter(

@@ -45,7 +45,7 @@ class TidyTest {
     private static final List<Source> SOURCES = new ArrayList<>();
 
     record Source(Path file, CompilationUnitTree tree, List<String> lines, boolean main) {
-        /** Without the root package, such as "host.netlink". */
+        /** Without the root package, such as "linux.netlink". */
         String packageName() {
             return tree.getPackageName().toString().replaceFirst("heartbeat4j\\.?", "");
         }

@@ -1,14 +1,14 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.config.DirectorFileParser;
-import heartbeat4j.director.config.FakeHostResolver;
-import heartbeat4j.director.health.ServerHealthTracker;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.runtime.DirectorContext;
-import heartbeat4j.director.runtime.Netfilter;
-import heartbeat4j.director.runtime.ProgramRunner;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.config.DirectorFileParser;
+import heartbeat4j.balancer.config.FakeHostResolver;
+import heartbeat4j.balancer.health.ServerHealthTracker;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.runtime.DirectorContext;
+import heartbeat4j.balancer.runtime.Netfilter;
+import heartbeat4j.balancer.runtime.ProgramRunner;
 
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;

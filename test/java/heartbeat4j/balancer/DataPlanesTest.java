@@ -1,11 +1,11 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.dataplane.DataPlane;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.dataplane.DataPlane;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.TrafficDistribution;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,15 +1,15 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.health.ServerHealthTrackerTest;
-import heartbeat4j.director.health.WeightOverride;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.nft.NftProcess;
-import heartbeat4j.director.runtime.DirectorContext;
-import heartbeat4j.director.runtime.Netfilter;
-import heartbeat4j.director.runtime.ProgramRunner;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.health.ServerHealthTrackerTest;
+import heartbeat4j.balancer.health.WeightOverride;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.nft.NftProcess;
+import heartbeat4j.balancer.runtime.DirectorContext;
+import heartbeat4j.balancer.runtime.Netfilter;
+import heartbeat4j.balancer.runtime.ProgramRunner;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,17 +1,17 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.health.ServerHealthTracker;
-import heartbeat4j.director.health.ServerHealthTrackerTest;
-import heartbeat4j.director.model.AlertSettings;
-import heartbeat4j.director.model.AlertSettings.State;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.health.ServerHealthTracker;
+import heartbeat4j.balancer.health.ServerHealthTrackerTest;
+import heartbeat4j.balancer.model.AlertSettings;
+import heartbeat4j.balancer.model.AlertSettings.State;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.ServerCheck;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,4 +1,4 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,15 +8,15 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.health.ServerHealthTracker;
-import heartbeat4j.director.health.ServerHealthTrackerTest;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.TrafficDistribution.Member;
-import heartbeat4j.director.probe.ProbeRunner;
-import heartbeat4j.director.runtime.ProgramRunner;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.health.ServerHealthTracker;
+import heartbeat4j.balancer.health.ServerHealthTrackerTest;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.model.TrafficDistribution.Member;
+import heartbeat4j.balancer.probe.ProbeRunner;
+import heartbeat4j.balancer.runtime.ProgramRunner;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

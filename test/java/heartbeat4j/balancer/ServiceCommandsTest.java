@@ -1,15 +1,15 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.health.ServerHealthTracker;
-import heartbeat4j.director.health.ServerHealthTrackerTest;
-import heartbeat4j.director.health.ServiceEvent;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.runtime.ProgramRunner;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.health.ServerHealthTracker;
+import heartbeat4j.balancer.health.ServerHealthTrackerTest;
+import heartbeat4j.balancer.health.ServiceEvent;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.runtime.ProgramRunner;
 
 import org.junit.jupiter.api.Test;
 

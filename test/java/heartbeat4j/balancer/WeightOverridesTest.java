@@ -1,9 +1,9 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.health.WeightOverride;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.health.WeightOverride;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

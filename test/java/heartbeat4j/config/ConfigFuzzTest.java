@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import heartbeat4j.config.model.Directive;
-import heartbeat4j.diagnostics.Severity;
+import heartbeat4j.config.diagnostics.Severity;
 
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;

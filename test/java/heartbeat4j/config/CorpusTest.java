@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Problem;
 
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package heartbeat4j.config;
 
-import heartbeat4j.core.policy.Policy;
+import heartbeat4j.protocol.model.policy.Policy;
 
 /** The product's defaults, as the parser derives them from a minimal ha.cf. */
 public final class DefaultPolicy {

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.GroupMoves;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

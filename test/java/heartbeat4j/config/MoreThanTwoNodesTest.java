@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.explain.Explanation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.policy.Policy;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.policy.Policy;
 
 import org.junit.jupiter.api.Test;
 

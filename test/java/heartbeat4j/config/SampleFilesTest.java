@@ -2,7 +2,7 @@ package heartbeat4j.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Problem;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,11 +3,11 @@ package heartbeat4j.daemon;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.log.Journal;
-import heartbeat4j.log.JournalSettings;
-import heartbeat4j.log.LogIdentity;
-import heartbeat4j.runtime.DaemonOptions;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.linux.log.Journal;
+import heartbeat4j.linux.log.JournalSettings;
+import heartbeat4j.linux.log.LogIdentity;
+import heartbeat4j.daemon.runtime.DaemonOptions;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

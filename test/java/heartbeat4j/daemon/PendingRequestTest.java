@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.ControlAnswer;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.host.SocketHangup;
-import heartbeat4j.host.process.ScriptRunnerTest;
+import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.linux.SocketHangup;
+import heartbeat4j.linux.process.ScriptRunnerTest;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

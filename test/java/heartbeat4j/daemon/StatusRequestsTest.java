@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.daemon.control.ControlAnswer;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,6 +1,6 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
-import static heartbeat4j.host.address.ScriptCall.assumeAvailable;
+import static heartbeat4j.linux.address.ScriptCall.assumeAvailable;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,20 +1,20 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
-import static heartbeat4j.host.HetznerMock.ACTIONS;
-import static heartbeat4j.host.HetznerMock.OTHER_ID;
-import static heartbeat4j.host.HetznerMock.OWN_ID;
-import static heartbeat4j.host.HetznerMock.TOKEN;
-import static heartbeat4j.host.HetznerMock.UNASSIGNED;
-import static heartbeat4j.host.address.ScriptCall.assertKeepsLsbContract;
-import static heartbeat4j.host.address.ScriptCall.assumeAvailable;
-import static heartbeat4j.host.address.ScriptCall.hasCommand;
+import static heartbeat4j.linux.HetznerMock.ACTIONS;
+import static heartbeat4j.linux.HetznerMock.OTHER_ID;
+import static heartbeat4j.linux.HetznerMock.OWN_ID;
+import static heartbeat4j.linux.HetznerMock.TOKEN;
+import static heartbeat4j.linux.HetznerMock.UNASSIGNED;
+import static heartbeat4j.linux.address.ScriptCall.assertKeepsLsbContract;
+import static heartbeat4j.linux.address.ScriptCall.assumeAvailable;
+import static heartbeat4j.linux.address.ScriptCall.hasCommand;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.host.HetznerMock.Response;
-import heartbeat4j.host.address.ScriptCall;
+import heartbeat4j.linux.HetznerMock.Response;
+import heartbeat4j.linux.address.ScriptCall;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

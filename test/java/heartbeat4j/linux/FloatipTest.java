@@ -1,8 +1,8 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
-import static heartbeat4j.host.address.ScriptCall.assertKeepsLsbContract;
-import static heartbeat4j.host.address.ScriptCall.assumeAvailable;
-import static heartbeat4j.host.address.ScriptCall.hasCommand;
+import static heartbeat4j.linux.address.ScriptCall.assertKeepsLsbContract;
+import static heartbeat4j.linux.address.ScriptCall.assumeAvailable;
+import static heartbeat4j.linux.address.ScriptCall.hasCommand;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,10 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.host.address.ScriptCall;
-import heartbeat4j.host.process.ScriptRunner;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.linux.address.ScriptCall;
+import heartbeat4j.linux.process.ScriptRunner;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

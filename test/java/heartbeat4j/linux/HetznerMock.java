@@ -1,4 +1,4 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParser;

@@ -1,9 +1,9 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.host.address.ScriptCall;
+import heartbeat4j.linux.address.ScriptCall;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

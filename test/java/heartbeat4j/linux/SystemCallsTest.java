@@ -1,12 +1,12 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.host.address.ScriptCall;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.linux.address.ScriptCall;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.host.Ip;
-import heartbeat4j.host.Outcome;
-import heartbeat4j.host.address.InterfaceSelector;
-import heartbeat4j.host.netlink.AddressChange;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.Lifetime;
+import heartbeat4j.linux.Ip;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.address.InterfaceSelector;
+import heartbeat4j.linux.netlink.AddressChange;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.Lifetime;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

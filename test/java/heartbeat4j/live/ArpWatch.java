@@ -1,10 +1,10 @@
 package heartbeat4j.live;
 
-import heartbeat4j.host.Ip;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.MacAddress;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.host.packet.NeighbourQuerier;
+import heartbeat4j.linux.Ip;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.MacAddress;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.linux.packet.NeighbourQuerier;
 
 import java.io.IOException;
 import java.net.InetAddress;

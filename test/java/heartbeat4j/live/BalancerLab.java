@@ -1,6 +1,6 @@
 package heartbeat4j.live;
 
-import heartbeat4j.cli.admin.DirectorText;
+import heartbeat4j.tools.admin.DirectorText;
 
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package heartbeat4j.live;
 
-import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblem;
 
 import java.time.Duration;
 import java.util.ArrayList;

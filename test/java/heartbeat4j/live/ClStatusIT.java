@@ -159,7 +159,7 @@ class ClStatusIT {
                                     NO_PERF_DATA,
                                     "-cp",
                                     classPath(),
-                                    "heartbeat4j.control.clientapi.SignOnMain",
+                                    "heartbeat4j.daemon.control.clientapi.SignOnMain",
                                     "mon");
                     assertTrue(named.text().contains("|info=no default client auth|"), named::text);
                     Interop.record(42, pair, "ok");
@@ -192,7 +192,7 @@ class ClStatusIT {
                         NO_PERF_DATA,
                         "-cp",
                         classPath(),
-                        "heartbeat4j.cli.ClStatusTable");
+                        "heartbeat4j.tools.ClStatusTable");
         assertSame(rows, theirs, ours);
     }
 

@@ -2,7 +2,7 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.message.Body;
+import heartbeat4j.protocol.model.message.Body;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.auth.Method;
-import heartbeat4j.wire.Vectors;
+import heartbeat4j.protocol.wire.auth.Method;
+import heartbeat4j.protocol.wire.Vectors;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -4,10 +4,10 @@ import static heartbeat4j.live.BalancerLab.VIRTUAL;
 
 import com.google.gson.JsonParser;
 
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.RuntimePaths;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -11,10 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.host.netlink.TrackedConnections;
-import heartbeat4j.migrate.ImportResult;
-import heartbeat4j.migrate.KeepalivedImport;
-import heartbeat4j.migrate.syntax.IncludeResolver;
+import heartbeat4j.linux.netlink.TrackedConnections;
+import heartbeat4j.tools.migrate.ImportResult;
+import heartbeat4j.tools.migrate.KeepalivedImport;
+import heartbeat4j.tools.migrate.syntax.IncludeResolver;
 
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;

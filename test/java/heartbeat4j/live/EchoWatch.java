@@ -1,8 +1,8 @@
 package heartbeat4j.live;
 
-import heartbeat4j.host.Ip;
-import heartbeat4j.host.Libc;
-import heartbeat4j.host.packet.EchoQuerier;
+import heartbeat4j.linux.Ip;
+import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.packet.EchoQuerier;
 
 import java.io.IOException;
 import java.net.InetAddress;

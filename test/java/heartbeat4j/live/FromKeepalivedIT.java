@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.live.WebPair.Origin;
 
 import org.junit.jupiter.api.Order;

@@ -3,7 +3,7 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.cli.Ha;
+import heartbeat4j.tools.Ha;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import heartbeat4j.migrate.ImportResult;
-import heartbeat4j.migrate.KeepalivedImport;
-import heartbeat4j.migrate.syntax.IncludeResolver;
+import heartbeat4j.tools.migrate.ImportResult;
+import heartbeat4j.tools.migrate.KeepalivedImport;
+import heartbeat4j.tools.migrate.syntax.IncludeResolver;
 
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedTest;

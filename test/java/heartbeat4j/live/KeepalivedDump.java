@@ -1,6 +1,6 @@
 package heartbeat4j.live;
 
-import heartbeat4j.migrate.syntax.IpAddress;
+import heartbeat4j.tools.migrate.syntax.IpAddress;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

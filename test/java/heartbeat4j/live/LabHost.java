@@ -1,6 +1,6 @@
 package heartbeat4j.live;
 
-import heartbeat4j.host.NetworkNamespace;
+import heartbeat4j.linux.NetworkNamespace;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

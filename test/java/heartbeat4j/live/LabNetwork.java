@@ -1,14 +1,14 @@
 package heartbeat4j.live;
 
-import heartbeat4j.host.Ip;
-import heartbeat4j.host.Outcome;
-import heartbeat4j.host.address.Announcer;
-import heartbeat4j.host.netlink.AddressChange;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.MacAddress;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.host.netlink.NetlinkAnswer;
+import heartbeat4j.linux.Ip;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.address.Announcer;
+import heartbeat4j.linux.netlink.AddressChange;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.MacAddress;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.linux.netlink.NetlinkAnswer;
 
 import java.util.List;
 import java.util.Optional;

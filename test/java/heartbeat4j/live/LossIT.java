@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.core.message.Body;
+import heartbeat4j.protocol.model.message.Body;
 
 import org.junit.jupiter.params.ParameterizedTest;
 

@@ -9,7 +9,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.core.ScriptText;
+import heartbeat4j.protocol.model.ScriptText;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -250,7 +250,7 @@ class MonitoringIT {
      */
     private static List<String> listenerClasses(LabHost host) {
         return Pattern.compile(
-                        "] (heartbeat4j\\.monitoring|io\\.prometheus"
+                        "] (heartbeat4j\\.daemon\\.monitoring|io\\.prometheus"
                                 + "|org\\.apache\\.hc\\S*\\.(impl|message|config|net|util))\\S+")
                 .matcher(host.log("classes"))
                 .results()

@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.host.Ip;
-import heartbeat4j.host.Outcome;
-import heartbeat4j.host.address.AddressProbe;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.address.ConflictSearch;
-import heartbeat4j.host.address.NeighbourCheck;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.MacAddress;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.linux.Ip;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.address.AddressProbe;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.address.ConflictSearch;
+import heartbeat4j.linux.address.NeighbourCheck;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.MacAddress;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

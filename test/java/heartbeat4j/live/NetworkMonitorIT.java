@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.host.Ip;
-import heartbeat4j.host.netlink.AddressChange;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.Lifetime;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.host.netlink.NetlinkMonitor;
-import heartbeat4j.host.netlink.NetworkEvent;
+import heartbeat4j.linux.Ip;
+import heartbeat4j.linux.netlink.AddressChange;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.Lifetime;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.linux.netlink.NetlinkMonitor;
+import heartbeat4j.linux.netlink.NetworkEvent;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

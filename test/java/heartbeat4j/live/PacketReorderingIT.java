@@ -3,7 +3,7 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.core.message.Body;
+import heartbeat4j.protocol.model.message.Body;
 
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,10 +3,10 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.host.address.AddressProbe;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.address.ConflictSearch;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.linux.address.AddressProbe;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.address.ConflictSearch;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

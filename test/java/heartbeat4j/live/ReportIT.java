@@ -1,14 +1,14 @@
 package heartbeat4j.live;
 
-import static heartbeat4j.cli.report.ReportFiles.assertHas;
-import static heartbeat4j.cli.report.ReportFiles.assertNowhere;
+import static heartbeat4j.tools.report.ReportFiles.assertHas;
+import static heartbeat4j.tools.report.ReportFiles.assertNowhere;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
 
-import heartbeat4j.cli.report.ReportFiles;
+import heartbeat4j.tools.report.ReportFiles;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
 
 import org.junit.jupiter.params.ParameterizedTest;
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
-import heartbeat4j.control.status.StatusSchema;
+import heartbeat4j.daemon.control.status.StatusSchema;
 
 import org.junit.jupiter.api.Test;
 

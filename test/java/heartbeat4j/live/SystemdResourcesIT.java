@@ -3,7 +3,7 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.resource.StatusText;
+import heartbeat4j.protocol.model.resource.StatusText;
 
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;

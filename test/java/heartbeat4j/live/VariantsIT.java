@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.wire.Compression;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.wire.Compression;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

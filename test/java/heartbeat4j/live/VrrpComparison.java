@@ -3,7 +3,7 @@ package heartbeat4j.live;
 import heartbeat4j.live.VrrpSetup.Instance;
 import heartbeat4j.live.VrrpSetup.Track;
 import heartbeat4j.live.VrrpSetup.Unit;
-import heartbeat4j.migrate.syntax.Remark;
+import heartbeat4j.tools.migrate.syntax.Remark;
 
 import java.util.HashSet;
 import java.util.List;

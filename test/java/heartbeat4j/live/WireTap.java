@@ -2,17 +2,17 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.message.Message.Header;
-import heartbeat4j.wire.Compression;
-import heartbeat4j.wire.Decoded;
-import heartbeat4j.wire.Envelope;
-import heartbeat4j.wire.MessageCodec;
-import heartbeat4j.wire.Packet;
-import heartbeat4j.wire.PacketCodec;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.message.Message.Header;
+import heartbeat4j.protocol.wire.Compression;
+import heartbeat4j.protocol.wire.Decoded;
+import heartbeat4j.protocol.wire.Envelope;
+import heartbeat4j.protocol.wire.MessageCodec;
+import heartbeat4j.protocol.wire.Packet;
+import heartbeat4j.protocol.wire.PacketCodec;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

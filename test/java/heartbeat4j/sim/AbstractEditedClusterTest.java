@@ -2,14 +2,14 @@ package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.status.MemberObstacle;
-import heartbeat4j.core.status.MemberObstacle.Kind;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.core.status.StatusProblem.Code;
-import heartbeat4j.core.status.StatusProblems;
-import heartbeat4j.core.step.Event.OperatorCommand;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.status.MemberObstacle;
+import heartbeat4j.protocol.model.status.MemberObstacle.Kind;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.status.StatusProblems;
+import heartbeat4j.protocol.model.step.Event.OperatorCommand;
 
 import java.util.ArrayList;
 import java.util.List;

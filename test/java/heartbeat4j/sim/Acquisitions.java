@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Verb;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Verb;
 
 import java.util.Map;
 import java.util.TreeMap;

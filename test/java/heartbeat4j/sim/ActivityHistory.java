@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.Verb;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.Verb;
 
 import java.util.Map;
 import java.util.Set;

@@ -2,12 +2,12 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.AdminSetting.Kind;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.status.AdminStatus;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.AdminSetting.Kind;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.time.Duration;
 import java.util.ArrayList;

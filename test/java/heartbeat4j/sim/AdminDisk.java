@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.step.AdminState;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.step.AdminState;
 
 import java.util.List;
 import java.util.Map;

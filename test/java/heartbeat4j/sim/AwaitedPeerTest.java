@@ -3,8 +3,8 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.status.MemberObstacle.Kind;
-import heartbeat4j.core.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.status.MemberObstacle.Kind;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

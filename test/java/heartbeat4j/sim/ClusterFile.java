@@ -1,10 +1,10 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.FenceRules;
-import heartbeat4j.core.policy.MemberList;
-import heartbeat4j.core.policy.Quorum;
-import heartbeat4j.core.resource.Group;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.FenceRules;
+import heartbeat4j.protocol.model.policy.MemberList;
+import heartbeat4j.protocol.model.policy.Quorum;
+import heartbeat4j.protocol.model.resource.Group;
 
 import java.util.List;
 import java.util.TreeSet;

@@ -1,8 +1,8 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.sim.NodeProgram.Kind;
 
 import java.util.Collections;

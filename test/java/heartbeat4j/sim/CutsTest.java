@@ -3,9 +3,9 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.auth.Method;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.Timing;
+import heartbeat4j.protocol.wire.auth.Method;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.Timing;
 
 import org.junit.jupiter.api.Test;
 

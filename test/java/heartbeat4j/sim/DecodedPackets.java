@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Moment;
-import heartbeat4j.engine.Engine;
-import heartbeat4j.engine.SignedMessageCodec.Result;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.engine.SignedMessageCodec.Result;
 
 import java.util.IdentityHashMap;
 

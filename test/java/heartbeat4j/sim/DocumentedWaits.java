@@ -1,10 +1,10 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.groups.GroupRunner;
-import heartbeat4j.core.message.HealthReport;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Verb;
+import heartbeat4j.protocol.resources.GroupRunner;
+import heartbeat4j.protocol.model.message.HealthReport;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Verb;
 
 import java.util.List;
 import java.util.stream.IntStream;

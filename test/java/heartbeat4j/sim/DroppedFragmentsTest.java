@@ -3,7 +3,7 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.core.membership.Peer;
+import heartbeat4j.protocol.membership.Peer;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

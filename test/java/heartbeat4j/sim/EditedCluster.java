@@ -1,15 +1,15 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.auth.Key;
-import heartbeat4j.auth.Keyring;
-import heartbeat4j.auth.Method;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.StopFailure;
-import heartbeat4j.core.policy.Timing;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.status.MemberObstacle;
-import heartbeat4j.core.step.MemberState;
+import heartbeat4j.protocol.wire.auth.Key;
+import heartbeat4j.protocol.wire.auth.Keyring;
+import heartbeat4j.protocol.wire.auth.Method;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.StopFailure;
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.status.MemberObstacle;
+import heartbeat4j.protocol.model.step.MemberState;
 
 import java.time.Duration;
 import java.util.List;

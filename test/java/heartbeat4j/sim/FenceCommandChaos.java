@@ -1,6 +1,6 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.step.Event.OperatorCommand;
+import heartbeat4j.protocol.model.step.Event.OperatorCommand;
 
 import java.util.List;
 import java.util.Random;

@@ -2,7 +2,7 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.fencing.FenceLog;
+import heartbeat4j.protocol.safety.fencing.FenceLog;
 
 import java.util.Map;
 import java.util.TreeMap;

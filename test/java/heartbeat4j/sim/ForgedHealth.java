@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.message.HealthReport;
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.message.HealthReport;
+import heartbeat4j.protocol.model.message.Message;
 
 /** Sabotage that rewrites heartbeats so that every sender reports itself healthy. */
 final class ForgedHealth {

@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.ConfigDigest;
-import heartbeat4j.core.message.ConfigDigest.Held;
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.ConfigDigest;
+import heartbeat4j.protocol.model.message.ConfigDigest.Held;
+import heartbeat4j.protocol.model.message.Message;
 
 import java.util.Optional;
 import java.util.TreeSet;

@@ -1,10 +1,10 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,14 +1,14 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.auth.Keyring;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.wire.Decoded;
-import heartbeat4j.wire.Encoded;
-import heartbeat4j.wire.EncodingOptions;
-import heartbeat4j.wire.Envelope;
-import heartbeat4j.wire.MessageCodec;
-import heartbeat4j.wire.PacketCodec;
+import heartbeat4j.protocol.wire.auth.Keyring;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.wire.Decoded;
+import heartbeat4j.protocol.wire.Encoded;
+import heartbeat4j.protocol.wire.EncodingOptions;
+import heartbeat4j.protocol.wire.Envelope;
+import heartbeat4j.protocol.wire.MessageCodec;
+import heartbeat4j.protocol.wire.PacketCodec;
 
 import java.util.Map;
 import java.util.Optional;

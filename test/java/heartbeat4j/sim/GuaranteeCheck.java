@@ -2,7 +2,7 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.policy.WatchdogTiming;
+import heartbeat4j.protocol.model.policy.WatchdogTiming;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import java.util.ArrayList;
 import java.util.Collections;

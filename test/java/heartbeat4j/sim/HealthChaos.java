@@ -1,12 +1,12 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.HealthRules;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.HealthRules;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.policy.HealthRules;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.HealthRules;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Acquisitions.key;
 
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 /**
  * The faults by which a Heartbeat 3 in a mixed pair breaks the guarantee, and when each is exempt.

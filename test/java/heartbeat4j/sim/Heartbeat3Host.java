@@ -1,10 +1,10 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.RequestId;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.RequestId;
 
 import java.time.Duration;
 import java.util.function.Consumer;

@@ -1,20 +1,20 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.RequestId;
-import heartbeat4j.engine.EngineConfig;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.RequestId;
+import heartbeat4j.daemon.engine.EngineConfig;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Generation;
+import heartbeat4j.protocol.model.Generation;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.time.Duration;
 import java.util.function.Consumer;

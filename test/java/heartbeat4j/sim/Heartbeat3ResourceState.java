@@ -1,14 +1,14 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Body.AskResources.Step;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Body.AskResources.Step;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Body.AskResources.Step;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.voting.Phase;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Body.AskResources.Step;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.safety.voting.Phase;
 
 import java.util.List;
 import java.util.Optional;

@@ -2,12 +2,12 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 /**
  * Checks that what heartbeat4j reports to a Heartbeat 3 peer is true, because that peer starts

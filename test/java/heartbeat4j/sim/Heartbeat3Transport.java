@@ -1,19 +1,19 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.auth.Form;
-import heartbeat4j.auth.Verdict;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.engine.EngineConfig;
-import heartbeat4j.wire.Decoded;
-import heartbeat4j.wire.Encoded;
-import heartbeat4j.wire.Encoding;
-import heartbeat4j.wire.Envelope;
-import heartbeat4j.wire.MessageCodec;
-import heartbeat4j.wire.PacketCodec;
+import heartbeat4j.protocol.wire.auth.Form;
+import heartbeat4j.protocol.wire.auth.Verdict;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.daemon.engine.EngineConfig;
+import heartbeat4j.protocol.wire.Decoded;
+import heartbeat4j.protocol.wire.Encoded;
+import heartbeat4j.protocol.wire.Encoding;
+import heartbeat4j.protocol.wire.Envelope;
+import heartbeat4j.protocol.wire.MessageCodec;
+import heartbeat4j.protocol.wire.PacketCodec;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Verb;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Verb;
 
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.message.HealthReport;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.status.Status;
+import heartbeat4j.protocol.model.message.HealthReport;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.status.Status;
 
 import java.util.List;
 import java.util.Map;

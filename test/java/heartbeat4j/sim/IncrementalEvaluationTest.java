@@ -2,10 +2,10 @@ package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.placement.BundlePlacement;
-import heartbeat4j.core.placement.PlacementContext;
-import heartbeat4j.core.placement.PlacementFactory;
-import heartbeat4j.core.voting.ClaimState;
+import heartbeat4j.protocol.placement.BundlePlacement;
+import heartbeat4j.protocol.placement.PlacementContext;
+import heartbeat4j.protocol.placement.PlacementFactory;
+import heartbeat4j.protocol.safety.voting.ClaimState;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;

@@ -1,6 +1,6 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.AddressLease;
 
 import java.util.Random;
 

@@ -2,7 +2,7 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.function.ToLongBiFunction;
 

@@ -1,12 +1,12 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.Status;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.Status;
 
 import java.util.Comparator;
 import java.util.List;

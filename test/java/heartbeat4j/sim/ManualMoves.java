@@ -1,12 +1,12 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.AdminSetting.Kind;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.status.AdminStatus;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.AdminSetting.Kind;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -3,11 +3,11 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.status.GroupAges;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.assessment.StatusDocuments;
-import heartbeat4j.core.status.Finding;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.daemon.control.status.GroupAges;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.assessment.StatusDocuments;
+import heartbeat4j.protocol.model.status.Finding;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

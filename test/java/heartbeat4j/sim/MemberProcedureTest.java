@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.status.MemberObstacle.Kind;
-import heartbeat4j.core.status.StatusProblem.Code;
-import heartbeat4j.core.step.Event.OperatorCommand;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.status.MemberObstacle.Kind;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.step.Event.OperatorCommand;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.status.MemberObstacle;
-import heartbeat4j.core.step.Event.OperatorCommand;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.status.MemberObstacle;
+import heartbeat4j.protocol.model.step.Event.OperatorCommand;
 
 import java.util.ArrayList;
 import java.util.List;

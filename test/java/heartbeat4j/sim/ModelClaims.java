@@ -1,21 +1,21 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.AdminReport;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.ConfigDigest;
-import heartbeat4j.core.message.OwnershipReport.Entry;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.policy.MemberList;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.Protection;
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resourcechange.ConfigChecksums;
-import heartbeat4j.core.step.MemberState;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.AdminReport;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.ConfigDigest;
+import heartbeat4j.protocol.model.message.OwnershipReport.Entry;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.policy.MemberList;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.Protection;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.safety.resourcechange.ConfigChecksums;
+import heartbeat4j.protocol.model.step.MemberState;
 
 import java.time.Duration;
 import java.util.ArrayList;

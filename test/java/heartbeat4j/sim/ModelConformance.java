@@ -1,16 +1,16 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.ownership.RestartRules;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.MemberState;
-import heartbeat4j.core.step.StateChange;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.ownership.RestartRules;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.MemberState;
+import heartbeat4j.protocol.model.step.StateChange;
 
 import java.util.Collection;
 import java.util.EnumMap;

@@ -2,7 +2,7 @@ package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,20 +1,20 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Connectivity;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.message.OwnershipReport.Echo;
-import heartbeat4j.core.message.OwnershipReport.Entry;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.policy.MemberList;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.VoteLease;
-import heartbeat4j.core.policy.WatchdogTiming;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Connectivity;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
+import heartbeat4j.protocol.model.message.OwnershipReport.Entry;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.policy.MemberList;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.VoteLease;
+import heartbeat4j.protocol.model.policy.WatchdogTiming;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.time.Duration;
 import java.util.List;

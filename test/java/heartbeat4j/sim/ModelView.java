@@ -1,12 +1,12 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.MemberList;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.VoteLease;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.MemberList;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.VoteLease;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;

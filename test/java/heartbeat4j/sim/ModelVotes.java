@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.OwnershipReport.Entry;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport.Entry;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.LinkedHashMap;
 import java.util.List;

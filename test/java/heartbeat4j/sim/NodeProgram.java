@@ -1,13 +1,13 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.RequestId;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.RequestId;
 
 import java.util.Optional;
 

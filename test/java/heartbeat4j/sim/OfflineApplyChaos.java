@@ -1,6 +1,6 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.resource.Group;
+import heartbeat4j.protocol.model.resource.Group;
 
 import java.util.ArrayList;
 import java.util.List;

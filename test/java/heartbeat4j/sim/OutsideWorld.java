@@ -1,11 +1,11 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Role;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Role;
 
 import java.util.ArrayList;
 import java.util.List;

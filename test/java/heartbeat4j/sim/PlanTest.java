@@ -3,10 +3,10 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.ownership.ClusterSnapshot;
-import heartbeat4j.core.ownership.ClusterSnapshot.Member;
-import heartbeat4j.core.plan.NoPlanException;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.ownership.ClusterSnapshot;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
+import heartbeat4j.protocol.plan.NoPlanException;
 import heartbeat4j.sim.PlanTrial.Result;
 
 import org.junit.jupiter.api.Tag;

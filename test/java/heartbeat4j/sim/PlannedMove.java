@@ -1,8 +1,8 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.time.Duration;
 import java.util.List;

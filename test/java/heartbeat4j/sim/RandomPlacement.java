@@ -1,12 +1,12 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.placement.BundlePlacement;
-import heartbeat4j.core.placement.PlacementContext;
-import heartbeat4j.core.step.OwnershipReason;
-import heartbeat4j.core.voting.ClaimState;
-import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.placement.BundlePlacement;
+import heartbeat4j.protocol.placement.PlacementContext;
+import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.protocol.safety.voting.ClaimState;
+import heartbeat4j.protocol.safety.voting.Electorate;
 
 import java.time.Duration;
 import java.util.ArrayList;

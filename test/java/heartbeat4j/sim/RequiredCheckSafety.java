@@ -1,8 +1,8 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Verb;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Verb;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Role;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Role;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.policy.AddressLease;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.policy.WatchdogTiming;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.step.Event.OperatorCommand;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.policy.WatchdogTiming;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.step.Event.OperatorCommand;
 
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Role;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Role;
 
 import java.util.Map;
 import java.util.Optional;

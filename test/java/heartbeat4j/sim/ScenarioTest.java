@@ -2,7 +2,7 @@ package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.GroupMoves;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;

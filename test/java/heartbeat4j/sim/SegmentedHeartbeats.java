@@ -1,11 +1,11 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.wire.Decoded;
-import heartbeat4j.wire.Envelope;
-import heartbeat4j.wire.Reassembler;
-import heartbeat4j.wire.Segment;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.wire.Decoded;
+import heartbeat4j.protocol.wire.Envelope;
+import heartbeat4j.protocol.wire.Reassembler;
+import heartbeat4j.protocol.wire.Segment;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.resource.Verb;
+import heartbeat4j.protocol.model.resource.Verb;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

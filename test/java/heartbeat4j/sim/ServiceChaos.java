@@ -1,8 +1,8 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.sim.SimulatedScripts.Sickness;
 
 import java.time.Duration;

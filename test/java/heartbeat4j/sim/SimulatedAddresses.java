@@ -1,15 +1,15 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.address.AddressAction;
-import heartbeat4j.core.address.AddressEvent;
-import heartbeat4j.core.address.ProbeResult;
-import heartbeat4j.core.address.Vip;
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.engine.AddressEffects;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.address.AddressAction;
+import heartbeat4j.protocol.resources.address.AddressEvent;
+import heartbeat4j.protocol.resources.address.ProbeResult;
+import heartbeat4j.protocol.resources.address.Vip;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.daemon.engine.AddressEffects;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.fencing.Fence;
-import heartbeat4j.core.policy.FenceDevice;
-import heartbeat4j.core.policy.FenceRules;
-import heartbeat4j.core.policy.StopFailure;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.FenceId;
-import heartbeat4j.core.step.FenceResult;
-import heartbeat4j.core.step.FenceResult.Verdict;
+import heartbeat4j.protocol.safety.fencing.Fence;
+import heartbeat4j.protocol.model.policy.FenceDevice;
+import heartbeat4j.protocol.model.policy.FenceRules;
+import heartbeat4j.protocol.model.policy.StopFailure;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.FenceId;
+import heartbeat4j.protocol.model.step.FenceResult;
+import heartbeat4j.protocol.model.step.FenceResult.Verdict;
 
 import java.time.Duration;
 import java.util.List;

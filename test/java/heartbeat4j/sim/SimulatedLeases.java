@@ -1,10 +1,10 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.address.AddressEvent;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.address.AddressEvent;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.PingNodes;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.PingNodes;
 
 import java.time.Duration;
 import java.util.ArrayList;

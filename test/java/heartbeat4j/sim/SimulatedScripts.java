@@ -1,15 +1,15 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.address.AddressMachine;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.StatusText;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.step.Action;
+import heartbeat4j.protocol.resources.address.AddressMachine;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.StatusText;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.step.Action;
 
 import java.util.EnumMap;
 import java.util.List;

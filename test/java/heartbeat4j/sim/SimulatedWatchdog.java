@@ -1,10 +1,10 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.policy.Timing;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.TakeoverWaits;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.TakeoverWaits;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,17 +1,17 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.auth.Method;
+import heartbeat4j.protocol.wire.auth.Method;
 import heartbeat4j.config.DefaultPolicy;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.GroupRunner;
-import heartbeat4j.core.placement.PlacementFactory;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.GroupMoves;
-import heartbeat4j.core.policy.Timing;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.status.Status;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.GroupRunner;
+import heartbeat4j.protocol.placement.PlacementFactory;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.status.Status;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.SkippedTests;
-import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.GroupMoves;
 
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;

@@ -2,7 +2,7 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 import java.time.Duration;
 import java.util.function.ToLongBiFunction;

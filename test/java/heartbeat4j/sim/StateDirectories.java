@@ -1,6 +1,6 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.membership.RestartState;
+import heartbeat4j.protocol.membership.RestartState;
 
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.StateChange;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.StateChange;
 
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.FlapLimit;
-import heartbeat4j.core.policy.Tiebreaker;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.FlapLimit;
+import heartbeat4j.protocol.model.policy.Tiebreaker;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,11 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.engine.DropReason;
-import heartbeat4j.engine.Effects;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.daemon.engine.DropReason;
+import heartbeat4j.daemon.engine.Effects;
 
 import java.util.List;
 

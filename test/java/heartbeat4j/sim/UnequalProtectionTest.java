@@ -3,10 +3,10 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.Tiebreaker;
-import heartbeat4j.core.status.MemberObstacle.Kind;
-import heartbeat4j.core.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Tiebreaker;
+import heartbeat4j.protocol.model.status.MemberObstacle.Kind;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

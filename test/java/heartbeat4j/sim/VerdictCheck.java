@@ -2,14 +2,14 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.core.status.StatusProblems;
-import heartbeat4j.core.status.StatusProblems.Verdict;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblems;
+import heartbeat4j.protocol.model.status.StatusProblems.Verdict;
 
 import java.util.LinkedHashMap;
 import java.util.List;

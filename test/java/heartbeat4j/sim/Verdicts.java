@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.assessment.StatusDocuments;
-import heartbeat4j.core.status.Finding;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblems;
+import heartbeat4j.protocol.assessment.StatusDocuments;
+import heartbeat4j.protocol.model.status.Finding;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblems;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.auth.Method;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.Timing;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.wire.auth.Method;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,19 +1,19 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.status.StatusOptions;
-import heartbeat4j.cli.status.StatusQuery;
-import heartbeat4j.control.ControlAnswer;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.ControlHandler;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlServer;
-import heartbeat4j.control.status.StatusFixture;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.status.StatusOptions;
+import heartbeat4j.tools.status.StatusQuery;
+import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlHandler;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlServer;
+import heartbeat4j.daemon.control.status.StatusFixture;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;

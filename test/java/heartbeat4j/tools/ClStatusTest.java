@@ -1,12 +1,12 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.clientapi.ApiPermissions;
-import heartbeat4j.control.clientapi.FakeClientDaemon;
-import heartbeat4j.control.status.StatusFixture;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.daemon.control.clientapi.ApiPermissions;
+import heartbeat4j.daemon.control.clientapi.FakeClientDaemon;
+import heartbeat4j.daemon.control.status.StatusFixture;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,10 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.tools.common.ExitCode;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.host.Libc;
-import heartbeat4j.host.address.ScriptCall;
+import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.address.ScriptCall;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

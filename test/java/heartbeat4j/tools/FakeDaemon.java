@@ -1,18 +1,18 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.control.CommandInvocation;
-import heartbeat4j.control.ControlAnswer;
-import heartbeat4j.control.ControlHandler;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.ControlServer;
-import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.OpenResult;
-import heartbeat4j.control.clientapi.ClientConnection;
-import heartbeat4j.control.clientapi.ClientCredentials;
-import heartbeat4j.control.clientapi.InProcessCommands;
-import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.daemon.control.CommandInvocation;
+import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.daemon.control.ControlHandler;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.ControlServer;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.OpenResult;
+import heartbeat4j.daemon.control.clientapi.ClientConnection;
+import heartbeat4j.daemon.control.clientapi.ClientCredentials;
+import heartbeat4j.daemon.control.clientapi.InProcessCommands;
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;

@@ -1,12 +1,12 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.ControlAnswer;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ResourceScope;
+import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ResourceScope;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

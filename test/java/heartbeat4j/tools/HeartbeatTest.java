@@ -1,14 +1,14 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.control.ControlAnswer;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.Daemon;
 import heartbeat4j.daemon.config.HostName;
 
@@ -75,7 +75,7 @@ class HeartbeatTest {
     /** Starts a process whose command line passes the PID file's check for a daemon. */
     private long startDaemon() throws IOException {
         daemon =
-                new ProcessBuilder("sh", "-c", "sleep 600; :", "heartbeat4j.cli.Heartbeat").start();
+                new ProcessBuilder("sh", "-c", "sleep 600; :", "heartbeat4j.tools.Heartbeat").start();
         Files.writeString(paths.pidFile(), "%10d\n".formatted(daemon.pid()));
         return daemon.pid();
     }
@@ -109,7 +109,7 @@ class HeartbeatTest {
         assertEquals(0, run("-k"));
 
         // The process has exited, but remains a zombie until this JVM reaps it.
-        assertFalse(Daemon.isAlive(pid, "heartbeat4j.cli.Heartbeat"));
+        assertFalse(Daemon.isAlive(pid, "heartbeat4j.tools.Heartbeat"));
         assertEquals("", out.text() + err.text());
     }
 

@@ -1,9 +1,9 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblem;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,11 +1,11 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.control.BuildInfo;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.Version;
+import heartbeat4j.daemon.control.BuildInfo;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.Version;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,13 +1,13 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
-import heartbeat4j.director.dataplane.DataPlane;
-import heartbeat4j.director.ipvs.IpvsDataPlane;
-import heartbeat4j.director.model.DataPlaneKind;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.runtime.DirectorContext;
+import heartbeat4j.balancer.dataplane.DataPlane;
+import heartbeat4j.balancer.ipvs.IpvsDataPlane;
+import heartbeat4j.balancer.model.DataPlaneKind;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.runtime.DirectorContext;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
 import java.util.List;
 

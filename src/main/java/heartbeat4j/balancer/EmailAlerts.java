@@ -1,20 +1,20 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.director.health.ServerHealthTracker;
-import heartbeat4j.director.health.ServerState;
-import heartbeat4j.director.health.ServiceEvent;
-import heartbeat4j.director.model.AlertSettings;
-import heartbeat4j.director.model.AlertSettings.State;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.probe.ProbeRunner;
-import heartbeat4j.director.runtime.DirectorLog;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.balancer.health.ServerHealthTracker;
+import heartbeat4j.balancer.health.ServerState;
+import heartbeat4j.balancer.health.ServiceEvent;
+import heartbeat4j.balancer.model.AlertSettings;
+import heartbeat4j.balancer.model.AlertSettings.State;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.probe.ProbeRunner;
+import heartbeat4j.balancer.runtime.DirectorLog;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,12 +1,12 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.runtime.DirectorContext;
-import heartbeat4j.director.runtime.SerialWorker;
-import heartbeat4j.host.ByteText;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.runtime.DirectorContext;
+import heartbeat4j.balancer.runtime.SerialWorker;
+import heartbeat4j.linux.ByteText;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
-import heartbeat4j.director.model.AlertSettings;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.host.HelperProcess;
+import heartbeat4j.balancer.model.AlertSettings;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.linux.HelperProcess;
 
 import org.apache.commons.net.DefaultSocketFactory;
 import org.apache.commons.net.smtp.SMTPClient;

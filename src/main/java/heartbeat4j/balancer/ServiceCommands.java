@@ -1,13 +1,13 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
-import heartbeat4j.director.health.ServerNotifications.Notification;
-import heartbeat4j.director.health.ServiceEvent;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.model.VirtualService.QuorumCommands;
-import heartbeat4j.director.runtime.DirectorLog;
-import heartbeat4j.director.runtime.ProgramRunner;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.balancer.health.ServerNotifications.Notification;
+import heartbeat4j.balancer.health.ServiceEvent;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.model.VirtualService.QuorumCommands;
+import heartbeat4j.balancer.runtime.DirectorLog;
+import heartbeat4j.balancer.runtime.ProgramRunner;
+import heartbeat4j.linux.threads.Threads;
 
 import java.time.Duration;
 import java.util.ArrayList;

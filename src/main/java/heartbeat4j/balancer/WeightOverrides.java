@@ -1,8 +1,8 @@
-package heartbeat4j.director;
+package heartbeat4j.balancer;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.health.WeightOverride;
-import heartbeat4j.director.model.RealServer;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.health.WeightOverride;
+import heartbeat4j.balancer.model.RealServer;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,2 +1,2 @@
 /** The load balancer's main loop, weight overrides and alerts. */
-package heartbeat4j.director;
+package heartbeat4j.balancer;

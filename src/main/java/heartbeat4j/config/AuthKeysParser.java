@@ -7,8 +7,8 @@ import heartbeat4j.config.model.ConfigText.Piece;
 import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.config.syntax.ValueParser.Int;
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.ArrayList;
 import java.util.Arrays;

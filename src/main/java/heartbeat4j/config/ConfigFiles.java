@@ -16,12 +16,12 @@ import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.Entry;
 import heartbeat4j.config.syntax.PlainText;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.policy.ResourceTimeout;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.policy.ResourceTimeout;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,11 +1,11 @@
 package heartbeat4j.config;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.config.model.AddressFault;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Severity;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Severity;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,18 +37,18 @@ final class ClassPreloader {
     /** Packages of commands that always run in their own JVM, never inside the daemon. */
     static final List<String> UNWANTED =
             List.of(
-                    "heartbeat4j/cli/agent/",
-                    "heartbeat4j/cli/cluster/",
-                    "heartbeat4j/cli/demo/",
-                    "heartbeat4j/cli/plan/",
-                    "heartbeat4j/cli/report/",
-                    "heartbeat4j/core/plan/",
-                    "heartbeat4j/migrate/");
+                    "heartbeat4j/tools/agent/",
+                    "heartbeat4j/tools/cluster/",
+                    "heartbeat4j/tools/demo/",
+                    "heartbeat4j/tools/plan/",
+                    "heartbeat4j/tools/report/",
+                    "heartbeat4j/protocol/plan/",
+                    "heartbeat4j/tools/migrate/");
 
     /** The classes that only the metrics listener needs. */
     private static final Pattern MONITORING =
             Pattern.compile(
-                    "heartbeat4j/(monitoring/|daemon/DaemonStatusSource)"
+                    "heartbeat4j/daemon/(monitoring/|DaemonStatusSource)"
                             + "|io/prometheus/metrics/(expositionformats/|model/snapshots/"
                             + "|config/EscapingScheme)"
                             + "|org/apache/hc/core5/(net/|util/|http/([A-Z]|config/|io/[A-Z]"

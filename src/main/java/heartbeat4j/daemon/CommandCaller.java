@@ -1,11 +1,11 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.clientapi.ClientConnection;
-import heartbeat4j.control.clientapi.ClientCredentials;
-import heartbeat4j.control.clientapi.InProcessCommands;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.clientapi.ClientConnection;
+import heartbeat4j.daemon.control.clientapi.ClientCredentials;
+import heartbeat4j.daemon.control.clientapi.InProcessCommands;
 
 /** Gives a command that runs inside the daemon access to the daemon, on behalf of its caller. */
 record CommandCaller(ClientCredentials caller, DaemonEndpoint endpoint, ClientApiAdapter clients)

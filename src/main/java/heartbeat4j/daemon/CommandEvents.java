@@ -1,12 +1,12 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupFinder;
-import heartbeat4j.history.EventKind;
-import heartbeat4j.history.HistoryEvent;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupFinder;
+import heartbeat4j.daemon.history.EventKind;
+import heartbeat4j.daemon.history.HistoryEvent;
 
 import java.util.List;
 import java.util.Optional;

@@ -4,8 +4,8 @@ import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.daemon.config.ConfigReader;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.daemon.runtime.DaemonContext;
 
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,23 +1,23 @@
 package heartbeat4j.daemon;
 
-import static heartbeat4j.core.Notice.Level.CRIT;
-import static heartbeat4j.core.Notice.Level.ERROR;
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.CRIT;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.control.OpenResult;
-import heartbeat4j.control.Readiness;
-import heartbeat4j.core.Notice;
-import heartbeat4j.host.Architecture;
-import heartbeat4j.host.Outcome;
-import heartbeat4j.host.Signals;
-import heartbeat4j.host.state.PidFile;
-import heartbeat4j.log.Journal;
-import heartbeat4j.log.JournalProvider;
-import heartbeat4j.log.Log;
-import heartbeat4j.runtime.DaemonOptions;
-import heartbeat4j.runtime.SystemdNotifier;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.daemon.control.OpenResult;
+import heartbeat4j.daemon.control.Readiness;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.linux.Architecture;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.Signals;
+import heartbeat4j.linux.state.PidFile;
+import heartbeat4j.linux.log.Journal;
+import heartbeat4j.linux.log.JournalProvider;
+import heartbeat4j.linux.log.Log;
+import heartbeat4j.daemon.runtime.DaemonOptions;
+import heartbeat4j.daemon.runtime.SystemdNotifier;
+import heartbeat4j.linux.threads.Threads;
 
 import java.nio.file.Path;
 import java.util.ArrayDeque;

@@ -1,13 +1,13 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.Directive;
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.DirectorView;
-import heartbeat4j.engine.Engine;
-import heartbeat4j.history.Failover;
-import heartbeat4j.monitoring.StatusSource;
-import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.DirectorView;
+import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.daemon.monitoring.StatusSource;
+import heartbeat4j.daemon.runtime.DaemonContext;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,11 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.core.assessment.HostProblems;
-import heartbeat4j.core.status.HostProblem;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.engine.Engine;
-import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.protocol.assessment.HostProblems;
+import heartbeat4j.protocol.model.status.HostProblem;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.runtime.DaemonContext;
 
 import java.time.Duration;
 import java.util.Comparator;

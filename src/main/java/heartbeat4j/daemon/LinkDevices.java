@@ -1,12 +1,12 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.host.Libc;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.host.packet.MulticastGroup;
-import heartbeat4j.link.Device;
-import heartbeat4j.link.Devices;
+import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.linux.packet.MulticastGroup;
+import heartbeat4j.linux.link.Device;
+import heartbeat4j.linux.link.Devices;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,18 +1,18 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.link.Link;
-import heartbeat4j.link.LinkEndpoint;
-import heartbeat4j.link.LinkSet;
-import heartbeat4j.link.LinkTopology;
-import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.linux.link.Link;
+import heartbeat4j.linux.link.LinkEndpoint;
+import heartbeat4j.linux.link.LinkSet;
+import heartbeat4j.linux.link.LinkTopology;
+import heartbeat4j.daemon.runtime.DaemonContext;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,18 +1,18 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.core.Notice;
+import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.daemon.config.HostName;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.host.JournalStream;
-import heartbeat4j.host.NativeSyslog;
-import heartbeat4j.host.SyslogFacility;
-import heartbeat4j.log.Journal;
-import heartbeat4j.log.JournalSettings;
-import heartbeat4j.log.Log;
-import heartbeat4j.log.LogIdentity;
-import heartbeat4j.log.Syslog;
-import heartbeat4j.runtime.DaemonOptions;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.JournalStream;
+import heartbeat4j.linux.NativeSyslog;
+import heartbeat4j.linux.SyslogFacility;
+import heartbeat4j.linux.log.Journal;
+import heartbeat4j.linux.log.JournalSettings;
+import heartbeat4j.linux.log.Log;
+import heartbeat4j.linux.log.LogIdentity;
+import heartbeat4j.linux.log.Syslog;
+import heartbeat4j.daemon.runtime.DaemonOptions;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;

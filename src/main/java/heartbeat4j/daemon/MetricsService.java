@@ -1,14 +1,14 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.ListenAddress;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.status.HelperStatus;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblem.Code;
-import heartbeat4j.monitoring.MonitoringServer;
-import heartbeat4j.monitoring.TakeoverStatistics;
-import heartbeat4j.runtime.DaemonContext;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.status.HelperStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.daemon.monitoring.MonitoringServer;
+import heartbeat4j.daemon.monitoring.TakeoverStatistics;
+import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,19 +1,19 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Notice;
-import heartbeat4j.engine.Engine;
-import heartbeat4j.health.HealthManager;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.NetlinkMonitor;
-import heartbeat4j.host.netlink.NetworkEvent;
-import heartbeat4j.link.LinkSet;
-import heartbeat4j.runtime.DaemonContext;
-import heartbeat4j.vip.KernelLeases;
-import heartbeat4j.vip.KnownInterfaces;
-import heartbeat4j.vip.StrandedAddresses;
-import heartbeat4j.vip.VipManager;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.health.HealthManager;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.NetlinkMonitor;
+import heartbeat4j.linux.netlink.NetworkEvent;
+import heartbeat4j.linux.link.LinkSet;
+import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.daemon.vip.KernelLeases;
+import heartbeat4j.daemon.vip.KnownInterfaces;
+import heartbeat4j.daemon.vip.StrandedAddresses;
+import heartbeat4j.daemon.vip.VipManager;
 
 import java.io.IOException;
 import java.util.List;

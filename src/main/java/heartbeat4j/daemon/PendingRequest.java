@@ -1,10 +1,10 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.control.ControlAnswer;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Notice;
-import heartbeat4j.log.Log;
+import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.linux.log.Log;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;

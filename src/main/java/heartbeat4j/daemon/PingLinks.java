@@ -1,18 +1,18 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Notice;
-import heartbeat4j.engine.Engine;
-import heartbeat4j.engine.EventLoop;
-import heartbeat4j.host.packet.IcmpSocket;
-import heartbeat4j.link.EchoSocket;
-import heartbeat4j.link.LinkCounts;
-import heartbeat4j.link.LinkFailure;
-import heartbeat4j.link.PingLink;
-import heartbeat4j.link.PingListener;
-import heartbeat4j.link.PingTarget;
-import heartbeat4j.log.Log;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.engine.EventLoop;
+import heartbeat4j.linux.packet.IcmpSocket;
+import heartbeat4j.linux.link.EchoSocket;
+import heartbeat4j.linux.link.LinkCounts;
+import heartbeat4j.linux.link.LinkFailure;
+import heartbeat4j.linux.link.PingLink;
+import heartbeat4j.linux.link.PingListener;
+import heartbeat4j.linux.link.PingTarget;
+import heartbeat4j.linux.log.Log;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,15 +1,15 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.address.AddressAction;
-import heartbeat4j.core.address.AddressEvent;
-import heartbeat4j.core.address.Vip;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.address.AddressAction;
+import heartbeat4j.protocol.resources.address.AddressEvent;
+import heartbeat4j.protocol.resources.address.Vip;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.daemon.resource.ResourceExecutor;
-import heartbeat4j.engine.AddressEffects;
-import heartbeat4j.engine.Engine;
-import heartbeat4j.runtime.DaemonContext;
-import heartbeat4j.vip.VipManager;
+import heartbeat4j.daemon.engine.AddressEffects;
+import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.daemon.vip.VipManager;
 
 import java.util.ArrayList;
 import java.util.List;

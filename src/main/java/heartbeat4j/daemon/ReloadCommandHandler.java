@@ -1,9 +1,9 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.control.ControlAnswer;
-import heartbeat4j.core.Notice.Level;
-import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.protocol.model.Notice.Level;
+import heartbeat4j.daemon.runtime.DaemonContext;
 
 import java.io.IOException;
 import java.nio.file.Files;

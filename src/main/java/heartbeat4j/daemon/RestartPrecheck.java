@@ -2,12 +2,12 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.core.resource.Group;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.daemon.config.ConfigReader;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Severity;
-import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Severity;
+import heartbeat4j.daemon.runtime.DaemonContext;
 
 import java.util.List;
 import java.util.Optional;

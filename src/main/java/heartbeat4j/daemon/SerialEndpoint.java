@@ -1,22 +1,22 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.daemon.config.ConfigMapper;
-import heartbeat4j.engine.DropReason;
-import heartbeat4j.engine.Engine;
-import heartbeat4j.engine.SignedMessageCodec;
-import heartbeat4j.host.SerialPort;
-import heartbeat4j.link.LinkFailure;
-import heartbeat4j.link.SerialLink;
-import heartbeat4j.link.StalePacketFilter;
-import heartbeat4j.log.Log;
-import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.daemon.engine.DropReason;
+import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.engine.SignedMessageCodec;
+import heartbeat4j.linux.SerialPort;
+import heartbeat4j.linux.link.LinkFailure;
+import heartbeat4j.linux.link.SerialLink;
+import heartbeat4j.linux.link.StalePacketFilter;
+import heartbeat4j.linux.log.Log;
+import heartbeat4j.daemon.runtime.DaemonContext;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.link.LinkCounts;
-import heartbeat4j.link.SerialLink;
-import heartbeat4j.link.SerialQueue;
-import heartbeat4j.runtime.DaemonContext;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.link.LinkCounts;
+import heartbeat4j.linux.link.SerialLink;
+import heartbeat4j.linux.link.SerialQueue;
+import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.linux.threads.Threads;
 
 import java.util.LinkedHashMap;
 import java.util.List;

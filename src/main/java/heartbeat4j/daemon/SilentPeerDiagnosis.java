@@ -1,15 +1,15 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.step.HostEvidence;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.step.HostEvidence;
 import heartbeat4j.daemon.config.ConfigMapper;
-import heartbeat4j.link.Medium;
-import heartbeat4j.runtime.DaemonContext;
-import heartbeat4j.threads.Threads;
-import heartbeat4j.vip.VipManager;
+import heartbeat4j.linux.link.Medium;
+import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.daemon.vip.VipManager;
 
 import java.io.IOException;
 import java.net.DatagramPacket;

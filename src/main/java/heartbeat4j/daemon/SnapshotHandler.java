@@ -1,11 +1,11 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.StartupSettings;
-import heartbeat4j.control.ControlAnswer;
-import heartbeat4j.control.ControlLimits;
-import heartbeat4j.control.plan.PlanInput;
-import heartbeat4j.engine.Engine;
-import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.daemon.control.ControlLimits;
+import heartbeat4j.daemon.control.plan.PlanInput;
+import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.runtime.DaemonContext;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.host.PeerCredentials;
+import heartbeat4j.linux.PeerCredentials;
 
 import jdk.net.ExtendedSocketOptions;
 

@@ -1,6 +1,6 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.core.Notice;
+import heartbeat4j.protocol.model.Notice;
 
 /** Why the daemon does not start, with the matching exit code. */
 public final class StartRefusal extends Exception {

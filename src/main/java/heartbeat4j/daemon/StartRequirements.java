@@ -3,7 +3,7 @@ package heartbeat4j.daemon;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.config.WriteProbe;
 

@@ -1,6 +1,6 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.daemon.control.ControlAnswer;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -3,12 +3,12 @@ package heartbeat4j.daemon;
 import heartbeat4j.config.KeyRotationMarker;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.MemberList;
-import heartbeat4j.core.policy.Protection;
-import heartbeat4j.core.status.HelperStatus;
-import heartbeat4j.core.status.StatusDocument.Helper;
-import heartbeat4j.core.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.MemberList;
+import heartbeat4j.protocol.model.policy.Protection;
+import heartbeat4j.protocol.model.status.HelperStatus;
+import heartbeat4j.protocol.model.status.StatusDocument.Helper;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
-import heartbeat4j.core.Moment;
+import heartbeat4j.protocol.model.Moment;
 
 /** Reads CLOCK_BOOTTIME, the clock on which all protocol decisions are based. */
 public final class BootClock {

@@ -1,4 +1,4 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;

@@ -1,6 +1,6 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.Files;

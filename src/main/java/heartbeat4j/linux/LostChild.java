@@ -1,4 +1,4 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
 import java.io.IOException;
 import java.nio.file.Files;

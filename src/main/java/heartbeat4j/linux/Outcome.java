@@ -1,4 +1,4 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
 /** The result of an operating system request that may fail. */
 public sealed interface Outcome {

@@ -1,4 +1,4 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;

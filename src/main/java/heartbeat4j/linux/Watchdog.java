@@ -1,11 +1,11 @@
-package heartbeat4j.host;
+package heartbeat4j.linux;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import heartbeat4j.core.Durations;
+import heartbeat4j.protocol.model.Durations;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;

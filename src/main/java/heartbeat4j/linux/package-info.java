@@ -1,2 +1,2 @@
 /** Access to the operating system: C library calls, clock and signals. */
-package heartbeat4j.host;
+package heartbeat4j.linux;

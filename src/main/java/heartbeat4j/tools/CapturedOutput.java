@@ -1,6 +1,6 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.tools.common.ExitCode;
 
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;

@@ -1,12 +1,12 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.Getopt;
-import heartbeat4j.cli.common.HaLog;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.control.clientapi.ClientConnection;
-import heartbeat4j.control.clientapi.ClientMessage;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.Getopt;
+import heartbeat4j.tools.common.HaLog;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.daemon.control.clientapi.ClientConnection;
+import heartbeat4j.daemon.control.clientapi.ClientMessage;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.cli.common.CompletionPlaceholders;
-import heartbeat4j.cli.common.Terminal;
+import heartbeat4j.tools.common.CompletionPlaceholders;
+import heartbeat4j.tools.common.Terminal;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;

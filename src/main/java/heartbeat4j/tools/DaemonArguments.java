@@ -1,6 +1,6 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.daemon.control.RuntimePaths;
 
 /**
  * The command-line options of {@code heartbeat} that apply to the daemon.

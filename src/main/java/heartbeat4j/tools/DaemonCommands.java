@@ -1,16 +1,16 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.HaLog;
-import heartbeat4j.cli.common.OperatorRequest;
-import heartbeat4j.cli.common.RequestSender;
-import heartbeat4j.cli.common.SimpleArguments;
-import heartbeat4j.cli.status.StatusOptions;
-import heartbeat4j.cli.status.StatusQuery;
-import heartbeat4j.control.CommandInvocation;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.clientapi.InProcessCommands;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.HaLog;
+import heartbeat4j.tools.common.OperatorRequest;
+import heartbeat4j.tools.common.RequestSender;
+import heartbeat4j.tools.common.SimpleArguments;
+import heartbeat4j.tools.status.StatusOptions;
+import heartbeat4j.tools.status.StatusQuery;
+import heartbeat4j.daemon.control.CommandInvocation;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.clientapi.InProcessCommands;
 
 import java.io.PrintWriter;
 import java.util.List;

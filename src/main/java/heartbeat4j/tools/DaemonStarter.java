@@ -1,4 +1,4 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
 /** Starts the daemon or an observer once the command line has been parsed. */
 interface DaemonStarter {

@@ -1,11 +1,11 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.cli.admin.ProgressReporter;
-import heartbeat4j.cli.admin.WaitReasons;
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.HaLog;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.tools.admin.ProgressReporter;
+import heartbeat4j.tools.admin.WaitReasons;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.HaLog;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.Daemon;
 
 import java.time.Duration;

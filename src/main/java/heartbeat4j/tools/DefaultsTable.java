@@ -1,4 +1,4 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
 /** The output of {@code heartbeat -D}: the default values of ha.cf directives. */
 final class DefaultsTable {

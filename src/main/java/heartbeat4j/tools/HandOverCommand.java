@@ -1,16 +1,16 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.cli.admin.ProgressReporter;
-import heartbeat4j.cli.admin.WaitGoals;
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.Getopt;
-import heartbeat4j.cli.common.RequestSender;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.ResourceScope;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.tools.admin.ProgressReporter;
+import heartbeat4j.tools.admin.WaitGoals;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.Getopt;
+import heartbeat4j.tools.common.RequestSender;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.ResourceScope;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import java.io.PrintStream;
 import java.util.List;

@@ -1,9 +1,9 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.HaLog;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ResourceScope;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.HaLog;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ResourceScope;
 
 import java.util.Arrays;
 import java.util.List;

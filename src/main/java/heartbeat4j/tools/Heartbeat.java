@@ -1,19 +1,19 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.Getopt;
-import heartbeat4j.cli.common.HaLog;
-import heartbeat4j.cli.common.RequestFailure;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.control.Version;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.Getopt;
+import heartbeat4j.tools.common.HaLog;
+import heartbeat4j.tools.common.RequestFailure;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.daemon.control.Version;
 import heartbeat4j.daemon.Daemon;
 import heartbeat4j.daemon.config.HostName;
 import heartbeat4j.daemon.observer.ObserverDaemon;
 import heartbeat4j.daemon.resource.GroupMarkerFiles;
-import heartbeat4j.runtime.DaemonOptions;
+import heartbeat4j.daemon.runtime.DaemonOptions;
 
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,9 +1,9 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.Getopt;
-import heartbeat4j.cli.common.HaLog;
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.Getopt;
+import heartbeat4j.tools.common.HaLog;
+import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.observer.ObserverDaemon;
 
 import java.io.PrintStream;

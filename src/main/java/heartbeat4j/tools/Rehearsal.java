@@ -1,8 +1,8 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.HaLog;
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.HaLog;
+import heartbeat4j.daemon.control.RuntimePaths;
 
 import java.util.List;
 

@@ -1,17 +1,17 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.HaLog;
-import heartbeat4j.cli.common.OperatorRequest;
-import heartbeat4j.cli.common.RequestSender;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.HaLog;
+import heartbeat4j.tools.common.OperatorRequest;
+import heartbeat4j.tools.common.RequestSender;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.Daemon;
 import heartbeat4j.daemon.config.LoadedFiles;
-import heartbeat4j.host.HelperProcess;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.linux.threads.Threads;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

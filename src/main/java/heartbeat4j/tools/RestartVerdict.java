@@ -1,12 +1,12 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.daemon.StartRequirements;
 
 import java.util.List;

@@ -1,13 +1,13 @@
-package heartbeat4j.cli;
+package heartbeat4j.tools;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.control.BuildInfo;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.control.Version;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.daemon.control.BuildInfo;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.daemon.control.Version;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

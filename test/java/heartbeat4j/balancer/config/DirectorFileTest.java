@@ -1,10 +1,10 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.balancer.model.DirectorFile;
 
 import org.junit.jupiter.api.Test;
 

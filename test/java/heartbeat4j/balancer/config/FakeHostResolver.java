@@ -1,4 +1,4 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
 import heartbeat4j.config.model.ConfigText;
 

@@ -1,12 +1,12 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.VirtualService;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,13 +1,13 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.director.DataPlaneFixture;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.balancer.DataPlaneFixture;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.VirtualService;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

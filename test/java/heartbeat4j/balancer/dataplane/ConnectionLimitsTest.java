@@ -1,12 +1,12 @@
-package heartbeat4j.director.dataplane;
+package heartbeat4j.balancer.dataplane;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
-import heartbeat4j.director.health.ServerHealthTrackerTest;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.model.TrafficDistribution.Member;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.health.ServerHealthTrackerTest;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.model.TrafficDistribution.Member;
+import heartbeat4j.balancer.model.VirtualService;
 
 import org.junit.jupiter.api.Test;
 

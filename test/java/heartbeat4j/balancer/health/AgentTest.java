@@ -1,15 +1,15 @@
-package heartbeat4j.director.health;
+package heartbeat4j.balancer.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.probe.ProbeRunner;
-import heartbeat4j.director.runtime.ProgramRunner;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.probe.ProbeRunner;
+import heartbeat4j.balancer.runtime.ProgramRunner;
 
 import org.junit.jupiter.api.Test;
 

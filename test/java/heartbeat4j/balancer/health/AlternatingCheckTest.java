@@ -1,10 +1,10 @@
-package heartbeat4j.director.health;
+package heartbeat4j.balancer.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.ServerCheck;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

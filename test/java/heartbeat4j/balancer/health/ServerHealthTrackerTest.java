@@ -1,20 +1,20 @@
-package heartbeat4j.director.health;
+package heartbeat4j.balancer.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.config.DirectorFileParser;
-import heartbeat4j.director.config.FakeHostResolver;
-import heartbeat4j.director.model.CheckFailure;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.config.DirectorFileParser;
+import heartbeat4j.balancer.config.FakeHostResolver;
+import heartbeat4j.balancer.model.CheckFailure;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.model.TrafficDistribution;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;

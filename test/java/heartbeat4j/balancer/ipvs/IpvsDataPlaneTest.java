@@ -1,14 +1,14 @@
-package heartbeat4j.director.ipvs;
+package heartbeat4j.balancer.ipvs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.DataPlaneFixture;
-import heartbeat4j.director.dataplane.DataPlane;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.DataPlaneFixture;
+import heartbeat4j.balancer.dataplane.DataPlane;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.TrafficDistribution;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,10 @@
-package heartbeat4j.director.ipvs;
+package heartbeat4j.balancer.ipvs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.director.DataPlaneFixture;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.balancer.DataPlaneFixture;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.TrafficDistribution;
 
 import org.junit.jupiter.api.Test;
 

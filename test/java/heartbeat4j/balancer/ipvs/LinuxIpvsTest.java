@@ -1,4 +1,4 @@
-package heartbeat4j.director.ipvs;
+package heartbeat4j.balancer.ipvs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;

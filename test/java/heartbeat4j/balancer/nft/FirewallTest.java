@@ -1,10 +1,10 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.director.health.ServerHealthTrackerTest;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.nft.FirewallRules.Table;
+import heartbeat4j.balancer.health.ServerHealthTrackerTest;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.nft.FirewallRules.Table;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

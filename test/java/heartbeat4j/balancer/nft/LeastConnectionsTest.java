@@ -1,16 +1,16 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.health.ServerHealthTracker;
-import heartbeat4j.director.health.ServerHealthTrackerTest;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.model.TrafficDistribution.Member;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.health.ServerHealthTracker;
+import heartbeat4j.balancer.health.ServerHealthTrackerTest;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.model.TrafficDistribution.Member;
 
 import org.junit.jupiter.api.Test;
 

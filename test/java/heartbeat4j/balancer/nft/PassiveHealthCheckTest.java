@@ -1,8 +1,8 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Moment;
+import heartbeat4j.protocol.model.Moment;
 
 import org.junit.jupiter.api.Test;
 

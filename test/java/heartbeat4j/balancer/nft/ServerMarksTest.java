@@ -1,10 +1,10 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import heartbeat4j.director.health.ServerHealthTrackerTest;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.health.ServerHealthTrackerTest;
+import heartbeat4j.balancer.model.VirtualService;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

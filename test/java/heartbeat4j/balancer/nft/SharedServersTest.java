@@ -1,9 +1,9 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.director.health.ServerHealthTrackerTest;
-import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.balancer.health.ServerHealthTrackerTest;
+import heartbeat4j.balancer.model.Endpoint;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,10 +1,10 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.director.nft.Slots.Part;
+import heartbeat4j.balancer.nft.Slots.Part;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,17 +1,17 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.health.CheckSchedule;
-import heartbeat4j.director.health.ServerHealthTrackerTest;
-import heartbeat4j.director.model.CheckFailure;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.runtime.DirectorLog;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.health.CheckSchedule;
+import heartbeat4j.balancer.health.ServerHealthTrackerTest;
+import heartbeat4j.balancer.model.CheckFailure;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.runtime.DirectorLog;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

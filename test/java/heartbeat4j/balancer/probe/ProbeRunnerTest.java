@@ -1,4 +1,4 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 
-import heartbeat4j.director.health.ServerHealthTrackerTest;
-import heartbeat4j.director.model.CheckFailure;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.runtime.ProgramRunner;
-import heartbeat4j.threads.ThreadShortage;
+import heartbeat4j.balancer.health.ServerHealthTrackerTest;
+import heartbeat4j.balancer.model.CheckFailure;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.runtime.ProgramRunner;
+import heartbeat4j.linux.threads.ThreadShortage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,11 +1,11 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.director.model.ReceivePattern;
+import heartbeat4j.balancer.model.ReceivePattern;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.explain.Explanation;
-import heartbeat4j.core.policy.FlapLimit;
-import heartbeat4j.core.policy.Policy;
+import heartbeat4j.protocol.model.policy.FlapLimit;
+import heartbeat4j.protocol.model.policy.Policy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -13,7 +13,7 @@ import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.config.model.Guarantee;
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -12,7 +12,7 @@ import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.config.model.FenceConfig;
 import heartbeat4j.config.model.FenceMethod;
-import heartbeat4j.core.policy.StopFailure;
+import heartbeat4j.protocol.model.policy.StopFailure;
 
 import org.junit.jupiter.api.Test;
 

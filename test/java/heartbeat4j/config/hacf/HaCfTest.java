@@ -16,11 +16,11 @@ import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.model.AddressRules;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.PingNodes;
-import heartbeat4j.core.policy.Policy;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.PingNodes;
+import heartbeat4j.protocol.model.policy.Policy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

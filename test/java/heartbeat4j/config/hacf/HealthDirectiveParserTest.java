@@ -13,12 +13,12 @@ import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.Probe;
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.step.Role;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.step.Role;
 
 import org.junit.jupiter.api.Test;
 

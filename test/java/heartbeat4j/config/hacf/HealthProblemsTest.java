@@ -7,7 +7,7 @@ import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.FakeHostFacts;
 import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.model.HealthConfig;
-import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Problem;
 
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;

@@ -10,9 +10,9 @@ import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.syntax.ValueParser;
-import heartbeat4j.core.policy.ScriptLimits;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.Verb;
+import heartbeat4j.protocol.model.policy.ScriptLimits;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.Verb;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.FakeHostFacts;
 import heartbeat4j.config.TestConfig;
-import heartbeat4j.core.policy.Policy;
+import heartbeat4j.protocol.model.policy.Policy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -12,8 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.FakeHostFacts;
 import heartbeat4j.config.TestConfig;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import org.junit.jupiter.api.Test;
 

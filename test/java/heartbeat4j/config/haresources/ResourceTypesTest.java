@@ -9,7 +9,7 @@ import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.AgentInterface.Parameter;
 import heartbeat4j.config.model.HostFacts.FileKind;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import heartbeat4j.config.FakeHostFacts;
 import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.model.Capability;
 import heartbeat4j.config.model.HostFacts.FileKind;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,8 +2,8 @@ package heartbeat4j.config.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,9 +3,9 @@ package heartbeat4j.daemon.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.config.model.HostAddress;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.Lifetime;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.Lifetime;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,4 +1,4 @@
-package heartbeat4j.engine;
+package heartbeat4j.daemon.engine;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

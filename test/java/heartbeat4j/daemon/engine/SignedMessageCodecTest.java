@@ -1,16 +1,16 @@
-package heartbeat4j.engine;
+package heartbeat4j.daemon.engine;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.auth.Key;
-import heartbeat4j.auth.Keyring;
-import heartbeat4j.auth.Method;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.wire.Encoded;
-import heartbeat4j.wire.EncodingOptions;
+import heartbeat4j.protocol.wire.auth.Key;
+import heartbeat4j.protocol.wire.auth.Keyring;
+import heartbeat4j.protocol.wire.auth.Method;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.wire.Encoded;
+import heartbeat4j.protocol.wire.EncodingOptions;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

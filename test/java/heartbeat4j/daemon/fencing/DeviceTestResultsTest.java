@@ -1,9 +1,9 @@
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.fencing.DeviceTestResults.Source;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.daemon.fencing.DeviceTestResults.Source;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

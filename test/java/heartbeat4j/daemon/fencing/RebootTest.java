@@ -1,10 +1,10 @@
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import heartbeat4j.host.Outcome;
-import heartbeat4j.threads.ThreadShortage;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.threads.ThreadShortage;
 
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;

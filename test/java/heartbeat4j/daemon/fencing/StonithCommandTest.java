@@ -1,16 +1,16 @@
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.step.FenceId;
-import heartbeat4j.core.step.FenceResult;
-import heartbeat4j.core.step.FenceResult.Verdict;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.step.FenceId;
+import heartbeat4j.protocol.model.step.FenceResult;
+import heartbeat4j.protocol.model.step.FenceResult.Verdict;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,13 +1,13 @@
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.host.Watchdog;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.linux.Watchdog;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,19 +1,19 @@
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.HealthConfig.Watch;
 import heartbeat4j.config.model.Probe;
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.vip.KnownInterfaces;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.daemon.vip.KnownInterfaces;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.model.HealthConfig.Watch;
 import heartbeat4j.config.model.Probe;
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.host.process.OperatorCommands;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.linux.process.OperatorCommands;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

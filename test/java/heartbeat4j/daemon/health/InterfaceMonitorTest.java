@@ -1,9 +1,9 @@
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.linux.netlink.InterfaceState;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

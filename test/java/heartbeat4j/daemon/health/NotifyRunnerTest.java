@@ -1,15 +1,15 @@
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.model.HealthConfig.Notify;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Role;
-import heartbeat4j.host.process.OperatorCommands;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Role;
+import heartbeat4j.linux.process.OperatorCommands;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

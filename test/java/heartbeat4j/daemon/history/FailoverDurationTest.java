@@ -1,21 +1,21 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
-import static heartbeat4j.core.step.OwnershipReason.FAILED_START;
-import static heartbeat4j.core.step.OwnershipReason.HANDOVER;
-import static heartbeat4j.core.step.OwnershipReason.HEALTH;
-import static heartbeat4j.core.step.OwnershipReason.NODE_FAILURE;
-import static heartbeat4j.core.step.OwnershipReason.OPERATOR;
-import static heartbeat4j.core.step.OwnershipReason.UNOWNED;
+import static heartbeat4j.protocol.model.step.OwnershipReason.FAILED_START;
+import static heartbeat4j.protocol.model.step.OwnershipReason.HANDOVER;
+import static heartbeat4j.protocol.model.step.OwnershipReason.HEALTH;
+import static heartbeat4j.protocol.model.step.OwnershipReason.NODE_FAILURE;
+import static heartbeat4j.protocol.model.step.OwnershipReason.OPERATOR;
+import static heartbeat4j.protocol.model.step.OwnershipReason.UNOWNED;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.GroupPlacement;
-import heartbeat4j.core.status.Status.GroupState;
-import heartbeat4j.core.step.OwnershipReason;
-import heartbeat4j.core.step.StateChange;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.GroupPlacement;
+import heartbeat4j.protocol.model.status.Status.GroupState;
+import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.protocol.model.step.StateChange;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,18 +1,18 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.StateChange;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.StateChange;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

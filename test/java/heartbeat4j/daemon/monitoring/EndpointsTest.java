@@ -1,4 +1,4 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,17 +9,17 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.control.status.StatusEditor;
-import heartbeat4j.control.status.StatusFixture;
-import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.step.OwnershipReason;
-import heartbeat4j.director.DirectorView;
-import heartbeat4j.history.EventKind;
-import heartbeat4j.history.Failover;
-import heartbeat4j.history.HistoryEvent;
-import heartbeat4j.history.TimedEvent;
+import heartbeat4j.daemon.control.status.StatusEditor;
+import heartbeat4j.daemon.control.status.StatusFixture;
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.balancer.DirectorView;
+import heartbeat4j.daemon.history.EventKind;
+import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.daemon.history.HistoryEvent;
+import heartbeat4j.daemon.history.TimedEvent;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

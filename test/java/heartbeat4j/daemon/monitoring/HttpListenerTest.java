@@ -1,4 +1,4 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import heartbeat4j.core.Moment;
+import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.live.Await;
-import heartbeat4j.threads.ThreadShortage;
+import heartbeat4j.linux.threads.ThreadShortage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,16 +1,16 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.status.StatusEditor;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.director.DirectorView;
-import heartbeat4j.history.EventKind;
-import heartbeat4j.history.Failover;
-import heartbeat4j.history.HistoryEvent;
-import heartbeat4j.history.TimedEvent;
+import heartbeat4j.daemon.control.status.StatusEditor;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.balancer.DirectorView;
+import heartbeat4j.daemon.history.EventKind;
+import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.daemon.history.HistoryEvent;
+import heartbeat4j.daemon.history.TimedEvent;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package heartbeat4j.daemon.resource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

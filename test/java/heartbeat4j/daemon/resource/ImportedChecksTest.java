@@ -6,19 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.director.DataPlaneFixture;
-import heartbeat4j.director.health.ServerHealthTracker;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.probe.ProbeRunner;
-import heartbeat4j.director.runtime.ProgramRunner;
-import heartbeat4j.host.process.OperatorCommands;
-import heartbeat4j.migrate.ImportResult;
-import heartbeat4j.migrate.KeepalivedImport;
-import heartbeat4j.migrate.syntax.IncludeResolver;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.balancer.DataPlaneFixture;
+import heartbeat4j.balancer.health.ServerHealthTracker;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.probe.ProbeRunner;
+import heartbeat4j.balancer.runtime.ProgramRunner;
+import heartbeat4j.linux.process.OperatorCommands;
+import heartbeat4j.tools.migrate.ImportResult;
+import heartbeat4j.tools.migrate.KeepalivedImport;
+import heartbeat4j.tools.migrate.syntax.IncludeResolver;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,11 +1,11 @@
-package heartbeat4j.runtime;
+package heartbeat4j.daemon.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.host.Outcome;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.linux.Outcome;
 
 import org.junit.jupiter.api.Test;
 

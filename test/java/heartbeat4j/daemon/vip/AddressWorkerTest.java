@@ -1,14 +1,14 @@
-package heartbeat4j.vip;
+package heartbeat4j.daemon.vip;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.host.address.AddressActions;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.threads.ThreadShortage;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.linux.address.AddressActions;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.linux.threads.ThreadShortage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,14 +1,14 @@
-package heartbeat4j.vip;
+package heartbeat4j.daemon.vip;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.status.VipStatus;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.address.NeighbourCheck;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.status.VipStatus;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.address.NeighbourCheck;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,10 +1,10 @@
-package heartbeat4j.vip;
+package heartbeat4j.daemon.vip;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.netlink.InterfaceState;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,14 +1,14 @@
-package heartbeat4j.vip;
+package heartbeat4j.daemon.vip;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.host.BootClock;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.netlink.Lifetime;
-import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.linux.BootClock;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.netlink.Lifetime;
+import heartbeat4j.linux.netlink.Netlink;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,13 +1,13 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.host.BootClock;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.linux.BootClock;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,12 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.host.BootClock;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.Lifetime;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.linux.BootClock;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.Lifetime;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,11 +1,11 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.host.Ip;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.Lifetime;
+import heartbeat4j.linux.Ip;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.Lifetime;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

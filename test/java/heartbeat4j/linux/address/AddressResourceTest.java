@@ -1,16 +1,16 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.host.Ip;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.Lifetime;
-import heartbeat4j.host.netlink.MacAddress;
-import heartbeat4j.host.netlink.Route;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.linux.Ip;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.Lifetime;
+import heartbeat4j.linux.netlink.MacAddress;
+import heartbeat4j.linux.netlink.Route;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

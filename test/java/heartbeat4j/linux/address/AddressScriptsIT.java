@@ -1,10 +1,10 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.host.process.ScriptRunnerTest;
+import heartbeat4j.linux.process.ScriptRunnerTest;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
-import static heartbeat4j.host.address.AddressScripts.FUNCTIONS;
-import static heartbeat4j.host.address.ScriptCall.RESOURCES;
+import static heartbeat4j.linux.address.AddressScripts.FUNCTIONS;
+import static heartbeat4j.linux.address.ScriptCall.RESOURCES;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,9 +1,9 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.host.Ip;
-import heartbeat4j.host.netlink.Route;
+import heartbeat4j.linux.Ip;
+import heartbeat4j.linux.netlink.Route;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,14 +1,14 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.host.Ip;
-import heartbeat4j.host.netlink.MacAddress;
-import heartbeat4j.host.packet.ArpPacket;
-import heartbeat4j.host.packet.EchoRequest;
-import heartbeat4j.host.packet.NeighbourPacket;
+import heartbeat4j.linux.Ip;
+import heartbeat4j.linux.netlink.MacAddress;
+import heartbeat4j.linux.packet.ArpPacket;
+import heartbeat4j.linux.packet.EchoRequest;
+import heartbeat4j.linux.packet.NeighbourPacket;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,18 +1,18 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
-import static heartbeat4j.host.address.ScriptCall.assertKeepsLsbContract;
-import static heartbeat4j.host.address.ScriptCall.assumeAvailable;
-import static heartbeat4j.host.address.ScriptCall.hasCommand;
-import static heartbeat4j.host.address.ScriptCall.script;
+import static heartbeat4j.linux.address.ScriptCall.assertKeepsLsbContract;
+import static heartbeat4j.linux.address.ScriptCall.assumeAvailable;
+import static heartbeat4j.linux.address.ScriptCall.hasCommand;
+import static heartbeat4j.linux.address.ScriptCall.script;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceStatus;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.host.process.ScriptRunnerTest;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceStatus;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.linux.process.ScriptRunnerTest;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

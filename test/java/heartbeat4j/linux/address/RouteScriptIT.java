@@ -1,4 +1,4 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;

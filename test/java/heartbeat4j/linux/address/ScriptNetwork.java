@@ -1,10 +1,10 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.host.Libc;
-import heartbeat4j.host.NetworkNamespace;
-import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.NetworkNamespace;
+import heartbeat4j.linux.netlink.Netlink;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,4 +1,4 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.LinkDevices;
-import heartbeat4j.threads.ThreadShortage;
+import heartbeat4j.linux.threads.ThreadShortage;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

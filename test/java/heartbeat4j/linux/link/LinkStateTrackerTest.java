@@ -1,8 +1,8 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.link.LinkFailure.Kind;
+import heartbeat4j.linux.link.LinkFailure.Kind;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.link.SerialQueue.Kind;
+import heartbeat4j.linux.link.SerialQueue.Kind;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,11 +1,11 @@
-package heartbeat4j.log;
+package heartbeat4j.linux.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.Notice.Level;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.Notice.Level;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

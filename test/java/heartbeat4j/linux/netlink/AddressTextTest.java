@@ -1,8 +1,8 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.host.Ip;
+import heartbeat4j.linux.Ip;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

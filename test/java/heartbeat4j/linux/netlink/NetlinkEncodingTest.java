@@ -1,12 +1,12 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import heartbeat4j.host.Ip;
-import heartbeat4j.host.NativeSocket;
+import heartbeat4j.linux.Ip;
+import heartbeat4j.linux.NativeSocket;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

@@ -1,12 +1,12 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import heartbeat4j.host.Libc;
-import heartbeat4j.host.NetworkNamespace;
-import heartbeat4j.host.Outcome;
-import heartbeat4j.host.address.ScriptCall;
+import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.NetworkNamespace;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.address.ScriptCall;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
-package heartbeat4j.host.packet;
+package heartbeat4j.linux.packet;
 
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.MacAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.MacAddress;
 
 import java.io.IOException;
 import java.net.Inet4Address;

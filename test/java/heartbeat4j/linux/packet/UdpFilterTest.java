@@ -1,4 +1,4 @@
-package heartbeat4j.host.packet;
+package heartbeat4j.linux.packet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

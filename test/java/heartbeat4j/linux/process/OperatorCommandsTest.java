@@ -1,6 +1,6 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import static heartbeat4j.host.process.ScriptRunnerTest.repeatUntil;
+import static heartbeat4j.linux.process.ScriptRunnerTest.repeatUntil;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.host.process.OperatorCommands.Command;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.linux.process.OperatorCommands.Command;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,12 +1,12 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import static heartbeat4j.host.process.ScriptRunnerTest.await;
+import static heartbeat4j.linux.process.ScriptRunnerTest.await;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.resource.JobId;
+import heartbeat4j.protocol.model.resource.JobId;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

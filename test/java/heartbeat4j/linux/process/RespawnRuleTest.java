@@ -1,9 +1,9 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import heartbeat4j.host.process.RespawnRule.Verdict;
+import heartbeat4j.linux.process.RespawnRule.Verdict;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.host.process.RespawnedPrograms.Line;
-import heartbeat4j.host.process.RespawnedPrograms.State;
+import heartbeat4j.linux.process.RespawnedPrograms.Line;
+import heartbeat4j.linux.process.RespawnedPrograms.State;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

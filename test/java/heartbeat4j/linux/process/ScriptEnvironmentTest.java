@@ -1,4 +1,4 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,4 +1,4 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.util.stream.Collectors.joining;
 
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceStatus;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.threads.ThreadShortage;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceStatus;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.threads.ThreadShortage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

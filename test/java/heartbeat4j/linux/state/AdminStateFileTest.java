@@ -1,11 +1,11 @@
-package heartbeat4j.host.state;
+package heartbeat4j.linux.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.SettingHistory;
-import heartbeat4j.core.step.AdminState;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.SettingHistory;
+import heartbeat4j.protocol.model.step.AdminState;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,11 +1,11 @@
-package heartbeat4j.host.state;
+package heartbeat4j.linux.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.host.Libc;
-import heartbeat4j.host.address.ScriptCall;
+import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.address.ScriptCall;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

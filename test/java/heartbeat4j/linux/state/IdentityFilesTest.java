@@ -1,4 +1,4 @@
-package heartbeat4j.host.state;
+package heartbeat4j.linux.state;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeUuid;
-import heartbeat4j.host.DurableFile;
-import heartbeat4j.host.process.ScriptRunnerTest;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.linux.DurableFile;
+import heartbeat4j.linux.process.ScriptRunnerTest;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -234,7 +234,7 @@ class IdentityFilesTest {
         // A zombie has an empty command line.
         assertFalse(isDaemon(""));
         assertFalse(isDaemon("heartbeatd"));
-        assertFalse(isDaemon("java", "-cp", "x", "heartbeat4j.cli.Ha"));
+        assertFalse(isDaemon("java", "-cp", "x", "heartbeat4j.tools.Ha"));
     }
 
     private static boolean isDaemon(String... words) {

@@ -1,17 +1,17 @@
-package heartbeat4j.host.state;
+package heartbeat4j.linux.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.MemberList;
-import heartbeat4j.core.policy.Protection;
-import heartbeat4j.core.policy.ProtectionLevel;
-import heartbeat4j.core.step.MemberState;
-import heartbeat4j.core.step.MemberState.Activity;
-import heartbeat4j.core.step.MemberState.PeerProfile;
-import heartbeat4j.core.step.MemberState.PeerRecord;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.MemberList;
+import heartbeat4j.protocol.model.policy.Protection;
+import heartbeat4j.protocol.model.policy.ProtectionLevel;
+import heartbeat4j.protocol.model.step.MemberState;
+import heartbeat4j.protocol.model.step.MemberState.Activity;
+import heartbeat4j.protocol.model.step.MemberState.PeerProfile;
+import heartbeat4j.protocol.model.step.MemberState.PeerRecord;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,9 +1,9 @@
-package heartbeat4j.host.state;
+package heartbeat4j.linux.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.step.TakeoverWaits;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.step.TakeoverWaits;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

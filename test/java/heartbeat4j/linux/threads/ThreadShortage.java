@@ -1,4 +1,4 @@
-package heartbeat4j.threads;
+package heartbeat4j.linux.threads;
 
 import java.util.List;
 import java.util.concurrent.Semaphore;

@@ -1,4 +1,4 @@
-package heartbeat4j.threads;
+package heartbeat4j.linux.threads;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,11 +1,11 @@
-package heartbeat4j.core.assessment;
+package heartbeat4j.protocol.assessment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.VipStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.VipStatus;
 
 import org.junit.jupiter.api.Test;
 

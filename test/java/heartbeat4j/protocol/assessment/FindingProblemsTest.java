@@ -1,19 +1,19 @@
-package heartbeat4j.core.assessment;
+package heartbeat4j.protocol.assessment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import heartbeat4j.control.status.StatusEditor;
-import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.control.status.StatusSchema;
-import heartbeat4j.core.status.Finding;
-import heartbeat4j.core.status.GroupSummary;
-import heartbeat4j.core.status.MemberObstacle;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.core.status.StatusProblem.Code;
-import heartbeat4j.core.status.StatusProblems;
-import heartbeat4j.core.status.StatusProblems.Verdict;
+import heartbeat4j.daemon.control.status.StatusEditor;
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.daemon.control.status.StatusSchema;
+import heartbeat4j.protocol.model.status.Finding;
+import heartbeat4j.protocol.model.status.GroupSummary;
+import heartbeat4j.protocol.model.status.MemberObstacle;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.status.StatusProblems;
+import heartbeat4j.protocol.model.status.StatusProblems.Verdict;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,13 +1,13 @@
-package heartbeat4j.core.assessment;
+package heartbeat4j.protocol.assessment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import heartbeat4j.control.status.StatusEditor;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.core.status.StatusProblems;
-import heartbeat4j.core.status.StatusProblems.Verdict;
+import heartbeat4j.daemon.control.status.StatusEditor;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblems;
+import heartbeat4j.protocol.model.status.StatusProblems.Verdict;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,26 +1,26 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.protocol.heartbeat3;
 
-import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.OUR_GENERATION;
-import static heartbeat4j.core.Fixture.OUR_UUID;
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.after;
-import static heartbeat4j.core.Fixture.seconds;
+import static heartbeat4j.protocol.model.Fixture.BOB;
+import static heartbeat4j.protocol.model.Fixture.OUR_GENERATION;
+import static heartbeat4j.protocol.model.Fixture.OUR_UUID;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.after;
+import static heartbeat4j.protocol.model.Fixture.seconds;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.membership.Jitter;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.message.Acknowledgement;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.membership.Jitter;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.message.Acknowledgement;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import org.junit.jupiter.api.Test;
 

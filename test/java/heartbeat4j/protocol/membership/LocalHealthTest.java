@@ -1,16 +1,16 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.TIMING;
-import static heartbeat4j.core.Fixture.after;
-import static heartbeat4j.core.Fixture.millis;
-import static heartbeat4j.core.Fixture.seconds;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.TIMING;
+import static heartbeat4j.protocol.model.Fixture.after;
+import static heartbeat4j.protocol.model.Fixture.millis;
+import static heartbeat4j.protocol.model.Fixture.seconds;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Moment;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.Moment;
 
 import org.junit.jupiter.api.Test;
 

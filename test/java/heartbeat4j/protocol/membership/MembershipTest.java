@@ -1,35 +1,35 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.ETH0;
-import static heartbeat4j.core.Fixture.ETH1;
-import static heartbeat4j.core.Fixture.OUR_GENERATION;
-import static heartbeat4j.core.Fixture.OUR_UUID;
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.THEIR_GENERATION;
-import static heartbeat4j.core.Fixture.after;
-import static heartbeat4j.core.Fixture.fromBob;
-import static heartbeat4j.core.Fixture.millis;
-import static heartbeat4j.core.Fixture.seconds;
-import static heartbeat4j.core.Fixture.status;
+import static heartbeat4j.protocol.model.Fixture.BOB;
+import static heartbeat4j.protocol.model.Fixture.ETH0;
+import static heartbeat4j.protocol.model.Fixture.ETH1;
+import static heartbeat4j.protocol.model.Fixture.OUR_GENERATION;
+import static heartbeat4j.protocol.model.Fixture.OUR_UUID;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.THEIR_GENERATION;
+import static heartbeat4j.protocol.model.Fixture.after;
+import static heartbeat4j.protocol.model.Fixture.fromBob;
+import static heartbeat4j.protocol.model.Fixture.millis;
+import static heartbeat4j.protocol.model.Fixture.seconds;
+import static heartbeat4j.protocol.model.Fixture.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Membership.Arrival;
-import heartbeat4j.core.membership.Membership.PeerChange;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Membership.Arrival;
+import heartbeat4j.protocol.membership.Membership.PeerChange;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import org.junit.jupiter.api.Test;
 

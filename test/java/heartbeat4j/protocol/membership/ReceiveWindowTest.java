@@ -1,14 +1,14 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.millis;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.millis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.ReceiveWindow.Verdict;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.membership.ReceiveWindow.Verdict;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,19 +1,19 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.node.Node;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.node.Node;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
 
 import org.junit.jupiter.api.Test;
 

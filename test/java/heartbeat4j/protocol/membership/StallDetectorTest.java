@@ -1,17 +1,17 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.after;
-import static heartbeat4j.core.Fixture.millis;
-import static heartbeat4j.core.Fixture.seconds;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.after;
+import static heartbeat4j.protocol.model.Fixture.millis;
+import static heartbeat4j.protocol.model.Fixture.seconds;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.membership.StallDetector.Lateness;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.Policy;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.membership.StallDetector.Lateness;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.Policy;
 
 import org.junit.jupiter.api.Test;
 

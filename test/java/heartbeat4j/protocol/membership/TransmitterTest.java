@@ -1,20 +1,20 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.OUR_GENERATION;
-import static heartbeat4j.core.Fixture.OUR_UUID;
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.after;
-import static heartbeat4j.core.Fixture.millis;
+import static heartbeat4j.protocol.model.Fixture.BOB;
+import static heartbeat4j.protocol.model.Fixture.OUR_GENERATION;
+import static heartbeat4j.protocol.model.Fixture.OUR_UUID;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.after;
+import static heartbeat4j.protocol.model.Fixture.millis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

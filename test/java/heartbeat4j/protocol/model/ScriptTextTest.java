@@ -1,4 +1,4 @@
-package heartbeat4j.core;
+package heartbeat4j.protocol.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

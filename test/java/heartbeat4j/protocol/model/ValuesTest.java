@@ -1,11 +1,11 @@
-package heartbeat4j.core;
+package heartbeat4j.protocol.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import org.junit.jupiter.api.Test;
 

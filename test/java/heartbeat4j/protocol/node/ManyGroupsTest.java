@@ -1,15 +1,15 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import static heartbeat4j.core.Fixture.ALICE;
-import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.seconds;
+import static heartbeat4j.protocol.model.Fixture.ALICE;
+import static heartbeat4j.protocol.model.Fixture.BOB;
+import static heartbeat4j.protocol.model.Fixture.seconds;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.CallCountingClassLoader;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,7 +67,7 @@ class ManyGroupsTest {
 
     private static void assertLinearCost(Class<? extends IntUnaryOperator> workload, int baseSize) {
         CallCountingClassLoader counter =
-                new CallCountingClassLoader(Moment.class.getPackageName());
+                new CallCountingClassLoader("heartbeat4j.protocol");
 
         long baseCalls = counter.countCallsPerStep(workload, baseSize);
         long scaledCalls = counter.countCallsPerStep(workload, baseSize * SCALE_FACTOR);

@@ -1,34 +1,34 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.ETH0;
-import static heartbeat4j.core.Fixture.OUR_GENERATION;
-import static heartbeat4j.core.Fixture.OUR_UUID;
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.THEIR_GENERATION;
-import static heartbeat4j.core.Fixture.fromBob;
-import static heartbeat4j.core.Fixture.seconds;
-import static heartbeat4j.core.Fixture.status;
+import static heartbeat4j.protocol.model.Fixture.BOB;
+import static heartbeat4j.protocol.model.Fixture.ETH0;
+import static heartbeat4j.protocol.model.Fixture.OUR_GENERATION;
+import static heartbeat4j.protocol.model.Fixture.OUR_UUID;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.THEIR_GENERATION;
+import static heartbeat4j.protocol.model.Fixture.fromBob;
+import static heartbeat4j.protocol.model.Fixture.seconds;
+import static heartbeat4j.protocol.model.Fixture.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.PreviousGeneration;
-import heartbeat4j.core.message.AddressReport;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.RequestId;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.membership.PreviousGeneration;
+import heartbeat4j.protocol.model.message.AddressReport;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.RequestId;
 
 import org.junit.jupiter.api.Test;
 

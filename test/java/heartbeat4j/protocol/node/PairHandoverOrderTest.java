@@ -1,11 +1,11 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.GroupMoves;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.step.Event;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,12 +1,12 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.GroupMoves;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceKey;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceKey;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,21 +1,21 @@
-package heartbeat4j.core.observer;
+package heartbeat4j.protocol.observer;
 
-import static heartbeat4j.core.Fixture.ETH0;
-import static heartbeat4j.core.Fixture.ETH1;
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.millis;
+import static heartbeat4j.protocol.model.Fixture.ETH0;
+import static heartbeat4j.protocol.model.Fixture.ETH1;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.millis;
 
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Body.AskResources.Step;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Body.AskResources.Step;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,17 +1,17 @@
-package heartbeat4j.core.observer;
+package heartbeat4j.protocol.observer;
 
-import static heartbeat4j.core.Fixture.ALICE;
-import static heartbeat4j.core.Fixture.BOB;
+import static heartbeat4j.protocol.model.Fixture.ALICE;
+import static heartbeat4j.protocol.model.Fixture.BOB;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Body.AskResources.Step;
-import heartbeat4j.core.policy.Failback;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Body.AskResources.Step;
+import heartbeat4j.protocol.model.policy.Failback;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

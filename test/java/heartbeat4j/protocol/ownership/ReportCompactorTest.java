@@ -1,26 +1,26 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import static heartbeat4j.core.Fixture.ALICE;
-import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.CAROL;
-import static heartbeat4j.core.Fixture.THEIR_GENERATION;
-import static heartbeat4j.core.Fixture.seconds;
-import static heartbeat4j.core.voting.VotingFixture.entry;
+import static heartbeat4j.protocol.model.Fixture.ALICE;
+import static heartbeat4j.protocol.model.Fixture.BOB;
+import static heartbeat4j.protocol.model.Fixture.CAROL;
+import static heartbeat4j.protocol.model.Fixture.THEIR_GENERATION;
+import static heartbeat4j.protocol.model.Fixture.seconds;
+import static heartbeat4j.protocol.safety.voting.VotingFixture.entry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.policy.GroupMoves;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.wire.Decoded;
-import heartbeat4j.wire.Field;
-import heartbeat4j.wire.MessageCodec;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.wire.Decoded;
+import heartbeat4j.protocol.wire.Field;
+import heartbeat4j.protocol.wire.MessageCodec;
 
 import org.junit.jupiter.api.Test;
 

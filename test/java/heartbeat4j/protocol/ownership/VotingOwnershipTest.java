@@ -1,29 +1,29 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import static heartbeat4j.core.Fixture.ETH0;
-import static heartbeat4j.core.Fixture.OUR_GENERATION;
-import static heartbeat4j.core.Fixture.OUR_UUID;
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.THEIR_GENERATION;
-import static heartbeat4j.core.Fixture.fromBob;
-import static heartbeat4j.core.Fixture.logLines;
-import static heartbeat4j.core.Fixture.millis;
-import static heartbeat4j.core.Fixture.scriptRuns;
-import static heartbeat4j.core.Fixture.status;
+import static heartbeat4j.protocol.model.Fixture.ETH0;
+import static heartbeat4j.protocol.model.Fixture.OUR_GENERATION;
+import static heartbeat4j.protocol.model.Fixture.OUR_UUID;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.THEIR_GENERATION;
+import static heartbeat4j.protocol.model.Fixture.fromBob;
+import static heartbeat4j.protocol.model.Fixture.logLines;
+import static heartbeat4j.protocol.model.Fixture.millis;
+import static heartbeat4j.protocol.model.Fixture.scriptRuns;
+import static heartbeat4j.protocol.model.Fixture.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.PreviousGeneration;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.node.Node;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.PreviousGeneration;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.node.Node;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,23 +1,23 @@
-package heartbeat4j.core.placement;
+package heartbeat4j.protocol.placement;
 
-import static heartbeat4j.core.Fixture.ALICE;
-import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.CAROL;
-import static heartbeat4j.core.Fixture.MAIL;
-import static heartbeat4j.core.Fixture.seconds;
-import static heartbeat4j.core.voting.VotingFixture.entry;
+import static heartbeat4j.protocol.model.Fixture.ALICE;
+import static heartbeat4j.protocol.model.Fixture.BOB;
+import static heartbeat4j.protocol.model.Fixture.CAROL;
+import static heartbeat4j.protocol.model.Fixture.MAIL;
+import static heartbeat4j.protocol.model.Fixture.seconds;
+import static heartbeat4j.protocol.safety.voting.VotingFixture.entry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.ConfigDigest;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.policy.GroupMoves;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.voting.VotingFixture;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.ConfigDigest;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.safety.voting.VotingFixture;
 
 import org.junit.jupiter.api.Test;
 

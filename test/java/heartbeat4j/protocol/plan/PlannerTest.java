@@ -1,25 +1,25 @@
-package heartbeat4j.core.plan;
+package heartbeat4j.protocol.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.DefaultPolicy;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.ownership.ClusterSnapshot;
-import heartbeat4j.core.ownership.ClusterSnapshot.Claim;
-import heartbeat4j.core.ownership.ClusterSnapshot.Member;
-import heartbeat4j.core.ownership.ClusterSnapshot.Presence;
-import heartbeat4j.core.plan.Plan.Effect;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.GroupMoves;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.Tiebreaker;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.Verb;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.ownership.ClusterSnapshot;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Claim;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Presence;
+import heartbeat4j.protocol.plan.Plan.Effect;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.Tiebreaker;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.Verb;
 
 import org.junit.jupiter.api.Test;
 

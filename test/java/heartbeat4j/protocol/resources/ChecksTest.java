@@ -1,27 +1,27 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import static heartbeat4j.core.Fixture.MAIL;
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.WEB;
-import static heartbeat4j.core.Fixture.after;
-import static heartbeat4j.core.Fixture.seconds;
+import static heartbeat4j.protocol.model.Fixture.MAIL;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.WEB;
+import static heartbeat4j.protocol.model.Fixture.after;
+import static heartbeat4j.protocol.model.Fixture.seconds;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.HealthRules;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resourcechange.ConfigConsistency;
-import heartbeat4j.core.resourcechange.ResourceExclusion;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.HealthRules;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
+import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import org.junit.jupiter.api.Test;
 

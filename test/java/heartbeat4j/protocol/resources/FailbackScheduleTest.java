@@ -1,13 +1,13 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import static heartbeat4j.core.Fixture.ALICE;
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.after;
-import static heartbeat4j.core.Fixture.seconds;
+import static heartbeat4j.protocol.model.Fixture.ALICE;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.after;
+import static heartbeat4j.protocol.model.Fixture.seconds;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.policy.HealthRules;
+import heartbeat4j.protocol.model.policy.HealthRules;
 
 import org.junit.jupiter.api.Test;
 

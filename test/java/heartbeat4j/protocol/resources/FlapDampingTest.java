@@ -1,15 +1,15 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.after;
-import static heartbeat4j.core.Fixture.seconds;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.after;
+import static heartbeat4j.protocol.model.Fixture.seconds;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.policy.FlapLimit;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.policy.FlapLimit;
 
 import org.junit.jupiter.api.Test;
 

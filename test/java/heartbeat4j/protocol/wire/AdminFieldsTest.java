@@ -1,12 +1,12 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.SettingHistory;
-import heartbeat4j.core.message.AdminReport;
-import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.SettingHistory;
+import heartbeat4j.protocol.model.message.AdminReport;
+import heartbeat4j.protocol.model.status.Status.GroupState;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.message.ConfigDigest;
+import heartbeat4j.protocol.model.message.ConfigDigest;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

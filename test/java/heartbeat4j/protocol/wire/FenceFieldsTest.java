@@ -1,12 +1,12 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.FencingState;
-import heartbeat4j.core.message.FencingState.Silent;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.FencingState;
+import heartbeat4j.protocol.model.message.FencingState.Silent;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,8 +1,8 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.message.Message;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,12 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.message.HealthReport;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.message.HealthReport;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,4 +1,4 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;

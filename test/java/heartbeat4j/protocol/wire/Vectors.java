@@ -1,4 +1,4 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 import com.google.gson.Gson;
 import com.google.gson.annotations.SerializedName;

@@ -1,16 +1,16 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import heartbeat4j.auth.Form;
-import heartbeat4j.auth.Key;
-import heartbeat4j.auth.Keyring;
-import heartbeat4j.auth.Method;
-import heartbeat4j.auth.Verdict;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.wire.Vectors.Vector;
+import heartbeat4j.protocol.wire.auth.Form;
+import heartbeat4j.protocol.wire.auth.Key;
+import heartbeat4j.protocol.wire.auth.Keyring;
+import heartbeat4j.protocol.wire.auth.Method;
+import heartbeat4j.protocol.wire.auth.Verdict;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.wire.Vectors.Vector;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,10 +1,10 @@
-package heartbeat4j.cli.admin;
+package heartbeat4j.tools.admin;
 
 import com.google.gson.JsonParser;
 
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;

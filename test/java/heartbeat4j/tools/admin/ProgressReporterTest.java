@@ -1,20 +1,20 @@
-package heartbeat4j.cli.admin;
+package heartbeat4j.tools.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.status.StatusView;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.status.StatusFixture;
-import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.AdminStatus;
-import heartbeat4j.core.status.Status.GroupState;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblems;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.status.StatusView;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.status.StatusFixture;
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.status.Status.GroupState;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblems;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,11 +1,11 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.cli.remote.Services;
-import heartbeat4j.cli.remote.Session;
+import heartbeat4j.tools.remote.Services;
+import heartbeat4j.tools.remote.Session;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,11 +1,11 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.daemon.config.LocalHostFacts;
 
 import org.junit.jupiter.api.Test;

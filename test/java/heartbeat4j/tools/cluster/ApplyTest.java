@@ -1,16 +1,16 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.cli.agent.NodeDirectory;
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.cluster.ConfigDistribution.Mode;
-import heartbeat4j.cli.cluster.InProcessCluster.Host;
-import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.tools.agent.NodeDirectory;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.cluster.ConfigDistribution.Mode;
+import heartbeat4j.tools.cluster.InProcessCluster.Host;
+import heartbeat4j.tools.remote.NodeException;
+import heartbeat4j.protocol.model.status.GroupStatus;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,14 +1,14 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.cli.cluster.ConfigDistribution.Mode;
-import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.core.node.NodeListReload;
-import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.tools.cluster.ConfigDistribution.Mode;
+import heartbeat4j.tools.remote.NodeException;
+import heartbeat4j.protocol.node.NodeListReload;
+import heartbeat4j.protocol.model.status.GroupStatus;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,10 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.agent.NodeNetwork;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeNetwork;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,9 +1,9 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.agent.NodeNetwork;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeNetwork;
 import heartbeat4j.config.FakeHostFacts;
 import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.model.Configuration;

@@ -1,26 +1,26 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
 
-import heartbeat4j.cli.agent.DaemonView;
-import heartbeat4j.cli.agent.FileStore;
-import heartbeat4j.cli.agent.HostInspection;
-import heartbeat4j.cli.agent.LocalNodeFiles;
-import heartbeat4j.cli.agent.NodeControl;
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.agent.NodeFiles;
-import heartbeat4j.cli.agent.NodeNetwork;
-import heartbeat4j.cli.agent.UdpProbe;
-import heartbeat4j.cli.remote.Connector;
-import heartbeat4j.cli.remote.HaCommands;
-import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.cli.remote.Services;
-import heartbeat4j.cli.remote.Session;
+import heartbeat4j.tools.agent.DaemonView;
+import heartbeat4j.tools.agent.FileStore;
+import heartbeat4j.tools.agent.HostInspection;
+import heartbeat4j.tools.agent.LocalNodeFiles;
+import heartbeat4j.tools.agent.NodeControl;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeFiles;
+import heartbeat4j.tools.agent.NodeNetwork;
+import heartbeat4j.tools.agent.UdpProbe;
+import heartbeat4j.tools.remote.Connector;
+import heartbeat4j.tools.remote.HaCommands;
+import heartbeat4j.tools.remote.NodeException;
+import heartbeat4j.tools.remote.Services;
+import heartbeat4j.tools.remote.Session;
 import heartbeat4j.config.model.AuthKeys;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.daemon.config.LoadedFiles;
 
 import java.io.PrintWriter;

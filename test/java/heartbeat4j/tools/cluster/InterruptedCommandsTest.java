@@ -1,10 +1,10 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.remote.NodeException;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,11 +1,11 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.remote.NodeException;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

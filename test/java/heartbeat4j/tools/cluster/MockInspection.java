@@ -1,8 +1,8 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.HostInspection;
-import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.cli.remote.Reachability;
+import heartbeat4j.tools.agent.HostInspection;
+import heartbeat4j.tools.remote.NodeException;
+import heartbeat4j.tools.remote.Reachability;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package heartbeat4j.cli.common;
+package heartbeat4j.tools.common;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

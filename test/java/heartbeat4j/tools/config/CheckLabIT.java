@@ -1,4 +1,4 @@
-package heartbeat4j.cli.config;
+package heartbeat4j.tools.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

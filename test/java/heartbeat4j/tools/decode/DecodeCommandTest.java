@@ -1,4 +1,4 @@
-package heartbeat4j.cli.decode;
+package heartbeat4j.tools.decode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
-import heartbeat4j.wire.Vectors;
-import heartbeat4j.wire.Vectors.Vector;
+import heartbeat4j.protocol.wire.Vectors;
+import heartbeat4j.protocol.wire.Vectors.Vector;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

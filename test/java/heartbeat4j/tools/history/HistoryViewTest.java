@@ -1,14 +1,14 @@
-package heartbeat4j.cli.history;
+package heartbeat4j.tools.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.history.EventKind;
-import heartbeat4j.history.Failover;
-import heartbeat4j.history.HistoryEvent;
-import heartbeat4j.history.HistoryReport;
-import heartbeat4j.history.TimedEvent;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.history.EventKind;
+import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.daemon.history.HistoryEvent;
+import heartbeat4j.daemon.history.HistoryReport;
+import heartbeat4j.daemon.history.TimedEvent;
 
 import org.junit.jupiter.api.Test;
 

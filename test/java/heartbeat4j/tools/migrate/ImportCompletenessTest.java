@@ -1,16 +1,16 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import heartbeat4j.ProductText;
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.diagnostics.Severity;
-import heartbeat4j.director.config.DirectorDirective;
-import heartbeat4j.migrate.SourceFiles.Word;
-import heartbeat4j.migrate.syntax.ImportCoverage;
-import heartbeat4j.migrate.syntax.KnownKeywords;
-import heartbeat4j.migrate.syntax.Remark;
+import heartbeat4j.config.diagnostics.Severity;
+import heartbeat4j.balancer.config.DirectorDirective;
+import heartbeat4j.tools.migrate.SourceFiles.Word;
+import heartbeat4j.tools.migrate.syntax.ImportCoverage;
+import heartbeat4j.tools.migrate.syntax.KnownKeywords;
+import heartbeat4j.tools.migrate.syntax.Remark;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

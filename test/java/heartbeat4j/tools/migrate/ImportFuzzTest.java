@@ -1,11 +1,11 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import heartbeat4j.migrate.KeepalivedImport.Input;
-import heartbeat4j.migrate.syntax.IncludeResolver;
+import heartbeat4j.tools.migrate.KeepalivedImport.Input;
+import heartbeat4j.tools.migrate.syntax.IncludeResolver;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;

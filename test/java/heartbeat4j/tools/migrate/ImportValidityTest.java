@@ -1,4 +1,4 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.PlainText;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Severity;
-import heartbeat4j.director.config.DirectorFileParser;
-import heartbeat4j.director.config.HostResolver;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.migrate.KeepalivedImport.Input;
-import heartbeat4j.migrate.syntax.ImportCoverage;
-import heartbeat4j.migrate.syntax.IncludeResolver;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Severity;
+import heartbeat4j.balancer.config.DirectorFileParser;
+import heartbeat4j.balancer.config.HostResolver;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.tools.migrate.KeepalivedImport.Input;
+import heartbeat4j.tools.migrate.syntax.ImportCoverage;
+import heartbeat4j.tools.migrate.syntax.IncludeResolver;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;

@@ -1,13 +1,13 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.migrate.KeepalivedImport.Input;
-import heartbeat4j.migrate.keepalived.Accounts;
-import heartbeat4j.migrate.syntax.IncludeResolver;
+import heartbeat4j.tools.migrate.KeepalivedImport.Input;
+import heartbeat4j.tools.migrate.keepalived.Accounts;
+import heartbeat4j.tools.migrate.syntax.IncludeResolver;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

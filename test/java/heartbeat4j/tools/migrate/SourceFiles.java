@@ -1,10 +1,10 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.diagnostics.SourcePosition;
-import heartbeat4j.migrate.KeepalivedImport.Input;
-import heartbeat4j.migrate.keepalived.Accounts;
-import heartbeat4j.migrate.syntax.ImportCoverage;
-import heartbeat4j.migrate.syntax.IncludeResolver;
+import heartbeat4j.config.diagnostics.SourcePosition;
+import heartbeat4j.tools.migrate.KeepalivedImport.Input;
+import heartbeat4j.tools.migrate.keepalived.Accounts;
+import heartbeat4j.tools.migrate.syntax.ImportCoverage;
+import heartbeat4j.tools.migrate.syntax.IncludeResolver;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,10 +1,10 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.migrate.KeepalivedImport.Input;
-import heartbeat4j.migrate.syntax.IncludeResolver;
-import heartbeat4j.migrate.syntax.Remark;
+import heartbeat4j.tools.migrate.KeepalivedImport.Input;
+import heartbeat4j.tools.migrate.syntax.IncludeResolver;
+import heartbeat4j.tools.migrate.syntax.Remark;
 
 import org.junit.jupiter.api.Test;
 

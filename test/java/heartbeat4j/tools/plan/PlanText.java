@@ -1,7 +1,7 @@
-package heartbeat4j.cli.plan;
+package heartbeat4j.tools.plan;
 
-import heartbeat4j.core.plan.Change;
-import heartbeat4j.core.plan.Plan;
+import heartbeat4j.protocol.plan.Change;
+import heartbeat4j.protocol.plan.Plan;
 
 import java.util.List;
 

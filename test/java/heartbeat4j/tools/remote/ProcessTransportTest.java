@@ -1,4 +1,4 @@
-package heartbeat4j.cli.remote;
+package heartbeat4j.tools.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,18 +1,18 @@
-package heartbeat4j.cli.report;
+package heartbeat4j.tools.report;
 
-import static heartbeat4j.cli.report.ReportFiles.assertHas;
-import static heartbeat4j.cli.report.ReportFiles.assertNowhere;
+import static heartbeat4j.tools.report.ReportFiles.assertHas;
+import static heartbeat4j.tools.report.ReportFiles.assertNowhere;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.remote.Connector;
-import heartbeat4j.cli.remote.HaCommands;
-import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.cli.remote.Services;
-import heartbeat4j.cli.remote.Session;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.remote.Connector;
+import heartbeat4j.tools.remote.HaCommands;
+import heartbeat4j.tools.remote.NodeException;
+import heartbeat4j.tools.remote.Services;
+import heartbeat4j.tools.remote.Session;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,6 +1,6 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import java.util.List;
 

@@ -1,14 +1,14 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.cli.Ha;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.status.StatusEditor;
-import heartbeat4j.control.status.StatusFixture;
-import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.tools.Ha;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.status.StatusEditor;
+import heartbeat4j.daemon.control.status.StatusFixture;
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

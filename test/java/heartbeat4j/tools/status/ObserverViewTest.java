@@ -1,13 +1,13 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.cli.FakeDaemon;
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.status.StatusFixture;
-import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.tools.FakeDaemon;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.status.StatusFixture;
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

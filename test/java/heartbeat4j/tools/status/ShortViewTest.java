@@ -1,12 +1,12 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.status.StatusEditor;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblems;
+import heartbeat4j.daemon.control.status.StatusEditor;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblems;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,10 +1,10 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.director.ipvs.LinuxIpvs;
-import heartbeat4j.director.model.DataPlaneKind;
-import heartbeat4j.director.model.ForwardingMethod;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.balancer.ipvs.LinuxIpvs;
+import heartbeat4j.balancer.model.DataPlaneKind;
+import heartbeat4j.balancer.model.ForwardingMethod;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,18 +1,18 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.diagnostics.Severity;
-import heartbeat4j.director.ipvs.IpvsHostSetup;
-import heartbeat4j.director.ipvs.IpvsService;
-import heartbeat4j.director.model.DataPlaneKind;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ForwardingMethod;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.ServiceKind;
-import heartbeat4j.director.model.SyncSettings;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.config.diagnostics.Severity;
+import heartbeat4j.balancer.ipvs.IpvsHostSetup;
+import heartbeat4j.balancer.ipvs.IpvsService;
+import heartbeat4j.balancer.model.DataPlaneKind;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ForwardingMethod;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.ServiceKind;
+import heartbeat4j.balancer.model.SyncSettings;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

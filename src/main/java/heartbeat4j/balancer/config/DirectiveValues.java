@@ -1,12 +1,12 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ForwardingMethod;
-import heartbeat4j.director.model.ServiceKind;
-import heartbeat4j.director.model.StatusCodes;
-import heartbeat4j.director.model.SyncSettings;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ForwardingMethod;
+import heartbeat4j.balancer.model.ServiceKind;
+import heartbeat4j.balancer.model.StatusCodes;
+import heartbeat4j.balancer.model.SyncSettings;
 
 import java.util.Arrays;
 import java.util.List;

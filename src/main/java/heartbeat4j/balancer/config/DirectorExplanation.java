@@ -1,17 +1,17 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.core.Formats;
-import heartbeat4j.director.model.DataPlaneKind;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.FileText;
-import heartbeat4j.director.model.ForwardingMethod;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.SyncSettings;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.nft.PassiveHealthCheck;
-import heartbeat4j.director.nft.SharedServers;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.balancer.model.DataPlaneKind;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.FileText;
+import heartbeat4j.balancer.model.ForwardingMethod;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.model.SyncSettings;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.nft.PassiveHealthCheck;
+import heartbeat4j.balancer.nft.SharedServers;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.DirectorFile.Read;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.DirectorFile.Read;
 
 /** Parses and validates an ldirectord.cf. */
 public final class DirectorFileParser {

@@ -1,7 +1,7 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.balancer.model.Endpoint;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,7 +1,7 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Problems;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Problems;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
 import java.net.InetAddress;
 import java.util.Collection;

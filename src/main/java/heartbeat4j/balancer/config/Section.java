@@ -1,7 +1,7 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.director.config.FileLayout.Entry;
-import heartbeat4j.director.model.SyncSettings;
+import heartbeat4j.balancer.config.FileLayout.Entry;
+import heartbeat4j.balancer.model.SyncSettings;
 
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,8 +1,8 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.director.config.DirectorDirective.Scope;
-import heartbeat4j.director.config.FileLayout.Entry;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.balancer.config.DirectorDirective.Scope;
+import heartbeat4j.balancer.config.FileLayout.Entry;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,17 +1,17 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.FileText;
-import heartbeat4j.director.model.ReceivePattern;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.ServerCheck.Credentials;
-import heartbeat4j.director.model.ServerCheck.Scheme;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.ServiceAddress.Protocol;
-import heartbeat4j.director.model.ServiceKind;
-import heartbeat4j.director.model.StatusCodes;
-import heartbeat4j.director.model.TlsTrust;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.FileText;
+import heartbeat4j.balancer.model.ReceivePattern;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.model.ServerCheck.Credentials;
+import heartbeat4j.balancer.model.ServerCheck.Scheme;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.ServiceAddress.Protocol;
+import heartbeat4j.balancer.model.ServiceKind;
+import heartbeat4j.balancer.model.StatusCodes;
+import heartbeat4j.balancer.model.TlsTrust;
 
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.director.config.DirectorDirective.Scope;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ForwardingMethod;
-import heartbeat4j.director.model.RealServer;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.balancer.config.DirectorDirective.Scope;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ForwardingMethod;
+import heartbeat4j.balancer.model.RealServer;
 
 import java.util.Optional;
 import java.util.OptionalInt;

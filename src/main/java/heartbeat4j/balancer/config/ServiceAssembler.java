@@ -1,19 +1,19 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.director.model.AlertSettings;
-import heartbeat4j.director.model.AlertSettings.State;
-import heartbeat4j.director.model.DataPlaneKind;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ForwardingMethod;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.ServiceAddress.Protocol;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.model.VirtualService.Fallback;
-import heartbeat4j.director.model.VirtualService.NotifyCommands;
-import heartbeat4j.director.model.VirtualService.QuorumCommands;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.balancer.model.AlertSettings;
+import heartbeat4j.balancer.model.AlertSettings.State;
+import heartbeat4j.balancer.model.DataPlaneKind;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ForwardingMethod;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.ServiceAddress.Protocol;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.model.VirtualService.Fallback;
+import heartbeat4j.balancer.model.VirtualService.NotifyCommands;
+import heartbeat4j.balancer.model.VirtualService.QuorumCommands;
 
 import java.net.InetAddress;
 import java.time.Duration;

@@ -1,6 +1,6 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.util.Arrays;
 import java.util.HashMap;

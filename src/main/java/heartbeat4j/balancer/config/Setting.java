@@ -1,4 +1,4 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
 /**
  * A directive's value and its line number.

@@ -1,14 +1,14 @@
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;
 
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.director.model.AlertSettings;
-import heartbeat4j.director.model.DataPlaneKind;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.SqlDriver;
-import heartbeat4j.director.model.TlsTrust;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.balancer.model.AlertSettings;
+import heartbeat4j.balancer.model.DataPlaneKind;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.model.SqlDriver;
+import heartbeat4j.balancer.model.TlsTrust;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.util.List;
 import java.util.Map;

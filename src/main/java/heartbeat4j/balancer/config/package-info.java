@@ -1,2 +1,2 @@
 /** Parses and validates ldirectord.cf. */
-package heartbeat4j.director.config;
+package heartbeat4j.balancer.config;

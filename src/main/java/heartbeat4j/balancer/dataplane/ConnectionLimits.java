@@ -1,10 +1,10 @@
-package heartbeat4j.director.dataplane;
+package heartbeat4j.balancer.dataplane;
 
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.model.TrafficDistribution.Member;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.model.TrafficDistribution.Member;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
-package heartbeat4j.director.dataplane;
+package heartbeat4j.balancer.dataplane;
 
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.TrafficDistribution;
 
 import java.util.List;
 import java.util.Map;

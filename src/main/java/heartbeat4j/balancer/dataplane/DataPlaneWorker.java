@@ -1,10 +1,10 @@
-package heartbeat4j.director.dataplane;
+package heartbeat4j.balancer.dataplane;
 
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.runtime.SerialWorker;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.runtime.SerialWorker;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
-package heartbeat4j.director.dataplane;
+package heartbeat4j.balancer.dataplane;
 
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.io.BufferedReader;
 import java.io.IOException;

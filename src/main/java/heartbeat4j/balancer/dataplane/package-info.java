@@ -1,2 +1,2 @@
 /** The data plane interface, and what its implementations share. */
-package heartbeat4j.director.dataplane;
+package heartbeat4j.balancer.dataplane;

@@ -1,7 +1,7 @@
-package heartbeat4j.director.health;
+package heartbeat4j.balancer.health;
 
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.RealServer;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.RealServer;
 
 import java.util.Optional;
 

@@ -1,12 +1,12 @@
-package heartbeat4j.director.health;
+package heartbeat4j.balancer.health;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,15 +1,15 @@
-package heartbeat4j.director.health;
+package heartbeat4j.balancer.health;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.model.CheckFailure;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.model.CheckFailure;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
-package heartbeat4j.director.health;
+package heartbeat4j.balancer.health;
 
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
-package heartbeat4j.director.health;
+package heartbeat4j.balancer.health;
 
-import heartbeat4j.director.model.RealServer;
+import heartbeat4j.balancer.model.RealServer;
 
 /** The health state of one real server. */
 public enum ServerState {

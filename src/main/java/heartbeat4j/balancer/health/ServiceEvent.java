@@ -1,7 +1,7 @@
-package heartbeat4j.director.health;
+package heartbeat4j.balancer.health;
 
-import heartbeat4j.core.Notice;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.balancer.model.VirtualService;
 
 /**
  * A change of a virtual service, with its log message and reason.

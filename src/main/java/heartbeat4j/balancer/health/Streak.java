@@ -1,7 +1,7 @@
-package heartbeat4j.director.health;
+package heartbeat4j.balancer.health;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.model.CheckResult;
 
 /**
  * A run of consecutive equal results of one health check.

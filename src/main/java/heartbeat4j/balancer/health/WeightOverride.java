@@ -1,9 +1,9 @@
-package heartbeat4j.director.health;
+package heartbeat4j.balancer.health;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.model.RealServer;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.model.RealServer;
 
 /**
  * A weight that an operator has set for a real server, in every service that it belongs to.

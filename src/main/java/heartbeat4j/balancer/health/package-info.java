@@ -1,2 +1,2 @@
 /** Schedules health checks and decides which real servers get connections. */
-package heartbeat4j.director.health;
+package heartbeat4j.balancer.health;

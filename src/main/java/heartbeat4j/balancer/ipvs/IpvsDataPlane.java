@@ -1,15 +1,15 @@
-package heartbeat4j.director.ipvs;
+package heartbeat4j.balancer.ipvs;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Notice;
-import heartbeat4j.director.dataplane.ConnectionLimits;
-import heartbeat4j.director.dataplane.DataPlane;
-import heartbeat4j.director.dataplane.ForwardingSysctls;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.runtime.DirectorContext;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.balancer.dataplane.ConnectionLimits;
+import heartbeat4j.balancer.dataplane.DataPlane;
+import heartbeat4j.balancer.dataplane.ForwardingSysctls;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.runtime.DirectorContext;
 
 import java.io.IOException;
 import java.net.InetAddress;

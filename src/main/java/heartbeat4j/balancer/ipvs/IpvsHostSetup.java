@@ -1,10 +1,10 @@
-package heartbeat4j.director.ipvs;
+package heartbeat4j.balancer.ipvs;
 
-import heartbeat4j.director.dataplane.ForwardingSysctls;
-import heartbeat4j.director.model.ForwardingMethod;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.ServiceKind;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.dataplane.ForwardingSysctls;
+import heartbeat4j.balancer.model.ForwardingMethod;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.ServiceKind;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package heartbeat4j.director.ipvs;
+package heartbeat4j.balancer.ipvs;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
-package heartbeat4j.director.ipvs;
+package heartbeat4j.balancer.ipvs;
 
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ServiceAddress;
 
 import java.net.InetAddress;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
-package heartbeat4j.director.ipvs;
+package heartbeat4j.balancer.ipvs;
 
-import heartbeat4j.director.ipvs.IpvsKernel.Address;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.SyncSettings;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.ipvs.IpvsKernel.Address;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.SyncSettings;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
-package heartbeat4j.director.ipvs;
+package heartbeat4j.balancer.ipvs;
 
-import heartbeat4j.host.ByteText;
-import heartbeat4j.host.HelperProcess;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.HelperProcess;
 
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,2 +1,2 @@
 /** The IPVS data plane. */
-package heartbeat4j.director.ipvs;
+package heartbeat4j.balancer.ipvs;

@@ -1,4 +1,4 @@
-package heartbeat4j.director.model;
+package heartbeat4j.balancer.model;
 
 /**
  * Why a health check of a real server has failed. Unlike the text of its result, which can quote a

@@ -1,7 +1,7 @@
-package heartbeat4j.director.model;
+package heartbeat4j.balancer.model;
 
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Severity;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Severity;
 
 import java.util.Collection;
 import java.util.List;

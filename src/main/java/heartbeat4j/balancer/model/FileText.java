@@ -1,4 +1,4 @@
-package heartbeat4j.director.model;
+package heartbeat4j.balancer.model;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;

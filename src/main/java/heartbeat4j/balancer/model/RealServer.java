@@ -1,6 +1,6 @@
-package heartbeat4j.director.model;
+package heartbeat4j.balancer.model;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.time.Duration;
 import java.util.Optional;

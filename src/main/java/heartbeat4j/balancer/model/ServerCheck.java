@@ -1,8 +1,8 @@
-package heartbeat4j.director.model;
+package heartbeat4j.balancer.model;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.Durations;
+import heartbeat4j.protocol.model.Durations;
 
 import java.net.InetAddress;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package heartbeat4j.director.model;
+package heartbeat4j.balancer.model;
 
 import java.util.Optional;
 

@@ -1,2 +1,2 @@
 /** The load balancer's virtual services, real servers and health check definitions. */
-package heartbeat4j.director.model;
+package heartbeat4j.balancer.model;

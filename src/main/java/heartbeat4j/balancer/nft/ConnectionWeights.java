@@ -1,12 +1,12 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.director.dataplane.ConnectionLimits;
-import heartbeat4j.director.dataplane.DataPlane;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.dataplane.ConnectionLimits;
+import heartbeat4j.balancer.dataplane.DataPlane;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,13 +1,13 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.core.ControlCharacters;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.ForwardingMethod;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.nft.FirewallRules.Chain;
-import heartbeat4j.director.nft.FirewallRules.Rule;
-import heartbeat4j.director.nft.FirewallRules.Table;
-import heartbeat4j.director.nft.FirewallRules.Verdict;
+import heartbeat4j.protocol.model.ControlCharacters;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.ForwardingMethod;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.nft.FirewallRules.Chain;
+import heartbeat4j.balancer.nft.FirewallRules.Rule;
+import heartbeat4j.balancer.nft.FirewallRules.Table;
+import heartbeat4j.balancer.nft.FirewallRules.Verdict;
 
 import java.util.ArrayList;
 import java.util.HashSet;

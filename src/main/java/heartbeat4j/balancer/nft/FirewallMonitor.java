@@ -1,8 +1,8 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.linux.threads.Threads;
 
 import java.time.Duration;
 import java.util.List;

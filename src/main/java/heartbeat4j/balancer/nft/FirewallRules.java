@@ -1,6 +1,6 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.host.HelperProcess;
+import heartbeat4j.linux.HelperProcess;
 
 import java.io.IOException;
 import java.nio.file.Files;

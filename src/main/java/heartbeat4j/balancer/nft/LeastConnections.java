@@ -1,9 +1,9 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.model.TrafficDistribution.Member;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.model.TrafficDistribution.Member;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,17 +1,17 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.dataplane.DataPlane;
-import heartbeat4j.director.dataplane.ForwardingSysctls;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.runtime.DirectorContext;
-import heartbeat4j.director.runtime.Netfilter;
-import heartbeat4j.director.runtime.SerialWorker;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.dataplane.DataPlane;
+import heartbeat4j.balancer.dataplane.ForwardingSysctls;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.runtime.DirectorContext;
+import heartbeat4j.balancer.runtime.Netfilter;
+import heartbeat4j.balancer.runtime.SerialWorker;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.host.HelperProcess;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,7 +1,7 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.runtime.Netfilter;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.runtime.Netfilter;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.util.Comparator;
 import java.util.List;

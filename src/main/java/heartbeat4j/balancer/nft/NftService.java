@@ -1,13 +1,13 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ForwardingMethod;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.model.VirtualService.Fallback;
-import heartbeat4j.director.nft.NftTransaction.Element;
-import heartbeat4j.director.nft.NftTransaction.Family;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ForwardingMethod;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.model.VirtualService.Fallback;
+import heartbeat4j.balancer.nft.NftTransaction.Element;
+import heartbeat4j.balancer.nft.NftTransaction.Family;
 
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -1,14 +1,14 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ForwardingMethod;
-import heartbeat4j.director.model.RealServer;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.model.VirtualService;
-import heartbeat4j.director.nft.NftTransaction.Element;
-import heartbeat4j.director.nft.NftTransaction.Family;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ForwardingMethod;
+import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.model.VirtualService;
+import heartbeat4j.balancer.nft.NftTransaction.Element;
+import heartbeat4j.balancer.nft.NftTransaction.Family;
 
 import java.net.InetAddress;
 import java.util.Arrays;

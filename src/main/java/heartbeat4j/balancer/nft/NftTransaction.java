@@ -1,4 +1,4 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

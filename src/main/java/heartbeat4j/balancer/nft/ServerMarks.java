@@ -1,10 +1,10 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.VirtualService;
 
 import java.io.BufferedReader;
 import java.io.BufferedWriter;

@@ -1,9 +1,9 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.director.model.ForwardingMethod;
-import heartbeat4j.director.model.ServiceAddress;
-import heartbeat4j.director.model.TrafficDistribution;
-import heartbeat4j.director.nft.NftTransaction.Family;
+import heartbeat4j.balancer.model.ForwardingMethod;
+import heartbeat4j.balancer.model.ServiceAddress;
+import heartbeat4j.balancer.model.TrafficDistribution;
+import heartbeat4j.balancer.nft.NftTransaction.Family;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import heartbeat4j.director.nft.NftTransaction.Family;
+import heartbeat4j.balancer.nft.NftTransaction.Family;
 
 import java.util.regex.Pattern;
 

@@ -1,6 +1,6 @@
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.util.ArrayList;
 import java.util.Arrays;

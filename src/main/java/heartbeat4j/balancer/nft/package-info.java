@@ -1,2 +1,2 @@
 /** The nftables data plane. */
-package heartbeat4j.director.nft;
+package heartbeat4j.balancer.nft;

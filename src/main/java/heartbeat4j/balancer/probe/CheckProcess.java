@@ -1,12 +1,12 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.runtime.SerialWorker;
-import heartbeat4j.host.HelperProcess;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.runtime.SerialWorker;
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -95,7 +95,7 @@ final class CheckProcess {
                 "-Dslf4j.internal.verbosity=ERROR",
                 "-cp",
                 resolveClassPath(System.getProperty("java.class.path")),
-                "heartbeat4j.director.probe.HealthCheckMain",
+                "heartbeat4j.balancer.probe.HealthCheckMain",
                 CheckProtocol.CAUSES_OPTION);
     }
 

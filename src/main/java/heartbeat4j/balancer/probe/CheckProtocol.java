@@ -1,17 +1,17 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartbeat4j.director.model.CheckFailure;
-import heartbeat4j.director.model.CheckFailure.Cause;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.ServerCheck.Credentials;
-import heartbeat4j.director.model.ServerCheck.Scheme;
-import heartbeat4j.director.model.ServiceKind;
-import heartbeat4j.director.model.StatusCodes;
-import heartbeat4j.director.model.TlsTrust;
+import heartbeat4j.balancer.model.CheckFailure;
+import heartbeat4j.balancer.model.CheckFailure.Cause;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.model.ServerCheck.Credentials;
+import heartbeat4j.balancer.model.ServerCheck.Scheme;
+import heartbeat4j.balancer.model.ServiceKind;
+import heartbeat4j.balancer.model.StatusCodes;
+import heartbeat4j.balancer.model.TlsTrust;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

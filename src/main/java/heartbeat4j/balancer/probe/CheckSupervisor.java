@@ -1,10 +1,10 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.runtime.DirectorLog;
-import heartbeat4j.director.runtime.SerialWorker;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.runtime.DirectorLog;
+import heartbeat4j.balancer.runtime.SerialWorker;
 
 import java.io.IOException;
 import java.time.Duration;

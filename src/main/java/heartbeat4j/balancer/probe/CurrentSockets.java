@@ -1,4 +1,4 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
 import java.io.IOException;
 import java.net.InetAddress;

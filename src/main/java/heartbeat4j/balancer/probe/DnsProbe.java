@@ -1,11 +1,11 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
-import heartbeat4j.director.model.CheckFailure.Cause;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ReceivePattern;
-import heartbeat4j.director.model.ServerCheck.Exchange;
-import heartbeat4j.director.model.ServiceKind;
-import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.balancer.model.CheckFailure.Cause;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ReceivePattern;
+import heartbeat4j.balancer.model.ServerCheck.Exchange;
+import heartbeat4j.balancer.model.ServiceKind;
+import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
 
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;

@@ -1,7 +1,7 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.ServerCheck;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

@@ -1,14 +1,14 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.director.model.CheckFailure;
-import heartbeat4j.director.model.CheckFailure.Cause;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.FileText;
-import heartbeat4j.director.model.ServerCheck.Http;
-import heartbeat4j.director.model.ServerCheck.Scheme;
-import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.balancer.model.CheckFailure;
+import heartbeat4j.balancer.model.CheckFailure.Cause;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.FileText;
+import heartbeat4j.balancer.model.ServerCheck.Http;
+import heartbeat4j.balancer.model.ServerCheck.Scheme;
+import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
 
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;

@@ -1,9 +1,9 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
-import heartbeat4j.director.model.CheckFailure.Cause;
-import heartbeat4j.director.model.ServerCheck.Credentials;
-import heartbeat4j.director.model.ServerCheck.Exchange;
-import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.balancer.model.CheckFailure.Cause;
+import heartbeat4j.balancer.model.ServerCheck.Credentials;
+import heartbeat4j.balancer.model.ServerCheck.Exchange;
+import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
 
 import org.apache.commons.net.imap.IMAPClient;
 import org.apache.commons.net.pop3.POP3Client;

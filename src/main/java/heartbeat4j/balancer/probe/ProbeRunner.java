@@ -1,16 +1,16 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.director.model.CheckFailure;
-import heartbeat4j.director.model.CheckFailure.Cause;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.ServerCheck.Alternating;
-import heartbeat4j.director.model.ServerCheck.Fixed;
-import heartbeat4j.director.runtime.ProgramRunner;
-import heartbeat4j.threads.CachedPool;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.balancer.model.CheckFailure;
+import heartbeat4j.balancer.model.CheckFailure.Cause;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.model.ServerCheck.Alternating;
+import heartbeat4j.balancer.model.ServerCheck.Fixed;
+import heartbeat4j.balancer.runtime.ProgramRunner;
+import heartbeat4j.linux.threads.CachedPool;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,9 +1,9 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
-import heartbeat4j.director.model.CheckFailure.Cause;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.TlsTrust;
-import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.balancer.model.CheckFailure.Cause;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.TlsTrust;
+import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
 
 import org.apache.commons.net.DefaultSocketFactory;
 import org.apache.commons.net.SocketClient;

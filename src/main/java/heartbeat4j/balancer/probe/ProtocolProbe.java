@@ -1,7 +1,7 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
-import heartbeat4j.director.model.ServerCheck.Exchange;
-import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.balancer.model.ServerCheck.Exchange;
+import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
 
 import java.io.BufferedReader;
 import java.io.EOFException;

@@ -1,11 +1,11 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
-import heartbeat4j.director.model.CheckFailure.Cause;
-import heartbeat4j.director.model.ReceivePattern;
-import heartbeat4j.director.model.ReceivePattern.Start;
-import heartbeat4j.director.probe.CheckBudget.Slot;
-import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.balancer.model.CheckFailure.Cause;
+import heartbeat4j.balancer.model.ReceivePattern;
+import heartbeat4j.balancer.model.ReceivePattern.Start;
+import heartbeat4j.balancer.probe.CheckBudget.Slot;
+import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.io.InputStream;

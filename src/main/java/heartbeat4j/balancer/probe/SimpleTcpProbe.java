@@ -1,14 +1,14 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartbeat4j.director.model.CheckFailure.Cause;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.FileText;
-import heartbeat4j.director.model.ServerCheck.Exchange;
-import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.balancer.model.CheckFailure.Cause;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.FileText;
+import heartbeat4j.balancer.model.ServerCheck.Exchange;
+import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;

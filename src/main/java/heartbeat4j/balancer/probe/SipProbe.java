@@ -1,8 +1,8 @@
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;
 
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ServerCheck.Exchange;
-import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ServerCheck.Exchange;
+import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
 
 import java.io.IOException;
 import java.io.Reader;

@@ -1,2 +1,2 @@
 /** Runs health checks of real servers, with one probe for each protocol. */
-package heartbeat4j.director.probe;
+package heartbeat4j.balancer.probe;

@@ -1,6 +1,6 @@
-package heartbeat4j.director.runtime;
+package heartbeat4j.balancer.runtime;
 
-import heartbeat4j.core.Moment;
+import heartbeat4j.protocol.model.Moment;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
-package heartbeat4j.director.runtime;
+package heartbeat4j.balancer.runtime;
 
-import heartbeat4j.core.Notice;
+import heartbeat4j.protocol.model.Notice;
 
 /** Receives the log lines of the load balancer. */
 @FunctionalInterface

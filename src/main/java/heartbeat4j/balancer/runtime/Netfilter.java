@@ -1,6 +1,6 @@
-package heartbeat4j.director.runtime;
+package heartbeat4j.balancer.runtime;
 
-import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.balancer.model.Endpoint;
 
 import java.io.IOException;
 import java.util.Map;

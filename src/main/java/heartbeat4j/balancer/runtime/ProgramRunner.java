@@ -1,6 +1,6 @@
-package heartbeat4j.director.runtime;
+package heartbeat4j.balancer.runtime;
 
-import heartbeat4j.director.model.CheckFailure;
+import heartbeat4j.balancer.model.CheckFailure;
 
 import java.time.Duration;
 import java.util.List;

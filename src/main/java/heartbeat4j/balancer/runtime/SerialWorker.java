@@ -1,7 +1,7 @@
-package heartbeat4j.director.runtime;
+package heartbeat4j.balancer.runtime;
 
-import heartbeat4j.threads.Threads;
-import heartbeat4j.threads.WorkerPool;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.linux.threads.WorkerPool;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,2 +1,2 @@
 /** What the load balancer needs from the daemon, and its worker threads. */
-package heartbeat4j.director.runtime;
+package heartbeat4j.balancer.runtime;

@@ -1,6 +1,6 @@
-package heartbeat4j.diagnostics;
+package heartbeat4j.config.diagnostics;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.util.Comparator;
 

@@ -1,4 +1,4 @@
-package heartbeat4j.diagnostics;
+package heartbeat4j.config.diagnostics;
 
 import java.util.Locale;
 

@@ -1,2 +1,2 @@
 /** Errors, warnings and notes about configuration files. */
-package heartbeat4j.diagnostics;
+package heartbeat4j.config.diagnostics;

@@ -5,12 +5,12 @@ import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.policy.Timing;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package heartbeat4j.config.explain;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.FlapLimit;
-import heartbeat4j.core.policy.Tiebreaker;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.FlapLimit;
+import heartbeat4j.protocol.model.policy.Tiebreaker;
 
 import java.util.ArrayList;
 import java.util.List;

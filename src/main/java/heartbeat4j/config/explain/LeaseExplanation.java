@@ -2,8 +2,8 @@ package heartbeat4j.config.explain;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Timing;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Timing;
 
 import java.time.Duration;
 

@@ -2,7 +2,7 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.protocol.model.policy.Monitor;
 
 import java.net.URI;
 import java.net.URISyntaxException;

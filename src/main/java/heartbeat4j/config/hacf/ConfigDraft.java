@@ -9,12 +9,12 @@ import heartbeat4j.config.model.Guarantee;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.ListenAddress;
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.FlapLimit;
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.FlapLimit;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.ArrayList;
 import java.util.Collections;

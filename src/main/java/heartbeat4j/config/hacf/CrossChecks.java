@@ -4,10 +4,10 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration.Client;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.List;

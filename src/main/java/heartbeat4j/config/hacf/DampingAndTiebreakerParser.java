@@ -3,9 +3,9 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.IpParser;
 import heartbeat4j.config.syntax.ValueParser;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.FlapLimit;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.FlapLimit;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.List;

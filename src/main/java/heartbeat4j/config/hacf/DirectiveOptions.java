@@ -6,8 +6,8 @@ import com.google.errorprone.annotations.FormatString;
 import heartbeat4j.config.explain.HealthExplanation;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.ValueParser;
-import heartbeat4j.core.Durations;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.ArrayList;

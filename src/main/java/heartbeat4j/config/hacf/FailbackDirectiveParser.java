@@ -4,7 +4,7 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HealthConfig.Window;
 import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.syntax.ValueParser;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.time.LocalTime;

@@ -7,9 +7,9 @@ import heartbeat4j.config.model.FenceAgentApi;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.config.model.FenceMethod.AgentCall;
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.ArrayList;

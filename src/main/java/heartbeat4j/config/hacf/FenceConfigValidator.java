@@ -4,7 +4,7 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.FenceConfig;
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.List;
 import java.util.Optional;

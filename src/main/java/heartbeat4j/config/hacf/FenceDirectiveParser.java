@@ -8,7 +8,7 @@ import heartbeat4j.config.model.FenceMethod.Command;
 import heartbeat4j.config.model.FenceMethod.Stonith;
 import heartbeat4j.config.model.HostFacts.FileKind;
 import heartbeat4j.config.syntax.ValueParser;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.List;

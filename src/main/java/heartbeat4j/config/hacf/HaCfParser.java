@@ -8,7 +8,7 @@ import heartbeat4j.config.model.Directive.Syntax;
 import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.syntax.Typography;
 import heartbeat4j.config.syntax.ValueParser;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.EnumSet;
 import java.util.List;

@@ -6,11 +6,11 @@ import heartbeat4j.config.hacf.HealthDraft.Tracked;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.Probe;
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.step.Role;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.step.Role;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.List;

@@ -2,10 +2,10 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.Probe;
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.step.Role;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.step.Role;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HostFacts.NetworkInterface;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.Map;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import heartbeat4j.config.model.Configuration.ApiPermission;
 import heartbeat4j.config.model.Configuration.Client;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.HostFacts.FileKind;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.Arrays;
 import java.util.HashMap;

@@ -6,7 +6,7 @@ import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.config.syntax.IpParser;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.config.syntax.ValueParser.Int;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.net.Inet4Address;
 import java.net.Inet6Address;

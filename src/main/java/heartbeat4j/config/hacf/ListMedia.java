@@ -6,8 +6,8 @@ import heartbeat4j.config.model.HostFacts.FileKind;
 import heartbeat4j.config.model.HostFacts.NetworkInterface;
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.config.syntax.IpParser;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.net.Inet4Address;
 import java.net.Inet6Address;

@@ -6,8 +6,8 @@ import heartbeat4j.config.model.HostAddress;
 import heartbeat4j.config.model.ListenAddress;
 import heartbeat4j.config.model.PublicNames;
 import heartbeat4j.config.syntax.IpParser;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.net.InetAddress;
 import java.util.List;

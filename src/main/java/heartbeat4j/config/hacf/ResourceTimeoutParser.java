@@ -2,12 +2,12 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.hacf.HealthTargets.Target;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.policy.ResourceTimeout;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceKey;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.policy.ResourceTimeout;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceKey;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.ArrayList;

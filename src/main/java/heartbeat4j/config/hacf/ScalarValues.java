@@ -1,6 +1,6 @@
 package heartbeat4j.config.hacf;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.Directive.Syntax;

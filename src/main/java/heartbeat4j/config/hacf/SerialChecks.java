@@ -3,7 +3,7 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.GroupMoves;
 
 import java.util.Optional;
 

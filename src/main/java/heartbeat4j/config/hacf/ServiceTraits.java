@@ -1,7 +1,7 @@
 package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import java.util.List;
 import java.util.stream.Stream;

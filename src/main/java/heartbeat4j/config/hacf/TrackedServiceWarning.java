@@ -3,11 +3,11 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.hacf.HealthDraft.Tracked;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Probe;
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
 
 import java.util.List;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.net.InetAddress;
 import java.util.HashSet;

@@ -6,10 +6,10 @@ import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.config.syntax.ValueParser.Int;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.List;
 import java.util.Optional;

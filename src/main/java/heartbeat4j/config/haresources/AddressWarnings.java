@@ -6,11 +6,11 @@ import heartbeat4j.config.model.HostAddress;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.syntax.IpParser;
 import heartbeat4j.config.syntax.Netmasks;
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Problems.Place;
-import heartbeat4j.diagnostics.Severity;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Problems.Place;
+import heartbeat4j.config.diagnostics.Severity;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -3,12 +3,12 @@ package heartbeat4j.config.haresources;
 import heartbeat4j.config.hacf.ConfigDraft;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
-import heartbeat4j.core.resource.ResourceIdentity.Kind;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
+import heartbeat4j.protocol.model.resource.ResourceIdentity.Kind;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;

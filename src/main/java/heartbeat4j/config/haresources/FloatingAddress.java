@@ -2,8 +2,8 @@ package heartbeat4j.config.haresources;
 
 import heartbeat4j.config.syntax.IpParser;
 import heartbeat4j.config.syntax.Netmasks;
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -4,11 +4,11 @@ import heartbeat4j.config.hacf.ConfigDraft;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.ConfigText.Piece;
 import heartbeat4j.config.syntax.Typography;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -6,7 +6,7 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HostAddress;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 import java.net.InetAddress;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package heartbeat4j.config.haresources;
 
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.LinkedHashSet;
 import java.util.Set;

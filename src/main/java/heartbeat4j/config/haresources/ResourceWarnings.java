@@ -10,11 +10,11 @@ import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.Capability;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -5,8 +5,8 @@ import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.FileKind;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.ArrayList;
 import java.util.List;

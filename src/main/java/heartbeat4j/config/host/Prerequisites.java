@@ -5,11 +5,11 @@ import heartbeat4j.config.model.Capability;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.syntax.IpParser;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
 
 import java.util.ArrayList;
 import java.util.HashMap;

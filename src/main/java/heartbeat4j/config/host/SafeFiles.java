@@ -1,7 +1,7 @@
 package heartbeat4j.config.host;
 
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 /** Warns about files through which another user could run commands as root. */
 public final class SafeFiles {

@@ -1,7 +1,7 @@
 package heartbeat4j.config.host;
 
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import java.util.List;
 import java.util.Optional;

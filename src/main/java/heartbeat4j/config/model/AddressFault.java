@@ -1,8 +1,8 @@
 package heartbeat4j.config.model;
 
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Severity;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Severity;
 
 /**
  * A virtual IP of haresources that cannot start. The daemon only warns about it at startup, because

@@ -1,6 +1,6 @@
 package heartbeat4j.config.model;
 
-import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.protocol.model.policy.Monitor;
 
 import java.net.URI;
 import java.util.List;

@@ -1,6 +1,6 @@
 package heartbeat4j.config.model;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,7 +1,7 @@
 package heartbeat4j.config.model;
 
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package heartbeat4j.config.model;
 
-import heartbeat4j.core.Formats;
+import heartbeat4j.protocol.model.Formats;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

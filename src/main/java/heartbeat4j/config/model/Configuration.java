@@ -1,20 +1,20 @@
 package heartbeat4j.config.model;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.FlapLimit;
-import heartbeat4j.core.policy.GroupMoves;
-import heartbeat4j.core.policy.PingNodes;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.Quorum;
-import heartbeat4j.core.policy.ScriptLimits;
-import heartbeat4j.core.policy.Tiebreaker;
-import heartbeat4j.core.policy.Timing;
-import heartbeat4j.core.resource.Group;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.FlapLimit;
+import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.PingNodes;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.Quorum;
+import heartbeat4j.protocol.model.policy.ScriptLimits;
+import heartbeat4j.protocol.model.policy.Tiebreaker;
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.resource.Group;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;

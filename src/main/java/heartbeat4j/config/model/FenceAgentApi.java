@@ -2,7 +2,7 @@ package heartbeat4j.config.model;
 
 import heartbeat4j.config.model.AgentInterface.Parameter;
 import heartbeat4j.config.model.FenceMethod.AgentCall;
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package heartbeat4j.config.model;
 
-import heartbeat4j.core.policy.FenceDevice;
-import heartbeat4j.core.policy.FenceRules;
-import heartbeat4j.core.policy.StopFailure;
+import heartbeat4j.protocol.model.policy.FenceDevice;
+import heartbeat4j.protocol.model.policy.FenceRules;
+import heartbeat4j.protocol.model.policy.StopFailure;
 
 import java.time.Duration;
 import java.util.Optional;

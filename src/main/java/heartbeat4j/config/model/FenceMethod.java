@@ -1,6 +1,6 @@
 package heartbeat4j.config.model;
 
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 import java.time.Duration;
 import java.util.Collections;

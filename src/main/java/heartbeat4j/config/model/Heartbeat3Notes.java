@@ -1,9 +1,9 @@
 package heartbeat4j.config.model;
 
-import heartbeat4j.core.membership.PeerVersion;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Problems.Place;
-import heartbeat4j.diagnostics.Severity;
+import heartbeat4j.protocol.membership.PeerVersion;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Problems.Place;
+import heartbeat4j.config.diagnostics.Severity;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package heartbeat4j.config.model;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.LinkName;
+import heartbeat4j.protocol.model.LinkName;
 
 import java.net.Inet4Address;
 import java.net.Inet6Address;

@@ -1,8 +1,8 @@
 package heartbeat4j.config.model;
 
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package heartbeat4j.config.syntax;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.diagnostics.Problems.Place;
+import heartbeat4j.config.diagnostics.Problems.Place;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -2,8 +2,8 @@ package heartbeat4j.daemon.config;
 
 import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.AgentInterface.Parameter;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.host.HelperProcess;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.HelperProcess;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

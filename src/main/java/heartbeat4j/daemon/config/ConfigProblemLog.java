@@ -2,10 +2,10 @@ package heartbeat4j.daemon.config;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.Heartbeat3Notes;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.log.Log;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.linux.log.Log;
 
 import java.util.List;
 

@@ -3,9 +3,9 @@ package heartbeat4j.daemon.config;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.haresources.AddressReload;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Severity;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Severity;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,10 +1,10 @@
 package heartbeat4j.daemon.config;
 
 import heartbeat4j.config.model.HostAddress;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.host.netlink.NetlinkAnswer;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.linux.netlink.NetlinkAnswer;
 
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package heartbeat4j.daemon.config;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.director.config.HostResolver;
-import heartbeat4j.host.ByteText;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.balancer.config.HostResolver;
+import heartbeat4j.linux.ByteText;
 
 import java.io.IOException;
 import java.net.Inet6Address;

@@ -1,6 +1,6 @@
 package heartbeat4j.daemon.config;
 
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.threads.Threads;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -3,9 +3,9 @@ package heartbeat4j.daemon.config;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Severity;
-import heartbeat4j.host.ByteText;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Severity;
+import heartbeat4j.linux.ByteText;
 
 import java.nio.file.Path;
 import java.util.List;

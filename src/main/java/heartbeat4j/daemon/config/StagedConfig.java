@@ -2,7 +2,7 @@ package heartbeat4j.daemon.config;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Problem;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package heartbeat4j.daemon.config;
 
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.host.DurableFile;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.linux.DurableFile;
 
 import java.io.File;
 import java.io.IOException;

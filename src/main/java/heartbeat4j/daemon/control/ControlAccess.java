@@ -1,6 +1,6 @@
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;
 
-import heartbeat4j.core.ScriptText;
+import heartbeat4j.protocol.model.ScriptText;
 
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;

@@ -1,6 +1,6 @@
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.util.List;
 

@@ -1,12 +1,12 @@
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.time.Duration;
 import java.util.List;

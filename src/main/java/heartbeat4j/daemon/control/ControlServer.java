@@ -1,7 +1,7 @@
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;

@@ -1,7 +1,7 @@
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;
 
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.ArrayList;
 import java.util.List;

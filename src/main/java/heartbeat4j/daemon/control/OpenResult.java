@@ -1,4 +1,4 @@
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;
 
 /** The result of opening a socket or pipe. */
 public sealed interface OpenResult<T> {

@@ -1,4 +1,4 @@
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;

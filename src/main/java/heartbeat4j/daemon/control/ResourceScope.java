@@ -1,6 +1,6 @@
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;
 
-import heartbeat4j.core.Holdings;
+import heartbeat4j.protocol.model.Holdings;
 
 import java.util.Locale;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;
 
 import java.nio.file.Path;
 import java.util.Map;

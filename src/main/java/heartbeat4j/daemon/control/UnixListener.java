@@ -1,6 +1,6 @@
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;
 
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.net.StandardProtocolFamily;

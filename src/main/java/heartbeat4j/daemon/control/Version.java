@@ -1,4 +1,4 @@
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;
 
 /** The version of this build, from the jar's manifest. */
 public final class Version {

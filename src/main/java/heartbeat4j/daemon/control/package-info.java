@@ -1,2 +1,2 @@
 /** The control socket, by which commands reach the daemon. */
-package heartbeat4j.control;
+package heartbeat4j.daemon.control;

@@ -1,7 +1,7 @@
-package heartbeat4j.engine;
+package heartbeat4j.daemon.engine;
 
-import heartbeat4j.core.address.AddressAction;
-import heartbeat4j.core.address.HostView;
+import heartbeat4j.protocol.resources.address.AddressAction;
+import heartbeat4j.protocol.resources.address.HostView;
 
 /** The kernel and network operations that the virtual IP state machine needs, real or simulated. */
 public interface AddressEffects extends HostView {

@@ -1,9 +1,9 @@
-package heartbeat4j.engine;
+package heartbeat4j.daemon.engine;
 
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.wire.Field;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.wire.Field;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
-package heartbeat4j.engine;
+package heartbeat4j.daemon.engine;
 
-import heartbeat4j.log.Counter;
+import heartbeat4j.linux.log.Counter;
 
 /** Why a received packet is dropped before it reaches the core. */
 public enum DropReason {

@@ -1,11 +1,11 @@
-package heartbeat4j.engine;
+package heartbeat4j.daemon.engine;
 
-import heartbeat4j.auth.Keyring;
-import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.address.AddressPolicy;
-import heartbeat4j.core.placement.PlacementFactory;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.wire.EncodingOptions;
+import heartbeat4j.protocol.wire.auth.Keyring;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.protocol.resources.address.AddressPolicy;
+import heartbeat4j.protocol.placement.PlacementFactory;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.wire.EncodingOptions;
 
 /** The part of the configuration that the engine needs. */
 public record EngineConfig(

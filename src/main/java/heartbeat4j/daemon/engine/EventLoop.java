@@ -1,7 +1,7 @@
-package heartbeat4j.engine;
+package heartbeat4j.daemon.engine;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.linux.threads.Threads;
 
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;

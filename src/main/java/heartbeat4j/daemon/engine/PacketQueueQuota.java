@@ -1,6 +1,6 @@
-package heartbeat4j.engine;
+package heartbeat4j.daemon.engine;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
-package heartbeat4j.engine;
+package heartbeat4j.daemon.engine;
 
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.message.Message;
 
 import java.util.LinkedHashMap;
 import java.util.Optional;

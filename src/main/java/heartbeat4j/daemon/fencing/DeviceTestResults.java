@@ -1,6 +1,6 @@
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;
 
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 import java.util.Collection;
 import java.util.Map;

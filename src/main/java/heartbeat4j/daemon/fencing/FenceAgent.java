@@ -1,17 +1,17 @@
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;
 
 import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.FenceAgentApi;
 import heartbeat4j.config.model.FenceMethod.AgentCall;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.step.FenceId;
-import heartbeat4j.core.step.FenceResult;
-import heartbeat4j.core.step.FenceResult.Verdict;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.host.Libc;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.step.FenceId;
+import heartbeat4j.protocol.model.step.FenceResult;
+import heartbeat4j.protocol.model.step.FenceResult.Verdict;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.Libc;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,11 @@
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;
 
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.step.FenceId;
-import heartbeat4j.host.DurableFile;
-import heartbeat4j.host.process.ScriptRunner;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.step.FenceId;
+import heartbeat4j.linux.DurableFile;
+import heartbeat4j.linux.process.ScriptRunner;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

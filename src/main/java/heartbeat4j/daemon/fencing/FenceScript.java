@@ -1,12 +1,12 @@
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.step.FenceId;
-import heartbeat4j.core.step.FenceResult;
-import heartbeat4j.core.step.FenceResult.Verdict;
-import heartbeat4j.host.DurableFile;
-import heartbeat4j.log.Log;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.step.FenceId;
+import heartbeat4j.protocol.model.step.FenceResult;
+import heartbeat4j.protocol.model.step.FenceResult.Verdict;
+import heartbeat4j.linux.DurableFile;
+import heartbeat4j.linux.log.Log;
 
 import java.io.IOException;
 import java.nio.file.Files;

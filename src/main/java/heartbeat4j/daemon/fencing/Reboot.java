@@ -1,10 +1,10 @@
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;
 
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.host.HelperProcess;
-import heartbeat4j.host.HostShortage;
-import heartbeat4j.host.Outcome;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.linux.HostShortage;
+import heartbeat4j.linux.Outcome;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,13 +1,13 @@
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.step.FenceId;
-import heartbeat4j.core.step.FenceResult;
-import heartbeat4j.core.step.FenceResult.Verdict;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.step.FenceId;
+import heartbeat4j.protocol.model.step.FenceResult;
+import heartbeat4j.protocol.model.step.FenceResult.Verdict;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.threads.Threads;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

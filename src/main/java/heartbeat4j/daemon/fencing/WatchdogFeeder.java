@@ -1,10 +1,10 @@
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.host.Outcome;
-import heartbeat4j.host.Watchdog;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.Watchdog;
 
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,21 +1,21 @@
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;
 
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.Notice.Level;
-import heartbeat4j.core.policy.Timing;
-import heartbeat4j.core.status.HelperStatus;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblem.Code;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.host.Outcome;
-import heartbeat4j.host.Watchdog;
-import heartbeat4j.log.Log;
-import heartbeat4j.runtime.DaemonContext;
-import heartbeat4j.runtime.SystemdNotifier;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.Notice.Level;
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.status.HelperStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.Watchdog;
+import heartbeat4j.linux.log.Log;
+import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.daemon.runtime.SystemdNotifier;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,2 +1,2 @@
 /** Fence devices, the watchdog and reboot. */
-package heartbeat4j.fencing;
+package heartbeat4j.daemon.fencing;

@@ -1,7 +1,7 @@
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;
 
 import heartbeat4j.config.model.HealthConfig.Window;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.threads.Threads;
 
 import java.time.Duration;
 import java.time.LocalTime;

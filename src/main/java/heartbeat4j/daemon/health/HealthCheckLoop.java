@@ -1,8 +1,8 @@
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;
 
-import heartbeat4j.core.CheckName;
-import heartbeat4j.host.Descriptors;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.linux.Descriptors;
+import heartbeat4j.linux.threads.Threads;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;
 
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.Probe;
-import heartbeat4j.core.CheckName;
-import heartbeat4j.host.process.OperatorCommands;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.linux.process.OperatorCommands;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;
 
 import heartbeat4j.config.model.Probe;
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.host.process.OperatorCommands;
-import heartbeat4j.host.process.OperatorCommands.Command;
-import heartbeat4j.host.process.ProgramCount;
-import heartbeat4j.log.Log;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.process.OperatorCommands;
+import heartbeat4j.linux.process.OperatorCommands.Command;
+import heartbeat4j.linux.process.ProgramCount;
+import heartbeat4j.linux.log.Log;
 
 import java.io.IOException;
 import java.io.InputStream;

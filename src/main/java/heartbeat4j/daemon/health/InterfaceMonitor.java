@@ -1,7 +1,7 @@
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.linux.netlink.InterfaceState;
 
 import java.time.Duration;
 import java.util.List;

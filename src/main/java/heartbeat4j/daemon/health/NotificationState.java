@@ -1,7 +1,7 @@
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;
 
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Role;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Role;
 
 import java.util.Optional;
 

@@ -1,16 +1,16 @@
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;
 
 import heartbeat4j.config.model.HealthConfig.Notify;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.status.NotifyStatus;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Role;
-import heartbeat4j.host.process.OperatorCommands;
-import heartbeat4j.host.process.OperatorCommands.Command;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.status.NotifyStatus;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Role;
+import heartbeat4j.linux.process.OperatorCommands;
+import heartbeat4j.linux.process.OperatorCommands.Command;
+import heartbeat4j.linux.threads.Threads;
 
 import java.time.Duration;
 import java.util.ArrayList;

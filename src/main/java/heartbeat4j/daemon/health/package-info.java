@@ -1,2 +1,2 @@
 /** Runs this node's health checks and notify commands. */
-package heartbeat4j.health;
+package heartbeat4j.daemon.health;

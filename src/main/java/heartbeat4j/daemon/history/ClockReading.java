@@ -1,6 +1,6 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
-import heartbeat4j.host.BootClock;
+import heartbeat4j.linux.BootClock;
 
 import java.io.IOException;
 import java.nio.file.Files;

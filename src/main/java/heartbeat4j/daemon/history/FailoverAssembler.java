@@ -1,6 +1,6 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
-import heartbeat4j.core.step.OwnershipReason;
+import heartbeat4j.protocol.model.step.OwnershipReason;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,12 +1,12 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.GroupPlacement;
-import heartbeat4j.core.status.Status.GroupState;
-import heartbeat4j.core.step.OwnershipReason;
-import heartbeat4j.core.step.StateChange;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.GroupPlacement;
+import heartbeat4j.protocol.model.status.Status.GroupState;
+import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.protocol.model.step.StateChange;
 
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.linux.threads.Threads;
 
 import java.nio.file.Path;
 import java.time.Duration;

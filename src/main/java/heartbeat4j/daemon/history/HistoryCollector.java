@@ -1,6 +1,6 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
-import heartbeat4j.core.resource.Group;
+import heartbeat4j.protocol.model.resource.Group;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

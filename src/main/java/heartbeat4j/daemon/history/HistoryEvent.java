@@ -1,8 +1,8 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
-import heartbeat4j.core.ControlCharacters;
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.step.OwnershipReason;
+import heartbeat4j.protocol.model.ControlCharacters;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.step.OwnershipReason;
 
 import java.util.function.UnaryOperator;
 

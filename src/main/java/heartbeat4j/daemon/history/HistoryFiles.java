@@ -1,4 +1,4 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE;

@@ -1,4 +1,4 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
 /** The position of a cluster message among those of its sender. */
 record MessageId(long generation, long sequence) implements Comparable<MessageId> {

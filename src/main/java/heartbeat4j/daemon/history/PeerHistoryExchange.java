@@ -1,8 +1,8 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
-import heartbeat4j.core.message.Message;
-import heartbeat4j.threads.Threads;
-import heartbeat4j.threads.WorkerPool;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.linux.threads.WorkerPool;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
 import java.util.ArrayList;
 import java.util.Comparator;

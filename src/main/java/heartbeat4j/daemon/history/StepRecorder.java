@@ -1,20 +1,20 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.status.GroupPlacement;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.FenceId;
-import heartbeat4j.core.step.FenceResult;
-import heartbeat4j.core.step.Role;
-import heartbeat4j.core.step.StateChange;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.status.GroupPlacement;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.FenceId;
+import heartbeat4j.protocol.model.step.FenceResult;
+import heartbeat4j.protocol.model.step.Role;
+import heartbeat4j.protocol.model.step.StateChange;
 
 import java.time.Duration;
 import java.util.HashMap;

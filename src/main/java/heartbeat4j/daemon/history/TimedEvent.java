@@ -1,4 +1,4 @@
-package heartbeat4j.history;
+package heartbeat4j.daemon.history;
 
 /**
  * An event on a common time scale.

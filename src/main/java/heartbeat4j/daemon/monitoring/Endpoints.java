@@ -1,13 +1,13 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
 import static org.apache.hc.core5.http.HttpStatus.SC_NOT_FOUND;
 import static org.apache.hc.core5.http.HttpStatus.SC_OK;
 import static org.apache.hc.core5.http.HttpStatus.SC_SERVICE_UNAVAILABLE;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.director.DirectorView;
-import heartbeat4j.monitoring.PublicStatus.ResourceGroup;
-import heartbeat4j.monitoring.PublicStatus.VirtualService;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.balancer.DirectorView;
+import heartbeat4j.daemon.monitoring.PublicStatus.ResourceGroup;
+import heartbeat4j.daemon.monitoring.PublicStatus.VirtualService;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,14 +1,14 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.PublicNames;
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.step.OwnershipReason;
-import heartbeat4j.history.EventKind;
-import heartbeat4j.history.Failover;
-import heartbeat4j.history.HistoryEvent;
-import heartbeat4j.history.TimedEvent;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.daemon.history.EventKind;
+import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.daemon.history.HistoryEvent;
+import heartbeat4j.daemon.history.TimedEvent;
 
 import java.util.Comparator;
 import java.util.List;

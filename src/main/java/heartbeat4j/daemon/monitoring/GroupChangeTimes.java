@@ -1,6 +1,6 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
-import heartbeat4j.monitoring.PublicStatus.ResourceGroup;
+import heartbeat4j.daemon.monitoring.PublicStatus.ResourceGroup;
 
 import java.util.HashMap;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
 /** Builds HTML from constant markup and escaped values. */
 final class Html {

@@ -1,11 +1,11 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Notice;
-import heartbeat4j.log.Log;
-import heartbeat4j.threads.CachedPool;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.linux.log.Log;
+import heartbeat4j.linux.threads.CachedPool;
+import heartbeat4j.linux.threads.Threads;
 
 import org.apache.hc.core5.http.HttpStatus;
 

@@ -1,8 +1,8 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
-import heartbeat4j.core.step.OwnershipReason;
-import heartbeat4j.history.EventKind;
-import heartbeat4j.history.Failover;
+import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.daemon.history.EventKind;
+import heartbeat4j.daemon.history.Failover;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,18 +1,18 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
-import heartbeat4j.control.Version;
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.core.status.LinkStatus;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.log.Counter;
-import heartbeat4j.monitoring.MetricWriter.Sample;
-import heartbeat4j.monitoring.PublicStatus.Node;
-import heartbeat4j.monitoring.PublicStatus.RealServer;
-import heartbeat4j.monitoring.PublicStatus.ResourceGroup;
-import heartbeat4j.monitoring.PublicStatus.VirtualService;
+import heartbeat4j.daemon.control.Version;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.LinkStatus;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.linux.log.Counter;
+import heartbeat4j.daemon.monitoring.MetricWriter.Sample;
+import heartbeat4j.daemon.monitoring.PublicStatus.Node;
+import heartbeat4j.daemon.monitoring.PublicStatus.RealServer;
+import heartbeat4j.daemon.monitoring.PublicStatus.ResourceGroup;
+import heartbeat4j.daemon.monitoring.PublicStatus.VirtualService;
 
 import io.prometheus.metrics.model.snapshots.Labels;
 

@@ -1,4 +1,4 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

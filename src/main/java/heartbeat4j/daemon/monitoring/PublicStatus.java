@@ -1,20 +1,20 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.PublicNames;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.core.status.GroupSummary;
-import heartbeat4j.core.status.HealthCheckStatus;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusDocument.GroupView;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.core.status.StatusProblems;
-import heartbeat4j.director.DirectorView;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.GroupSummary;
+import heartbeat4j.protocol.model.status.HealthCheckStatus;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblems;
+import heartbeat4j.balancer.DirectorView;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,4 +1,4 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
 /** The state of a real server, as the load balancer reports it. */
 enum ServerStatus {

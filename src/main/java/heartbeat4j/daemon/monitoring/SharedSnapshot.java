@@ -1,7 +1,7 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
 
 import java.time.Duration;
 import java.util.Optional;

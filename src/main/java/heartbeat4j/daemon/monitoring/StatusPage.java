@@ -1,17 +1,17 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
-import heartbeat4j.control.Version;
-import heartbeat4j.control.status.AgeFormat;
-import heartbeat4j.core.status.GroupSummary;
-import heartbeat4j.core.status.LinkStatus;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.history.Failover;
-import heartbeat4j.monitoring.PublicStatus.Node;
-import heartbeat4j.monitoring.PublicStatus.RealServer;
-import heartbeat4j.monitoring.PublicStatus.ResourceGroup;
-import heartbeat4j.monitoring.PublicStatus.VirtualService;
+import heartbeat4j.daemon.control.Version;
+import heartbeat4j.daemon.control.status.AgeFormat;
+import heartbeat4j.protocol.model.status.GroupSummary;
+import heartbeat4j.protocol.model.status.LinkStatus;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.daemon.monitoring.PublicStatus.Node;
+import heartbeat4j.daemon.monitoring.PublicStatus.RealServer;
+import heartbeat4j.daemon.monitoring.PublicStatus.ResourceGroup;
+import heartbeat4j.daemon.monitoring.PublicStatus.VirtualService;
 
 import java.util.Collection;
 import java.util.Comparator;

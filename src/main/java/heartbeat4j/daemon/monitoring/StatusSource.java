@@ -1,11 +1,11 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.director.DirectorView;
-import heartbeat4j.history.Failover;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.balancer.DirectorView;
+import heartbeat4j.daemon.history.Failover;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,11 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
-import heartbeat4j.core.step.OwnershipReason;
-import heartbeat4j.history.EventKind;
-import heartbeat4j.history.Failover;
-import heartbeat4j.history.History;
-import heartbeat4j.history.HistoryEvent;
-import heartbeat4j.monitoring.MetricWriter.Sample;
+import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.daemon.history.EventKind;
+import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.daemon.history.History;
+import heartbeat4j.daemon.history.HistoryEvent;
+import heartbeat4j.daemon.monitoring.MetricWriter.Sample;
 
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;

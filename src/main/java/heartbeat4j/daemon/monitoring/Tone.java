@@ -1,11 +1,11 @@
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;
 
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.core.status.LinkStatus;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.history.Failover;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.LinkStatus;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.daemon.history.Failover;
 
 import java.util.Locale;
 

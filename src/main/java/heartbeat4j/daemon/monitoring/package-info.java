@@ -1,2 +1,2 @@
 /** The read-only HTTP listener: Prometheus metrics, and checks for external load balancers. */
-package heartbeat4j.monitoring;
+package heartbeat4j.daemon.monitoring;

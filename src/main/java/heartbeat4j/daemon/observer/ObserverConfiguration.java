@@ -5,7 +5,7 @@ import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.config.ConfigReader;
-import heartbeat4j.link.Medium;
+import heartbeat4j.linux.link.Medium;
 
 import java.io.IOException;
 import java.nio.file.Files;

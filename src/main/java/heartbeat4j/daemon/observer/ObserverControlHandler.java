@@ -1,19 +1,19 @@
 package heartbeat4j.daemon.observer;
 
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.control.BuildInfo;
-import heartbeat4j.control.ControlAnswer;
-import heartbeat4j.control.ControlHandler;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.Version;
-import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.assessment.StatusDocuments;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.engine.EventLoop;
-import heartbeat4j.host.BootClock;
-import heartbeat4j.log.Counters;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.daemon.control.BuildInfo;
+import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.daemon.control.ControlHandler;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.Version;
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.assessment.StatusDocuments;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.daemon.engine.EventLoop;
+import heartbeat4j.linux.BootClock;
+import heartbeat4j.linux.log.Counters;
+import heartbeat4j.linux.threads.Threads;
 
 import java.util.TreeMap;
 import java.util.concurrent.Executor;

@@ -1,15 +1,15 @@
 package heartbeat4j.daemon.observer;
 
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.observer.Observation;
-import heartbeat4j.core.observer.Observer;
-import heartbeat4j.engine.DropReason;
-import heartbeat4j.engine.EngineConfig;
-import heartbeat4j.engine.EventLoop;
-import heartbeat4j.engine.SignedMessageCodec;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.observer.Observation;
+import heartbeat4j.protocol.observer.Observer;
+import heartbeat4j.daemon.engine.DropReason;
+import heartbeat4j.daemon.engine.EngineConfig;
+import heartbeat4j.daemon.engine.EventLoop;
+import heartbeat4j.daemon.engine.SignedMessageCodec;
 
 import java.util.List;
 import java.util.function.BiConsumer;

@@ -1,17 +1,17 @@
 package heartbeat4j.daemon.resource;
 
 import heartbeat4j.config.model.ApplicationCheck;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.director.model.CheckResult;
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.StatusCodes;
-import heartbeat4j.director.model.TlsTrust;
-import heartbeat4j.director.probe.CheckSupervisor;
-import heartbeat4j.director.runtime.DirectorLog;
-import heartbeat4j.host.process.OperatorCommands;
-import heartbeat4j.host.process.ScriptRunner;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.balancer.model.CheckResult;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.model.ServerCheck;
+import heartbeat4j.balancer.model.StatusCodes;
+import heartbeat4j.balancer.model.TlsTrust;
+import heartbeat4j.balancer.probe.CheckSupervisor;
+import heartbeat4j.balancer.runtime.DirectorLog;
+import heartbeat4j.linux.process.OperatorCommands;
+import heartbeat4j.linux.process.ScriptRunner;
 
 import java.net.InetAddress;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package heartbeat4j.daemon.resource;
 
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package heartbeat4j.daemon.resource;
 
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.director.model.CheckFailure;
-import heartbeat4j.director.model.CheckFailure.Cause;
-import heartbeat4j.director.runtime.ProgramRunner;
-import heartbeat4j.host.process.OperatorCommands;
-import heartbeat4j.host.process.OperatorCommands.Command;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.balancer.model.CheckFailure;
+import heartbeat4j.balancer.model.CheckFailure.Cause;
+import heartbeat4j.balancer.runtime.ProgramRunner;
+import heartbeat4j.linux.process.OperatorCommands;
+import heartbeat4j.linux.process.OperatorCommands.Command;
 
 import java.time.Duration;
 import java.util.List;

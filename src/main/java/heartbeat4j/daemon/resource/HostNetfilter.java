@@ -1,11 +1,11 @@
 package heartbeat4j.daemon.resource;
 
-import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.runtime.Netfilter;
-import heartbeat4j.host.Outcome;
-import heartbeat4j.host.netlink.ConnectionMonitor;
-import heartbeat4j.host.netlink.NftablesMonitor;
-import heartbeat4j.host.netlink.TrackedConnections;
+import heartbeat4j.balancer.model.Endpoint;
+import heartbeat4j.balancer.runtime.Netfilter;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.netlink.ConnectionMonitor;
+import heartbeat4j.linux.netlink.NftablesMonitor;
+import heartbeat4j.linux.netlink.TrackedConnections;
 
 import java.io.IOException;
 import java.util.Map;

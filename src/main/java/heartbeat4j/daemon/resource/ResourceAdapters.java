@@ -2,10 +2,10 @@ package heartbeat4j.daemon.resource;
 
 import heartbeat4j.config.host.SystemdUnits;
 import heartbeat4j.config.model.AgentAdapter;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.daemon.runtime.DaemonContext;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

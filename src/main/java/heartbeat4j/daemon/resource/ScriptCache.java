@@ -1,8 +1,8 @@
 package heartbeat4j.daemon.resource;
 
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.address.AddressScripts;
-import heartbeat4j.host.address.ScriptLocator;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.address.AddressScripts;
+import heartbeat4j.linux.address.ScriptLocator;
 
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package heartbeat4j.daemon.resource;
 
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.balancer.model.ServiceAddress;
 
 import java.util.Collection;
 import java.util.List;

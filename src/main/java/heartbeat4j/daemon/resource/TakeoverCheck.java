@@ -1,15 +1,15 @@
 package heartbeat4j.daemon.resource;
 
 import heartbeat4j.config.host.Prerequisites;
-import heartbeat4j.core.Notice.Level;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.HelperStatus;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.Notice.Level;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.HelperStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.daemon.config.LocalHostFacts;
 import heartbeat4j.daemon.config.ProcessCapabilities;
-import heartbeat4j.runtime.DaemonContext;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.linux.threads.Threads;
 
 import java.time.Duration;
 import java.util.List;

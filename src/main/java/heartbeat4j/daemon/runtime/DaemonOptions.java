@@ -1,7 +1,7 @@
-package heartbeat4j.runtime;
+package heartbeat4j.daemon.runtime;
 
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.control.clientapi.InProcessCommands;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.daemon.control.clientapi.InProcessCommands;
 
 /**
  * The options with which the daemon was started.

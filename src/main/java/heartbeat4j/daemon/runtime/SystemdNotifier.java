@@ -1,9 +1,9 @@
-package heartbeat4j.runtime;
+package heartbeat4j.daemon.runtime;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.host.Outcome;
-import heartbeat4j.host.SdNotify;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.SdNotify;
 
 import java.time.Duration;
 import java.util.Map;

@@ -1,2 +1,2 @@
 /** The context and options that the daemon's components share. */
-package heartbeat4j.runtime;
+package heartbeat4j.daemon.runtime;

@@ -1,11 +1,11 @@
-package heartbeat4j.vip;
+package heartbeat4j.daemon.vip;
 
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.address.NetworkSnapshot;
-import heartbeat4j.host.netlink.AddressChange;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.Lifetime;
-import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.address.NetworkSnapshot;
+import heartbeat4j.linux.netlink.AddressChange;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.Lifetime;
+import heartbeat4j.linux.netlink.Netlink;
 
 import java.io.IOException;
 import java.util.ArrayList;

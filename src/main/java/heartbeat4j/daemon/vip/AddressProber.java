@@ -1,17 +1,17 @@
-package heartbeat4j.vip;
+package heartbeat4j.daemon.vip;
 
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.address.AddressAction;
-import heartbeat4j.core.address.AddressEvent;
-import heartbeat4j.core.address.ProbeResult;
-import heartbeat4j.host.address.AddressProbe;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.address.ConflictSearch;
-import heartbeat4j.host.address.DuplicateDetection;
-import heartbeat4j.host.netlink.MacAddress;
-import heartbeat4j.runtime.DaemonContext;
-import heartbeat4j.threads.Threads;
-import heartbeat4j.threads.WorkerPool;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.resources.address.AddressAction;
+import heartbeat4j.protocol.resources.address.AddressEvent;
+import heartbeat4j.protocol.resources.address.ProbeResult;
+import heartbeat4j.linux.address.AddressProbe;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.address.ConflictSearch;
+import heartbeat4j.linux.address.DuplicateDetection;
+import heartbeat4j.linux.netlink.MacAddress;
+import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.linux.threads.WorkerPool;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,9 +1,9 @@
-package heartbeat4j.vip;
+package heartbeat4j.daemon.vip;
 
-import heartbeat4j.host.address.AddressActions;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.threads.Threads;
-import heartbeat4j.threads.WorkerPool;
+import heartbeat4j.linux.address.AddressActions;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.linux.threads.WorkerPool;
 
 import java.io.IOException;
 import java.util.List;

@@ -1,13 +1,13 @@
-package heartbeat4j.vip;
+package heartbeat4j.daemon.vip;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.VipStatus;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.address.NeighbourCheck;
-import heartbeat4j.host.netlink.AddressText;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.VipStatus;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.address.NeighbourCheck;
+import heartbeat4j.linux.netlink.AddressText;
 
 import java.net.InetAddress;
 import java.time.Duration;

@@ -1,24 +1,24 @@
-package heartbeat4j.vip;
+package heartbeat4j.daemon.vip;
 
-import static heartbeat4j.core.Notice.Level.ERROR;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.address.AddressAction;
-import heartbeat4j.core.address.AddressEvent;
-import heartbeat4j.core.address.AddressStatus;
-import heartbeat4j.core.address.Vip;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.engine.Engine;
-import heartbeat4j.host.address.AddressActions;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.address.ScriptLocator;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.Lifetime;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.address.AddressAction;
+import heartbeat4j.protocol.resources.address.AddressEvent;
+import heartbeat4j.protocol.resources.address.AddressStatus;
+import heartbeat4j.protocol.resources.address.Vip;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.linux.address.AddressActions;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.address.ScriptLocator;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.Lifetime;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.daemon.runtime.DaemonContext;
 
 import java.net.InetAddress;
 import java.nio.file.Path;

@@ -1,17 +1,17 @@
-package heartbeat4j.vip;
+package heartbeat4j.daemon.vip;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.host.BootClock;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.address.HostAddresses;
-import heartbeat4j.host.netlink.AddressChange;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.Lifetime;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.host.netlink.NetlinkAnswer;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.linux.BootClock;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.address.HostAddresses;
+import heartbeat4j.linux.netlink.AddressChange;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.Lifetime;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.linux.netlink.NetlinkAnswer;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.time.Duration;

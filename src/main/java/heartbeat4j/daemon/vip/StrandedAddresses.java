@@ -1,18 +1,18 @@
-package heartbeat4j.vip;
+package heartbeat4j.daemon.vip;
 
-import static heartbeat4j.core.Notice.Level.ERROR;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.address.AddressEvent;
-import heartbeat4j.core.address.Vip;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.address.NetworkSnapshot;
-import heartbeat4j.host.netlink.AddressChange;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.runtime.DaemonContext;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.resources.address.AddressEvent;
+import heartbeat4j.protocol.resources.address.Vip;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.address.NetworkSnapshot;
+import heartbeat4j.linux.netlink.AddressChange;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.time.Duration;

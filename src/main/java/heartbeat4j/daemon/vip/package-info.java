@@ -1,2 +1,2 @@
 /** Executes virtual IP actions: adding, probing, announcing and renewing leases. */
-package heartbeat4j.vip;
+package heartbeat4j.daemon.vip;

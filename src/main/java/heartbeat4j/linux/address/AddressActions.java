@@ -1,19 +1,19 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.address.AddressMachine;
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.host.BootClock;
-import heartbeat4j.host.Outcome;
-import heartbeat4j.host.netlink.AddressChange;
-import heartbeat4j.host.netlink.AddressMessage;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.Lifetime;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.host.netlink.Route;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.address.AddressMachine;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.linux.BootClock;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.netlink.AddressChange;
+import heartbeat4j.linux.netlink.AddressMessage;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.Lifetime;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.linux.netlink.Route;
 
 import java.io.IOException;
 import java.net.InetAddress;

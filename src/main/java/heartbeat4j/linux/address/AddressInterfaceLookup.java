@@ -1,8 +1,8 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.host.netlink.Route;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.linux.netlink.Route;
 
 import java.io.IOException;
 import java.util.Collection;

@@ -1,9 +1,9 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
-import heartbeat4j.host.netlink.AddressChange;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.Lifetime;
-import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.linux.netlink.AddressChange;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.Lifetime;
+import heartbeat4j.linux.netlink.Netlink;
 
 import java.net.InetAddress;
 import java.util.HashSet;

@@ -1,14 +1,14 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.host.netlink.AddressMessage;
-import heartbeat4j.host.netlink.AddressText;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.Route;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.linux.netlink.AddressMessage;
+import heartbeat4j.linux.netlink.AddressText;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.Route;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;

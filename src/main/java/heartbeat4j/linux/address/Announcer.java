@@ -1,11 +1,11 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
-import heartbeat4j.host.Outcome;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.MacAddress;
-import heartbeat4j.host.packet.ArpPacket;
-import heartbeat4j.host.packet.FrameSocket;
-import heartbeat4j.host.packet.NeighbourPacket;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.MacAddress;
+import heartbeat4j.linux.packet.ArpPacket;
+import heartbeat4j.linux.packet.FrameSocket;
+import heartbeat4j.linux.packet.NeighbourPacket;
 
 import java.io.IOException;
 import java.net.Inet4Address;

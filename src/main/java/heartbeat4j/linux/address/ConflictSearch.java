@@ -1,13 +1,13 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
 import static java.util.stream.Collectors.toMap;
 
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.MacAddress;
-import heartbeat4j.host.netlink.Netlink;
-import heartbeat4j.host.netlink.Route;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.MacAddress;
+import heartbeat4j.linux.netlink.Netlink;
+import heartbeat4j.linux.netlink.Route;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.net.Inet4Address;

@@ -1,7 +1,7 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
 
 import java.net.InetAddress;
 import java.util.ArrayList;

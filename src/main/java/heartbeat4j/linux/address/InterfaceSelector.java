@@ -1,6 +1,6 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
-import heartbeat4j.host.netlink.Route;
+import heartbeat4j.linux.netlink.Route;
 
 import java.net.InetAddress;
 import java.util.List;

@@ -1,14 +1,14 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.MacAddress;
-import heartbeat4j.host.packet.ArpPacket;
-import heartbeat4j.host.packet.EchoRequest;
-import heartbeat4j.host.packet.FrameSocket;
-import heartbeat4j.host.packet.IcmpSocket;
-import heartbeat4j.host.packet.NeighbourPacket;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.MacAddress;
+import heartbeat4j.linux.packet.ArpPacket;
+import heartbeat4j.linux.packet.EchoRequest;
+import heartbeat4j.linux.packet.FrameSocket;
+import heartbeat4j.linux.packet.IcmpSocket;
+import heartbeat4j.linux.packet.NeighbourPacket;
 
 import java.io.IOException;
 import java.net.Inet4Address;

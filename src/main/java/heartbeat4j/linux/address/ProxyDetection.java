@@ -1,15 +1,15 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.host.netlink.AddressMessage;
-import heartbeat4j.host.netlink.InterfaceAddress;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.MacAddress;
-import heartbeat4j.host.netlink.Route;
-import heartbeat4j.host.packet.ArpPacket;
-import heartbeat4j.host.packet.FrameSocket;
-import heartbeat4j.host.packet.NeighbourPacket;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.linux.netlink.AddressMessage;
+import heartbeat4j.linux.netlink.InterfaceAddress;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.MacAddress;
+import heartbeat4j.linux.netlink.Route;
+import heartbeat4j.linux.packet.ArpPacket;
+import heartbeat4j.linux.packet.FrameSocket;
+import heartbeat4j.linux.packet.NeighbourPacket;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.net.Inet4Address;

@@ -1,6 +1,6 @@
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;
 
-import heartbeat4j.host.ByteText;
+import heartbeat4j.linux.ByteText;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

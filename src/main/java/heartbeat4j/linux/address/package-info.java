@@ -1,2 +1,2 @@
 /** Adds, probes and announces IP addresses. */
-package heartbeat4j.host.address;
+package heartbeat4j.linux.address;

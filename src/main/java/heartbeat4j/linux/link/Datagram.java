@@ -1,4 +1,4 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
 import java.net.InetAddress;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
 /**
  * The packet counters of one link since its creation.

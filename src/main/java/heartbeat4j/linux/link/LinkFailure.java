@@ -1,4 +1,4 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
 /**
  * Why a link does not work, for the operator.

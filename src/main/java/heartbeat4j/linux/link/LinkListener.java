@@ -1,4 +1,4 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
 /**
  * Receives packets and state changes from the links. Methods are called on the links' own threads,

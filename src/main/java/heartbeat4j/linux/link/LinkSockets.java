@@ -1,4 +1,4 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,6 +1,6 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.net.InetAddress;

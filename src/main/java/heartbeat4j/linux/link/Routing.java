@@ -1,6 +1,6 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
-import heartbeat4j.link.LinkFailure.Kind;
+import heartbeat4j.linux.link.LinkFailure.Kind;
 
 import java.io.IOException;
 import java.net.InetAddress;

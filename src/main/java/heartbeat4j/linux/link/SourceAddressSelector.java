@@ -1,6 +1,6 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
-import heartbeat4j.link.Device.Address;
+import heartbeat4j.linux.link.Device.Address;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package heartbeat4j.link;
+package heartbeat4j.linux.link;
 
 /** Receives captured packets and state changes on the taps' threads; methods must not block. */
 public interface TapListener {

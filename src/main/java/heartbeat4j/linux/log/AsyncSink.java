@@ -1,7 +1,7 @@
-package heartbeat4j.log;
+package heartbeat4j.linux.log;
 
-import heartbeat4j.core.Notice.Level;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Notice.Level;
+import heartbeat4j.linux.threads.Threads;
 
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,4 +1,4 @@
-package heartbeat4j.log;
+package heartbeat4j.linux.log;
 
 /** The daemon's statistics counters, each with its label. */
 public enum Counter {

@@ -1,6 +1,6 @@
-package heartbeat4j.log;
+package heartbeat4j.linux.log;
 
-import heartbeat4j.core.Notice.Level;
+import heartbeat4j.protocol.model.Notice.Level;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
-package heartbeat4j.log;
+package heartbeat4j.linux.log;
 
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.Notice.Level;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.Notice.Level;
 
 import java.io.PrintStream;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package heartbeat4j.log;
+package heartbeat4j.linux.log;
 
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;

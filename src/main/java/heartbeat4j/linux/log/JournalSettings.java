@@ -1,4 +1,4 @@
-package heartbeat4j.log;
+package heartbeat4j.linux.log;
 
 import java.nio.file.Path;
 import java.util.Optional;

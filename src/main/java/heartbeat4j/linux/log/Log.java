@@ -1,6 +1,6 @@
-package heartbeat4j.log;
+package heartbeat4j.linux.log;
 
-import heartbeat4j.core.Notice;
+import heartbeat4j.protocol.model.Notice;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

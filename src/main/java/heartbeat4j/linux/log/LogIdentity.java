@@ -1,4 +1,4 @@
-package heartbeat4j.log;
+package heartbeat4j.linux.log;
 
 /**
  * The host, program and process that every log line names.

@@ -1,10 +1,10 @@
-package heartbeat4j.log;
+package heartbeat4j.linux.log;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartbeat4j.core.Notice.Level;
-import heartbeat4j.core.ScriptText;
+import heartbeat4j.protocol.model.Notice.Level;
+import heartbeat4j.protocol.model.ScriptText;
 
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,4 +1,4 @@
-package heartbeat4j.log;
+package heartbeat4j.linux.log;
 
 /**
  * Passes a line to the system log; the creator of the {@link Journal} supplies the implementation.

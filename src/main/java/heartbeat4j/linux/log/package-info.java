@@ -1,2 +1,2 @@
 /** The log, its destinations, and the statistics counters. */
-package heartbeat4j.log;
+package heartbeat4j.linux.log;

@@ -1,4 +1,4 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
 /** The result of a netlink request that changes an address. */
 public sealed interface AddressChange {

@@ -1,7 +1,7 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
-import heartbeat4j.host.NativeCallException;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.NativeCallException;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

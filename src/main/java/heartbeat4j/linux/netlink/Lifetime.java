@@ -1,8 +1,8 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.AddressLease;
 
 import java.time.Duration;
 import java.util.Optional;

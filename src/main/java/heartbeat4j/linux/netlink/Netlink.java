@@ -1,13 +1,13 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
-import static heartbeat4j.host.NativeCallException.EADDRNOTAVAIL;
-import static heartbeat4j.host.NativeCallException.EEXIST;
-import static heartbeat4j.host.NativeCallException.ENODEV;
-import static heartbeat4j.host.NativeCallException.EPERM;
+import static heartbeat4j.linux.NativeCallException.EADDRNOTAVAIL;
+import static heartbeat4j.linux.NativeCallException.EEXIST;
+import static heartbeat4j.linux.NativeCallException.ENODEV;
+import static heartbeat4j.linux.NativeCallException.EPERM;
 
-import heartbeat4j.host.NativeCallException;
-import heartbeat4j.host.NativeCalls;
-import heartbeat4j.host.Outcome;
+import heartbeat4j.linux.NativeCallException;
+import heartbeat4j.linux.NativeCalls;
+import heartbeat4j.linux.Outcome;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
 import java.io.IOException;
 import java.util.function.Function;

@@ -1,11 +1,11 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
-import heartbeat4j.host.NativeCallException;
-import heartbeat4j.host.NativeSocket;
+import heartbeat4j.linux.NativeCallException;
+import heartbeat4j.linux.NativeSocket;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

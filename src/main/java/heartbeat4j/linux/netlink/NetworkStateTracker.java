@@ -1,4 +1,4 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
-import heartbeat4j.core.ControlCharacters;
-import heartbeat4j.host.NativeCallException;
+import heartbeat4j.protocol.model.ControlCharacters;
+import heartbeat4j.linux.NativeCallException;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.net.InetAddress;
 import java.util.Optional;

@@ -1,10 +1,10 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
-import heartbeat4j.core.Notice.Level;
-import heartbeat4j.host.NativeCallException;
-import heartbeat4j.host.netlink.NetlinkAnswer.Refused;
-import heartbeat4j.host.netlink.NetlinkAnswer.Success;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Notice.Level;
+import heartbeat4j.linux.NativeCallException;
+import heartbeat4j.linux.netlink.NetlinkAnswer.Refused;
+import heartbeat4j.linux.netlink.NetlinkAnswer.Success;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;
 
-import heartbeat4j.host.NativeCalls;
-import heartbeat4j.host.Outcome;
+import heartbeat4j.linux.NativeCalls;
+import heartbeat4j.linux.Outcome;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,2 +1,2 @@
 /** Addresses, interfaces, routes and conntrack through netlink. */
-package heartbeat4j.host.netlink;
+package heartbeat4j.linux.netlink;

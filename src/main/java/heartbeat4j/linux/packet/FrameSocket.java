@@ -1,20 +1,20 @@
-package heartbeat4j.host.packet;
+package heartbeat4j.linux.packet;
 
-import static heartbeat4j.host.packet.PacketFilter.ALL_BYTES;
-import static heartbeat4j.host.packet.PacketFilter.JUMP_EQUAL;
-import static heartbeat4j.host.packet.PacketFilter.LOAD_BYTE;
-import static heartbeat4j.host.packet.PacketFilter.RETURN;
+import static heartbeat4j.linux.packet.PacketFilter.ALL_BYTES;
+import static heartbeat4j.linux.packet.PacketFilter.JUMP_EQUAL;
+import static heartbeat4j.linux.packet.PacketFilter.LOAD_BYTE;
+import static heartbeat4j.linux.packet.PacketFilter.RETURN;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
-import heartbeat4j.host.NativeCallException;
-import heartbeat4j.host.NativeSocket;
-import heartbeat4j.host.netlink.InterfaceState;
-import heartbeat4j.host.netlink.MacAddress;
-import heartbeat4j.threads.Threads;
-import heartbeat4j.threads.WorkerPool;
+import heartbeat4j.linux.NativeCallException;
+import heartbeat4j.linux.NativeSocket;
+import heartbeat4j.linux.netlink.InterfaceState;
+import heartbeat4j.linux.netlink.MacAddress;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.linux.threads.WorkerPool;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -1,4 +1,4 @@
-package heartbeat4j.host.packet;
+package heartbeat4j.linux.packet;
 
 /** Computes the Internet checksum (RFC 1071) of IP and ICMP. */
 final class InternetChecksum {

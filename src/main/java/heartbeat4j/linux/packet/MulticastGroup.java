@@ -1,10 +1,10 @@
-package heartbeat4j.host.packet;
+package heartbeat4j.linux.packet;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
-import heartbeat4j.host.Descriptors;
-import heartbeat4j.host.NativeCallException;
-import heartbeat4j.host.NativeSocket;
+import heartbeat4j.linux.Descriptors;
+import heartbeat4j.linux.NativeCallException;
+import heartbeat4j.linux.NativeSocket;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -1,7 +1,7 @@
-package heartbeat4j.host.packet;
+package heartbeat4j.linux.packet;
 
-import heartbeat4j.host.netlink.AddressMessage;
-import heartbeat4j.host.netlink.MacAddress;
+import heartbeat4j.linux.netlink.AddressMessage;
+import heartbeat4j.linux.netlink.MacAddress;
 
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

@@ -1,14 +1,14 @@
-package heartbeat4j.host.packet;
+package heartbeat4j.linux.packet;
 
-import static heartbeat4j.host.packet.PacketFilter.ALL_BYTES;
-import static heartbeat4j.host.packet.PacketFilter.AND;
-import static heartbeat4j.host.packet.PacketFilter.INDEX_OF_IP_HEADER;
-import static heartbeat4j.host.packet.PacketFilter.JUMP_ANY_BIT;
-import static heartbeat4j.host.packet.PacketFilter.JUMP_EQUAL;
-import static heartbeat4j.host.packet.PacketFilter.LOAD_BYTE;
-import static heartbeat4j.host.packet.PacketFilter.LOAD_HALF;
-import static heartbeat4j.host.packet.PacketFilter.LOAD_HALF_INDIRECT;
-import static heartbeat4j.host.packet.PacketFilter.RETURN;
+import static heartbeat4j.linux.packet.PacketFilter.ALL_BYTES;
+import static heartbeat4j.linux.packet.PacketFilter.AND;
+import static heartbeat4j.linux.packet.PacketFilter.INDEX_OF_IP_HEADER;
+import static heartbeat4j.linux.packet.PacketFilter.JUMP_ANY_BIT;
+import static heartbeat4j.linux.packet.PacketFilter.JUMP_EQUAL;
+import static heartbeat4j.linux.packet.PacketFilter.LOAD_BYTE;
+import static heartbeat4j.linux.packet.PacketFilter.LOAD_HALF;
+import static heartbeat4j.linux.packet.PacketFilter.LOAD_HALF_INDIRECT;
+import static heartbeat4j.linux.packet.PacketFilter.RETURN;
 
 /**
  * A classic BPF program that passes only whole UDP packets to one port, over IPv4 and IPv6 without

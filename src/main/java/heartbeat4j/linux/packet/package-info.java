@@ -1,2 +1,2 @@
 /** Raw sockets and packet formats: ARP, neighbour discovery and ICMP. */
-package heartbeat4j.host.packet;
+package heartbeat4j.linux.packet;

@@ -1,7 +1,7 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import heartbeat4j.core.Notice;
-import heartbeat4j.log.Log;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.linux.log.Log;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.threads.Threads;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

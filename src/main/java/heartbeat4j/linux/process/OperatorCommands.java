@@ -1,8 +1,8 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ScriptResult;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import heartbeat4j.host.Libc;
+import heartbeat4j.linux.Libc;
 
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;

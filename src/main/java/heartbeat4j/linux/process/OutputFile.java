@@ -1,6 +1,6 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import heartbeat4j.core.ScriptText;
+import heartbeat4j.protocol.model.ScriptText;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

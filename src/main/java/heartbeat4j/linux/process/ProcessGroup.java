@@ -1,7 +1,7 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import heartbeat4j.host.Descriptors;
-import heartbeat4j.host.Libc;
+import heartbeat4j.linux.Descriptors;
+import heartbeat4j.linux.Libc;
 
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;

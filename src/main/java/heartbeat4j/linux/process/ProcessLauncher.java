@@ -1,9 +1,9 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import heartbeat4j.host.ByteText;
-import heartbeat4j.host.HelperProcess;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.HelperProcess;
 
 import org.apache.commons.exec.CommandLine;
 import org.apache.commons.exec.launcher.CommandLauncher;

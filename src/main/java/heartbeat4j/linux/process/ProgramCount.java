@@ -1,6 +1,6 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import heartbeat4j.host.process.RunRecord.ProcessStat;
+import heartbeat4j.linux.process.RunRecord.ProcessStat;
 
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;

@@ -1,8 +1,8 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import heartbeat4j.core.Notice;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import heartbeat4j.core.resource.Verb;
+import heartbeat4j.protocol.model.resource.Verb;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import heartbeat4j.host.ByteText;
+import heartbeat4j.linux.ByteText;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,9 +1,9 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.host.ByteText;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.linux.ByteText;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,14 +1,14 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.host.DurableFile;
-import heartbeat4j.host.HelperProcess;
-import heartbeat4j.host.HostShortage;
-import heartbeat4j.host.Libc;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.DurableFile;
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.linux.HostShortage;
+import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,15 +1,15 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.host.Libc;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.Libc;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.Files;

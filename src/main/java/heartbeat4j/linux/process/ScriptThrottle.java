@@ -1,4 +1,4 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
 import java.util.Optional;
 import java.util.concurrent.Semaphore;

@@ -1,4 +1,4 @@
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;
 
 /** Builds the shell code that runs an ha.cf command as a given user. */
 final class UserCommand {

@@ -1,2 +1,2 @@
 /** Runs scripts and respawned programs. */
-package heartbeat4j.host.process;
+package heartbeat4j.linux.process;

@@ -1,6 +1,6 @@
-package heartbeat4j.host.state;
+package heartbeat4j.linux.state;
 
-import heartbeat4j.host.DurableFile;
+import heartbeat4j.linux.DurableFile;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
-package heartbeat4j.host.state;
+package heartbeat4j.linux.state;
 
-import heartbeat4j.core.NodeUuid;
+import heartbeat4j.protocol.model.NodeUuid;
 
 import java.nio.charset.StandardCharsets;
 

@@ -1,14 +1,14 @@
-package heartbeat4j.host.state;
+package heartbeat4j.linux.state;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.RestartState;
-import heartbeat4j.core.membership.RestartState.AbsentPeer;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Role;
-import heartbeat4j.host.DurableFile;
-import heartbeat4j.host.Outcome;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.RestartState;
+import heartbeat4j.protocol.membership.RestartState.AbsentPeer;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Role;
+import heartbeat4j.linux.DurableFile;
+import heartbeat4j.linux.Outcome;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

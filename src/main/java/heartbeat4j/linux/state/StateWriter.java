@@ -1,6 +1,6 @@
-package heartbeat4j.host.state;
+package heartbeat4j.linux.state;
 
-import heartbeat4j.core.Moment;
+import heartbeat4j.protocol.model.Moment;
 
 import java.io.IOException;
 import java.time.Duration;

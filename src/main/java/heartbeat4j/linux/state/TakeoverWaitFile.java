@@ -1,9 +1,9 @@
-package heartbeat4j.host.state;
+package heartbeat4j.linux.state;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.step.TakeoverWaits;
-import heartbeat4j.host.DurableFile;
-import heartbeat4j.host.Outcome;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.step.TakeoverWaits;
+import heartbeat4j.linux.DurableFile;
+import heartbeat4j.linux.Outcome;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
-package heartbeat4j.host.state;
+package heartbeat4j.linux.state;
 
-import heartbeat4j.core.NodeUuid;
-import heartbeat4j.host.DurableFile;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.linux.DurableFile;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

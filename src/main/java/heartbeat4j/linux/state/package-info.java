@@ -1,2 +1,2 @@
 /** State files: generation, UUID, pid and administrative settings. */
-package heartbeat4j.host.state;
+package heartbeat4j.linux.state;

@@ -1,4 +1,4 @@
-package heartbeat4j.threads;
+package heartbeat4j.linux.threads;
 
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;

@@ -1,2 +1,2 @@
 /** Creates all threads and executors, and bridges a shortage of tasks on the host. */
-package heartbeat4j.threads;
+package heartbeat4j.linux.threads;

@@ -1,7 +1,7 @@
-package heartbeat4j.core.assessment;
+package heartbeat4j.protocol.assessment;
 
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import java.util.List;
 import java.util.OptionalLong;

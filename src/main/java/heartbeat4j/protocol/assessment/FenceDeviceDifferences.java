@@ -1,9 +1,9 @@
-package heartbeat4j.core.assessment;
+package heartbeat4j.protocol.assessment;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.status.Finding;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.status.Finding;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
-package heartbeat4j.core.assessment;
+package heartbeat4j.protocol.assessment;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.admin.Restrictions;
-import heartbeat4j.core.message.ServiceReport;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.Finding;
-import heartbeat4j.core.status.Finding.Kind;
-import heartbeat4j.core.status.GroupCondition;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.admin.Restrictions;
+import heartbeat4j.protocol.model.message.ServiceReport;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.Finding;
+import heartbeat4j.protocol.model.status.Finding.Kind;
+import heartbeat4j.protocol.model.status.GroupCondition;
 
 import java.time.Duration;
 import java.util.ArrayList;

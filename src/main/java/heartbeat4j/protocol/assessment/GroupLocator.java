@@ -1,14 +1,14 @@
-package heartbeat4j.core.assessment;
+package heartbeat4j.protocol.assessment;
 
-import heartbeat4j.core.status.AdminView.Transition;
-import heartbeat4j.core.status.Finding;
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.core.status.GroupSummary;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusDocument.GroupView;
-import heartbeat4j.core.status.StatusDocument.Node;
+import heartbeat4j.protocol.model.status.AdminView.Transition;
+import heartbeat4j.protocol.model.status.Finding;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.GroupSummary;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusDocument.Node;
 
 import java.util.ArrayList;
 import java.util.List;

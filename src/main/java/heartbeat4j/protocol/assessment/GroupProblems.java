@@ -1,17 +1,17 @@
-package heartbeat4j.core.assessment;
+package heartbeat4j.protocol.assessment;
 
-import static heartbeat4j.core.status.StatusProblem.Severity.CRITICAL;
-import static heartbeat4j.core.status.StatusProblem.Severity.WARNING;
+import static heartbeat4j.protocol.model.status.StatusProblem.Severity.CRITICAL;
+import static heartbeat4j.protocol.model.status.StatusProblem.Severity.WARNING;
 
-import heartbeat4j.core.status.Finding;
-import heartbeat4j.core.status.Finding.Kind;
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusDocument.GroupView;
-import heartbeat4j.core.status.StatusDocument.Node;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.core.status.StatusProblem.Code;
-import heartbeat4j.core.status.StatusProblem.Severity;
+import heartbeat4j.protocol.model.status.Finding;
+import heartbeat4j.protocol.model.status.Finding.Kind;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusDocument.Node;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.status.StatusProblem.Severity;
 
 import java.util.ArrayList;
 import java.util.List;

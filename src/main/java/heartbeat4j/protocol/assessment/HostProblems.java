@@ -1,16 +1,16 @@
-package heartbeat4j.core.assessment;
+package heartbeat4j.protocol.assessment;
 
-import static heartbeat4j.core.status.StatusProblem.Severity.CRITICAL;
-import static heartbeat4j.core.status.StatusProblem.Severity.WARNING;
+import static heartbeat4j.protocol.model.status.StatusProblem.Severity.CRITICAL;
+import static heartbeat4j.protocol.model.status.StatusProblem.Severity.WARNING;
 
-import heartbeat4j.core.status.HelperStatus;
-import heartbeat4j.core.status.NotifyStatus;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusDocument.Helper;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.core.status.StatusProblem.Code;
-import heartbeat4j.core.status.StatusProblem.Severity;
-import heartbeat4j.core.status.VipStatus;
+import heartbeat4j.protocol.model.status.HelperStatus;
+import heartbeat4j.protocol.model.status.NotifyStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.Helper;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.status.StatusProblem.Severity;
+import heartbeat4j.protocol.model.status.VipStatus;
 
 import java.util.ArrayList;
 import java.util.EnumSet;

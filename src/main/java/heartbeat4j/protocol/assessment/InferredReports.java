@@ -1,18 +1,18 @@
-package heartbeat4j.core.assessment;
+package heartbeat4j.protocol.assessment;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.admin.Administration;
-import heartbeat4j.core.admin.Restrictions;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.message.ServiceReport;
-import heartbeat4j.core.ownership.OwnershipView;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.AdminStatus;
-import heartbeat4j.core.status.GroupCondition;
-import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.admin.Administration;
+import heartbeat4j.protocol.resources.admin.Restrictions;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.message.ServiceReport;
+import heartbeat4j.protocol.ownership.OwnershipView;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.status.GroupCondition;
+import heartbeat4j.protocol.model.status.Status.GroupState;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,20 +1,20 @@
-package heartbeat4j.core.assessment;
+package heartbeat4j.protocol.assessment;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.groups.LocalServices;
-import heartbeat4j.core.groups.RunningScript;
-import heartbeat4j.core.membership.PingMonitor;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.message.ServiceReport;
-import heartbeat4j.core.ownership.LocalCondition;
-import heartbeat4j.core.ownership.PhaseView;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.GroupCondition;
-import heartbeat4j.core.status.HostProblem;
-import heartbeat4j.core.status.StatusProblem.Code;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.LocalServices;
+import heartbeat4j.protocol.resources.RunningScript;
+import heartbeat4j.protocol.membership.PingMonitor;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.message.ServiceReport;
+import heartbeat4j.protocol.ownership.LocalCondition;
+import heartbeat4j.protocol.ownership.PhaseView;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.GroupCondition;
+import heartbeat4j.protocol.model.status.HostProblem;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.util.ArrayList;
 import java.util.Comparator;

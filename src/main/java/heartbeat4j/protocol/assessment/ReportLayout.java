@@ -1,13 +1,13 @@
-package heartbeat4j.core.assessment;
+package heartbeat4j.protocol.assessment;
 
-import heartbeat4j.core.message.ServiceReport;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resourcechange.ConfigChecksums;
+import heartbeat4j.protocol.model.message.ServiceReport;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.safety.resourcechange.ConfigChecksums;
 
 import java.util.Comparator;
 import java.util.List;

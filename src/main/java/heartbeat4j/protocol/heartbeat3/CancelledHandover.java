@@ -1,12 +1,12 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.protocol.heartbeat3;
 
-import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Body.AskResources.Step;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Body.AskResources.Step;
+import heartbeat4j.protocol.model.step.Outbox;
 
 /**
  * Closes a handover with Heartbeat 3 that this node has cancelled. That protocol has no cancel

@@ -1,16 +1,16 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.protocol.heartbeat3;
 
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.time.Duration;
 import java.util.Set;

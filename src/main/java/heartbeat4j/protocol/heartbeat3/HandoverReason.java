@@ -1,6 +1,6 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.protocol.heartbeat3;
 
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.message.Message;
 
 import java.util.Arrays;
 import java.util.Locale;

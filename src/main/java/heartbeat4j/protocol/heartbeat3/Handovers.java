@@ -1,20 +1,20 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.protocol.heartbeat3;
 
-import static heartbeat4j.core.Notice.Level.ERROR;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.CommandResult;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.message.HealthReport;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.ownership.RuleContext;
-import heartbeat4j.core.placement.MoveReason;
-import heartbeat4j.core.placement.Moves;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.voting.Phase;
+import heartbeat4j.protocol.model.CommandResult;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.message.HealthReport;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.ownership.RuleContext;
+import heartbeat4j.protocol.placement.MoveReason;
+import heartbeat4j.protocol.placement.Moves;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.safety.voting.Phase;
 
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +62,7 @@ final class Handovers {
         policy = changed;
     }
 
-    /** See {@link heartbeat4j.core.ownership.OwnershipProtocol#setPingLimits}. */
+    /** See {@link heartbeat4j.protocol.ownership.OwnershipProtocol#setPingLimits}. */
     void setPingLimits(boolean allowFailback, boolean allowHealthMove) {
         failbackAllowed = allowFailback;
         healthMoveAllowed = allowHealthMove;

@@ -1,14 +1,14 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.protocol.heartbeat3;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.message.Acknowledgement;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.ownership.PeerAcknowledgements;
-import heartbeat4j.core.voting.OnlyPeer;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.message.Acknowledgement;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.ownership.PeerAcknowledgements;
+import heartbeat4j.protocol.safety.voting.OnlyPeer;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,12 +1,12 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.protocol.heartbeat3;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.placement.BundlePlacement;
-import heartbeat4j.core.placement.Move;
-import heartbeat4j.core.placement.PlacementContext;
-import heartbeat4j.core.placement.RequestSchedule;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.voting.ClaimState;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.placement.BundlePlacement;
+import heartbeat4j.protocol.placement.Move;
+import heartbeat4j.protocol.placement.PlacementContext;
+import heartbeat4j.protocol.placement.RequestSchedule;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.safety.voting.ClaimState;
 
 import java.util.Map;
 

@@ -1,16 +1,16 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.protocol.heartbeat3;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.message.OwnershipReport.Handover;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.ownership.ResourceSets;
-import heartbeat4j.core.placement.HealthComparison;
-import heartbeat4j.core.placement.Move;
-import heartbeat4j.core.placement.MoveReason;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.OwnershipReason;
-import heartbeat4j.core.voting.Candidacy;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.ownership.ResourceSets;
+import heartbeat4j.protocol.placement.HealthComparison;
+import heartbeat4j.protocol.placement.Move;
+import heartbeat4j.protocol.placement.MoveReason;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.protocol.safety.voting.Candidacy;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,17 +1,17 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.protocol.heartbeat3;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.StallDetector;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.message.OwnershipReport.Handover;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.voting.LegacyPeerReport;
-import heartbeat4j.core.voting.Phase;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.StallDetector;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.safety.voting.LegacyPeerReport;
+import heartbeat4j.protocol.safety.voting.Phase;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.protocol.heartbeat3;
 
 /** How this node's count of reachable ping nodes compares with the peer's reported count. */
 enum PingBalance {

@@ -1,11 +1,11 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.protocol.heartbeat3;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.voting.Phase;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.safety.voting.Phase;
 
 import java.time.Duration;
 import java.util.Optional;

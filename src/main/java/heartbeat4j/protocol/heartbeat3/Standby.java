@@ -1,21 +1,21 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.protocol.heartbeat3;
 
-import static heartbeat4j.core.Invariants.check;
-import static heartbeat4j.core.Notice.Level.ERROR;
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Invariants.check;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Body.AskResources.Step;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Body.AskResources.Step;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,6 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 /** Why a peer that has sent no heartbeat is not declared dead after initdead. */
 public enum AwaitReason {

@@ -1,7 +1,7 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.Policy;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Policy;
 
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.ClientEvent;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.ClientEvent;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.util.LinkedHashMap;
 import java.util.List;

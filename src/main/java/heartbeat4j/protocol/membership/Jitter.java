@@ -1,4 +1,4 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
 import java.time.Duration;
 

@@ -1,11 +1,11 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.message.HealthReport;
-import heartbeat4j.core.policy.Timing;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.message.HealthReport;
+import heartbeat4j.protocol.model.policy.Timing;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.message.Message;
 
 import java.util.ArrayList;
 import java.util.Arrays;

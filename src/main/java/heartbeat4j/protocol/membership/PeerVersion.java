@@ -1,7 +1,7 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
 
 /** The program version that a node advertises in its heartbeats, for display only. */
 public final class PeerVersion {

@@ -1,8 +1,8 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.AddressReport;
-import heartbeat4j.core.step.TakeoverWaits;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.AddressReport;
+import heartbeat4j.protocol.model.step.TakeoverWaits;
 
 import java.time.Duration;
 import java.util.Collections;

@@ -1,10 +1,10 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Role;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Role;
 
 import java.time.Duration;
 import java.util.Collections;

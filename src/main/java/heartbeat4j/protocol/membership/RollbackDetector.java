@@ -1,15 +1,15 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.FencingState;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.message.ReceptionReport;
-import heartbeat4j.core.policy.Timing;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.FencingState;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.message.ReceptionReport;
+import heartbeat4j.protocol.model.policy.Timing;
 
 import java.time.Duration;
 import java.util.ArrayList;

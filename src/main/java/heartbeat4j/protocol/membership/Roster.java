@@ -1,15 +1,15 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import static heartbeat4j.core.Notice.Level.ERROR;
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.List;

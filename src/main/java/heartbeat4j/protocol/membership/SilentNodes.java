@@ -1,15 +1,15 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.policy.Timing;
-import heartbeat4j.core.step.HostEvidence;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.step.HostEvidence;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.time.Duration;
 import java.util.Collection;

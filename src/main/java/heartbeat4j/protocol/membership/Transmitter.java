@@ -1,16 +1,16 @@
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,2 +1,2 @@
 /** Failure detection, replay filtering and retransmission. */
-package heartbeat4j.core.membership;
+package heartbeat4j.protocol.membership;

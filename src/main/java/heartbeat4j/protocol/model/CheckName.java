@@ -1,6 +1,6 @@
-package heartbeat4j.core;
+package heartbeat4j.protocol.model;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.util.regex.Pattern;
 

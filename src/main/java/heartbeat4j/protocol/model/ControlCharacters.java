@@ -1,4 +1,4 @@
-package heartbeat4j.core;
+package heartbeat4j.protocol.model;
 
 /** Replaces the control characters of untrusted text, so that it stays on one line. */
 public final class ControlCharacters {

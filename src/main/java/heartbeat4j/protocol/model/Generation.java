@@ -1,6 +1,6 @@
-package heartbeat4j.core;
+package heartbeat4j.protocol.model;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 /** A number that increases each time a node's daemon starts or rejoins; 0 means unknown. */
 public record Generation(long number) implements Comparable<Generation> {

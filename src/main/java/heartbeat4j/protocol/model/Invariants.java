@@ -1,4 +1,4 @@
-package heartbeat4j.core;
+package heartbeat4j.protocol.model;
 
 /** Assertions that stay on in production: a violation stops the daemon, and a peer takes over. */
 public final class Invariants {

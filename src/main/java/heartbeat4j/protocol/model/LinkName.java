@@ -1,6 +1,6 @@
-package heartbeat4j.core;
+package heartbeat4j.protocol.model;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 /** The name of a heartbeat link as operators see it: the interface, such as {@code eth0}. */
 public record LinkName(String text) implements Comparable<LinkName> {

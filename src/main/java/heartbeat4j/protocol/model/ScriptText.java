@@ -1,4 +1,4 @@
-package heartbeat4j.core;
+package heartbeat4j.protocol.model;
 
 import java.util.regex.Pattern;
 

@@ -1,11 +1,11 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.AdminStatus;
-import heartbeat4j.core.status.GroupPlacement;
-import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.status.GroupPlacement;
+import heartbeat4j.protocol.model.status.Status.GroupState;
 
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,20 +1,20 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.groups.Checks;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.groups.StopFailures;
-import heartbeat4j.core.membership.Membership;
-import heartbeat4j.core.message.AddressReport;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.ConfigDigest;
-import heartbeat4j.core.message.FencingState;
-import heartbeat4j.core.message.HealthReport;
-import heartbeat4j.core.ownership.HeartbeatSource;
-import heartbeat4j.core.ownership.LocalCondition;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resourcechange.ResourceExclusion;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.Checks;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.resources.StopFailures;
+import heartbeat4j.protocol.membership.Membership;
+import heartbeat4j.protocol.model.message.AddressReport;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.ConfigDigest;
+import heartbeat4j.protocol.model.message.FencingState;
+import heartbeat4j.protocol.model.message.HealthReport;
+import heartbeat4j.protocol.ownership.HeartbeatSource;
+import heartbeat4j.protocol.ownership.LocalCondition;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,22 +1,22 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.assessment.ClusterAssessment;
-import heartbeat4j.core.membership.Membership;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.RollbackDetector;
-import heartbeat4j.core.membership.StallDetector;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.MemberReport;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.ownership.HeartbeatSource;
-import heartbeat4j.core.ownership.LocalCondition;
-import heartbeat4j.core.ownership.ReportCompactor;
-import heartbeat4j.core.ownership.RuleContext;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.voting.Phase;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.assessment.ClusterAssessment;
+import heartbeat4j.protocol.membership.Membership;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.RollbackDetector;
+import heartbeat4j.protocol.membership.StallDetector;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.MemberReport;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.ownership.HeartbeatSource;
+import heartbeat4j.protocol.ownership.LocalCondition;
+import heartbeat4j.protocol.ownership.ReportCompactor;
+import heartbeat4j.protocol.ownership.RuleContext;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.safety.voting.Phase;
 
 import java.util.List;
 import java.util.Optional;

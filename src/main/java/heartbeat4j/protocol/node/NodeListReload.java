@@ -1,11 +1,11 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import heartbeat4j.core.fencing.SelfFence;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.ownership.PhaseView;
-import heartbeat4j.core.policy.MemberList;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.protocol.safety.fencing.SelfFence;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.ownership.PhaseView;
+import heartbeat4j.protocol.model.policy.MemberList;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.status.Status.GroupState;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.voting.OnlyPeer;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.safety.voting.OnlyPeer;
 
 import java.time.Duration;
 import java.util.ArrayList;

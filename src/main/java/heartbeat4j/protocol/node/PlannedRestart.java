@@ -1,26 +1,26 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.CommandResult;
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.fencing.SelfFence;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.message.AddressReport;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.ownership.PeerAcknowledgements;
-import heartbeat4j.core.ownership.RestartRules;
-import heartbeat4j.core.ownership.RestartView;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.step.RequestId;
+import heartbeat4j.protocol.model.CommandResult;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.safety.fencing.SelfFence;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.message.AddressReport;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.ownership.PeerAcknowledgements;
+import heartbeat4j.protocol.ownership.RestartRules;
+import heartbeat4j.protocol.ownership.RestartView;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.model.step.RequestId;
 
 import java.time.Duration;
 import java.util.Optional;

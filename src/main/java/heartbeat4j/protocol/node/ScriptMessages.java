@@ -1,24 +1,24 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.CommandResult;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.heartbeat3.Ipfail;
-import heartbeat4j.core.membership.Membership;
-import heartbeat4j.core.membership.Roster;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.ownership.MoveCommands;
-import heartbeat4j.core.placement.MoveReason;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.CommandResult;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.heartbeat3.Ipfail;
+import heartbeat4j.protocol.membership.Membership;
+import heartbeat4j.protocol.membership.Roster;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.ownership.MoveCommands;
+import heartbeat4j.protocol.placement.MoveReason;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,16 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import static heartbeat4j.core.Notice.Level.ERROR;
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.LocalHealth;
-import heartbeat4j.core.membership.StallDetector;
-import heartbeat4j.core.ownership.LeaveCommands;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.membership.LocalHealth;
+import heartbeat4j.protocol.membership.StallDetector;
+import heartbeat4j.protocol.ownership.LeaveCommands;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.step.Outbox;
 
 /** Responds to this node's own stalls: it reports them, and rejoins after a long one. */
 record StallResponse(StallDetector stallDetector, LeaveCommands ownership, Outbox outbox) {

@@ -1,16 +1,16 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Membership;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.StallDetector;
-import heartbeat4j.core.ownership.TakeoverForecast;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Membership;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.StallDetector;
+import heartbeat4j.protocol.ownership.TakeoverForecast;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.time.Duration;
 import java.util.List;

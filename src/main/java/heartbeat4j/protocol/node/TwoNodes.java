@@ -1,24 +1,24 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.heartbeat3.LegacyPeerAdapter;
-import heartbeat4j.core.membership.Membership.PeerChange;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.StallDetector;
-import heartbeat4j.core.message.Acknowledgement;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.ownership.ForwardingOwnership;
-import heartbeat4j.core.ownership.OwnershipProtocol;
-import heartbeat4j.core.ownership.OwnershipState;
-import heartbeat4j.core.ownership.RuleContext;
-import heartbeat4j.core.ownership.VotingOwnership;
-import heartbeat4j.core.policy.GroupMoves;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resourcechange.ConfigConsistency;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.heartbeat3.LegacyPeerAdapter;
+import heartbeat4j.protocol.membership.Membership.PeerChange;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.StallDetector;
+import heartbeat4j.protocol.model.message.Acknowledgement;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.ownership.ForwardingOwnership;
+import heartbeat4j.protocol.ownership.OwnershipProtocol;
+import heartbeat4j.protocol.ownership.OwnershipState;
+import heartbeat4j.protocol.ownership.RuleContext;
+import heartbeat4j.protocol.ownership.VotingOwnership;
+import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.util.List;
 import java.util.Optional;

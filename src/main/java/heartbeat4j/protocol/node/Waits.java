@@ -1,13 +1,13 @@
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;
 
-import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.Membership;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.ownership.OwnershipStatus;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.step.Wait;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.membership.Membership;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.ownership.OwnershipStatus;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.model.step.Wait;
 
 import java.time.Duration;
 import java.util.ArrayList;

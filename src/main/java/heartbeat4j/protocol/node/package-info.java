@@ -1,2 +1,2 @@
 /** Combines the parts of the core into one node. */
-package heartbeat4j.core.node;
+package heartbeat4j.protocol.node;

@@ -1,11 +1,11 @@
-package heartbeat4j.core.observer;
+package heartbeat4j.protocol.observer;
 
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.placement.Placement;
-import heartbeat4j.core.policy.Failback;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.placement.Placement;
+import heartbeat4j.protocol.model.policy.Failback;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
-package heartbeat4j.core.observer;
+package heartbeat4j.protocol.observer;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import java.util.List;
 import java.util.Optional;

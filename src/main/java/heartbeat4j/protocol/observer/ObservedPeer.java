@@ -1,15 +1,15 @@
-package heartbeat4j.core.observer;
+package heartbeat4j.protocol.observer;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Jitter;
-import heartbeat4j.core.membership.Membership;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Jitter;
+import heartbeat4j.protocol.membership.Membership;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
 
 import java.time.Duration;
 import java.util.Optional;

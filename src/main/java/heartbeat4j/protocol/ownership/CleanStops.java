@@ -1,18 +1,18 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
 import static java.util.stream.Collectors.joining;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.voting.Candidacies;
-import heartbeat4j.core.voting.Candidacy;
-import heartbeat4j.core.voting.ClaimState;
-import heartbeat4j.core.voting.Electorate;
-import heartbeat4j.core.voting.PeerOwnershipState;
-import heartbeat4j.core.voting.Voting;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.safety.voting.Candidacies;
+import heartbeat4j.protocol.safety.voting.Candidacy;
+import heartbeat4j.protocol.safety.voting.ClaimState;
+import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
+import heartbeat4j.protocol.safety.voting.Voting;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.message.ConfigDigest;
-import heartbeat4j.core.message.ConfigDigest.Held;
-import heartbeat4j.core.resourcechange.ConfigChecksums;
-import heartbeat4j.core.resourcechange.ConfigConsistency;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.message.ConfigDigest;
+import heartbeat4j.protocol.model.message.ConfigDigest.Held;
+import heartbeat4j.protocol.safety.resourcechange.ConfigChecksums;
+import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.List;

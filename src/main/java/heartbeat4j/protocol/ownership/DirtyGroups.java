@@ -1,12 +1,12 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.policy.Timing;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.voting.PeerOwnershipState;
-import heartbeat4j.core.voting.Phase;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
+import heartbeat4j.protocol.safety.voting.Phase;
 
 import java.util.ArrayList;
 import java.util.Collection;

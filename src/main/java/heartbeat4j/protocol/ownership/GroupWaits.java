@@ -1,11 +1,11 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.step.Wait;
-import heartbeat4j.core.voting.Candidacy;
-import heartbeat4j.core.voting.Electorate;
-import heartbeat4j.core.voting.PeerOwnershipState;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.step.Wait;
+import heartbeat4j.protocol.safety.voting.Candidacy;
+import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,19 +1,19 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
 
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.message.Acknowledgement;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Connectivity;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.placement.Moves;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.voting.Bundle;
-import heartbeat4j.core.voting.Bundles;
-import heartbeat4j.core.voting.PeerOwnershipState;
-import heartbeat4j.core.voting.Voting;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.message.Acknowledgement;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Connectivity;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.placement.Moves;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.safety.voting.Bundle;
+import heartbeat4j.protocol.safety.voting.Bundles;
+import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
+import heartbeat4j.protocol.safety.voting.Voting;
 
 import java.util.Collection;
 

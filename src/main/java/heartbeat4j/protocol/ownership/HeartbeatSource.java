@@ -1,8 +1,8 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.HealthReport;
 
 import java.time.Duration;
 

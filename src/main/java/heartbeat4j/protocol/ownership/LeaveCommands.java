@@ -1,4 +1,4 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
 /** Makes this node release all groups. */
 public interface LeaveCommands {

@@ -1,18 +1,18 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.admin.Administration;
-import heartbeat4j.core.fencing.SelfFence;
-import heartbeat4j.core.groups.Checks;
-import heartbeat4j.core.groups.FailbackSchedule;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.memberchange.MemberChange;
-import heartbeat4j.core.membership.LocalHealth;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.TiebreakerMonitor;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.admin.Administration;
+import heartbeat4j.protocol.safety.fencing.SelfFence;
+import heartbeat4j.protocol.resources.Checks;
+import heartbeat4j.protocol.resources.FailbackSchedule;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.safety.memberchange.MemberChange;
+import heartbeat4j.protocol.membership.LocalHealth;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.TiebreakerMonitor;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.util.List;
 

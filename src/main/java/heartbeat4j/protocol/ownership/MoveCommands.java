@@ -1,9 +1,9 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.CommandResult;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.placement.MoveReason;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.CommandResult;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.placement.MoveReason;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.util.Optional;
 

@@ -1,24 +1,24 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import static heartbeat4j.core.Notice.Level.ERROR;
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.OwnershipReport.Handover;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.placement.BundlePlacement;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.step.OwnershipReason;
-import heartbeat4j.core.step.StateChange;
-import heartbeat4j.core.voting.Bundle;
-import heartbeat4j.core.voting.ClaimListener;
-import heartbeat4j.core.voting.ClaimState;
-import heartbeat4j.core.voting.Electorate;
-import heartbeat4j.core.voting.PeerOwnershipState;
-import heartbeat4j.core.voting.Transition;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.placement.BundlePlacement;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.protocol.model.step.StateChange;
+import heartbeat4j.protocol.safety.voting.Bundle;
+import heartbeat4j.protocol.safety.voting.ClaimListener;
+import heartbeat4j.protocol.safety.voting.ClaimState;
+import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
+import heartbeat4j.protocol.safety.voting.Transition;
 
 import java.util.Optional;
 

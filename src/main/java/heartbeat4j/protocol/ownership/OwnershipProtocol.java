@@ -1,14 +1,14 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.Membership;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.StallDetector;
-import heartbeat4j.core.message.Acknowledgement;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.placement.PingLimits;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.membership.Membership;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.StallDetector;
+import heartbeat4j.protocol.model.message.Acknowledgement;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.placement.PingLimits;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.step.Event;
 
 /**
  * Decides which groups this node owns. The desired ownership is recomputed from the current state

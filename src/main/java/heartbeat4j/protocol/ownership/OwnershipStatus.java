@@ -1,7 +1,7 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Wait;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.step.Wait;
 
 import java.util.List;
 import java.util.Optional;

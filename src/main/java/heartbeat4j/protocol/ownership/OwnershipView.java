@@ -1,12 +1,12 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.voting.OnlyPeer;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.safety.voting.OnlyPeer;
 
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.voting.Electorate;
-import heartbeat4j.core.voting.PeerOwnershipState;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 
 import java.util.List;
 import java.util.Optional;

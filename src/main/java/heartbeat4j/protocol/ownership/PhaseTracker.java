@@ -1,17 +1,17 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.voting.Bundle;
-import heartbeat4j.core.voting.Phase;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.safety.voting.Bundle;
+import heartbeat4j.protocol.safety.voting.Phase;
 
 import java.time.Duration;
 import java.util.Map;

@@ -1,6 +1,6 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.voting.Phase;
+import heartbeat4j.protocol.safety.voting.Phase;
 
 /** How far this node takes part in the ownership protocol. */
 public interface PhaseView {

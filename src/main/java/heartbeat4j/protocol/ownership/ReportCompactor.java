@@ -1,13 +1,13 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resourcechange.ConfigChecksums;
-import heartbeat4j.core.voting.Bundle;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.safety.resourcechange.ConfigChecksums;
+import heartbeat4j.protocol.safety.voting.Bundle;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,25 +1,25 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.policy.GroupMoves;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.voting.Candidacy;
-import heartbeat4j.core.voting.Electorate;
-import heartbeat4j.core.voting.Eligibility;
-import heartbeat4j.core.voting.PeerOwnershipState;
-import heartbeat4j.core.voting.PeerState;
-import heartbeat4j.core.voting.Phase;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.safety.voting.Candidacy;
+import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.Eligibility;
+import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
+import heartbeat4j.protocol.safety.voting.PeerState;
+import heartbeat4j.protocol.safety.voting.Phase;
 
 import java.util.Collection;
 import java.util.List;

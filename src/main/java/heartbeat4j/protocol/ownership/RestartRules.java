@@ -1,23 +1,23 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.fencing.Fences;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.RestartState;
-import heartbeat4j.core.membership.RestartState.AbsentPeer;
-import heartbeat4j.core.membership.RestartState.Reason;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Role;
-import heartbeat4j.core.voting.Candidacies;
-import heartbeat4j.core.voting.Candidacy;
-import heartbeat4j.core.voting.Electorate;
-import heartbeat4j.core.voting.OffEvidence;
-import heartbeat4j.core.voting.PeerOwnershipState;
-import heartbeat4j.core.voting.Voting;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.safety.fencing.Fences;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.RestartState;
+import heartbeat4j.protocol.membership.RestartState.AbsentPeer;
+import heartbeat4j.protocol.membership.RestartState.Reason;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Role;
+import heartbeat4j.protocol.safety.voting.Candidacies;
+import heartbeat4j.protocol.safety.voting.Candidacy;
+import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.OffEvidence;
+import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
+import heartbeat4j.protocol.safety.voting.Voting;
 
 import java.util.List;
 import java.util.Map;

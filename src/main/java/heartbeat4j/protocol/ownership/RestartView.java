@@ -1,4 +1,4 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
 /** What decides whether the daemon may restart while its groups keep running. */
 public interface RestartView extends PhaseView {

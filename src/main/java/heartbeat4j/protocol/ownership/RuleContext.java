@@ -1,10 +1,10 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.placement.PlacementFactory;
-import heartbeat4j.core.resourcechange.ConfigConsistency;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.placement.PlacementFactory;
+import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
+import heartbeat4j.protocol.model.step.Outbox;
 
 /** The collaborators of an {@link OwnershipProtocol}; they survive a change of protocol. */
 public record RuleContext(

@@ -1,8 +1,8 @@
-package heartbeat4j.core.ownership;
+package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.List;
 

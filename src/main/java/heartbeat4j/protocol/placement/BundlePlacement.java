@@ -1,17 +1,17 @@
-package heartbeat4j.core.placement;
+package heartbeat4j.protocol.placement;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.GroupRunner;
-import heartbeat4j.core.message.HealthReport;
-import heartbeat4j.core.message.OwnershipReport.Handover;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.voting.Bundle;
-import heartbeat4j.core.voting.ClaimState;
-import heartbeat4j.core.voting.Electorate;
-import heartbeat4j.core.voting.PlacementAdvisor;
-import heartbeat4j.core.voting.Voting;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.GroupRunner;
+import heartbeat4j.protocol.model.message.HealthReport;
+import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.safety.voting.Bundle;
+import heartbeat4j.protocol.safety.voting.ClaimState;
+import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.PlacementAdvisor;
+import heartbeat4j.protocol.safety.voting.Voting;
 
 import java.time.Duration;
 import java.util.List;

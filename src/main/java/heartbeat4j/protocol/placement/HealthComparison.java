@@ -1,14 +1,14 @@
-package heartbeat4j.core.placement;
+package heartbeat4j.protocol.placement;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.Checks;
-import heartbeat4j.core.membership.LocalHealth;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.voting.ClaimState;
-import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.Checks;
+import heartbeat4j.protocol.membership.LocalHealth;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.safety.voting.ClaimState;
+import heartbeat4j.protocol.safety.voting.Electorate;
 
 import java.util.Optional;
 import java.util.stream.Collectors;

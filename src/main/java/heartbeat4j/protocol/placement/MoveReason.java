@@ -1,6 +1,6 @@
-package heartbeat4j.core.placement;
+package heartbeat4j.protocol.placement;
 
-import heartbeat4j.core.step.OwnershipReason;
+import heartbeat4j.protocol.model.step.OwnershipReason;
 
 /** Why groups are to move from one live node to another. */
 public enum MoveReason {

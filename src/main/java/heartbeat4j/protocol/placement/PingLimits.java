@@ -1,4 +1,4 @@
-package heartbeat4j.core.placement;
+package heartbeat4j.protocol.placement;
 
 /** The automatic moves that the ping nodes of a pair allow: none goes to a worse-connected node. */
 public record PingLimits(boolean allowsFailback, boolean allowsHealthMove) {

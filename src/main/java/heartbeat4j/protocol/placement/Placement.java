@@ -1,10 +1,10 @@
-package heartbeat4j.core.placement;
+package heartbeat4j.protocol.placement;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.voting.DualOwnership;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.safety.voting.DualOwnership;
 
 import java.util.ArrayList;
 import java.util.Comparator;

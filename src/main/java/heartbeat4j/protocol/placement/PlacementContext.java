@@ -1,8 +1,8 @@
-package heartbeat4j.core.placement;
+package heartbeat4j.protocol.placement;
 
-import heartbeat4j.core.groups.FailbackSchedule;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.voting.Voting;
+import heartbeat4j.protocol.resources.FailbackSchedule;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.safety.voting.Voting;
 
 /** The collaborators that the placements of all bundles share. */
 public record PlacementContext(

@@ -1,6 +1,6 @@
-package heartbeat4j.core.placement;
+package heartbeat4j.protocol.placement;
 
-import heartbeat4j.core.voting.ClaimState;
+import heartbeat4j.protocol.safety.voting.ClaimState;
 
 /**
  * Creates the placement of each bundle. Heartbeat 3's protocol and the simulator have their own.

@@ -1,17 +1,17 @@
-package heartbeat4j.core.placement;
+package heartbeat4j.protocol.placement;
 
-import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.FlapDamping;
-import heartbeat4j.core.groups.GroupRunner;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.message.OwnershipReport.Handover;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.voting.Candidacy;
-import heartbeat4j.core.voting.ClaimState;
-import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.FlapDamping;
+import heartbeat4j.protocol.resources.GroupRunner;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.safety.voting.Candidacy;
+import heartbeat4j.protocol.safety.voting.ClaimState;
+import heartbeat4j.protocol.safety.voting.Electorate;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,14 +1,14 @@
-package heartbeat4j.core.placement;
+package heartbeat4j.protocol.placement;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.OwnershipReport.Handover;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.voting.Bundle;
-import heartbeat4j.core.voting.ClaimState;
-import heartbeat4j.core.voting.Electorate;
-import heartbeat4j.core.voting.Eligibility;
-import heartbeat4j.core.voting.PeerOwnershipState;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.safety.voting.Bundle;
+import heartbeat4j.protocol.safety.voting.ClaimState;
+import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.Eligibility;
+import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 
 import java.util.ArrayList;
 import java.util.List;

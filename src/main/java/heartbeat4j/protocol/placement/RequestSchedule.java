@@ -1,9 +1,9 @@
-package heartbeat4j.core.placement;
+package heartbeat4j.protocol.placement;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.voting.ClaimState;
-import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.safety.voting.ClaimState;
+import heartbeat4j.protocol.safety.voting.Electorate;
 
 /** Decides when this node may request votes for one bundle, so that better nodes go first. */
 public final class RequestSchedule {

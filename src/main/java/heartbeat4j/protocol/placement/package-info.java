@@ -2,4 +2,4 @@
  * Where should the group run? Preference, health, failback and manual moves. The safety core treats
  * the answers as advice.
  */
-package heartbeat4j.core.placement;
+package heartbeat4j.protocol.placement;

@@ -1,11 +1,11 @@
-package heartbeat4j.core.plan;
+package heartbeat4j.protocol.plan;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.ownership.ClusterSnapshot;
-import heartbeat4j.core.ownership.ClusterSnapshot.Member;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.ownership.ClusterSnapshot;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
-package heartbeat4j.core.plan;
+package heartbeat4j.protocol.plan;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.Policy;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Policy;
 
 /** A hypothetical event whose effect is to be planned. */
 public sealed interface Change {

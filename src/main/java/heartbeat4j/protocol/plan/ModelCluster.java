@@ -1,13 +1,13 @@
-package heartbeat4j.core.plan;
+package heartbeat4j.protocol.plan;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.ownership.ClusterSnapshot;
-import heartbeat4j.core.ownership.ClusterSnapshot.Presence;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.step.Action;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.ownership.ClusterSnapshot;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Presence;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.step.Action;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,17 +1,17 @@
-package heartbeat4j.core.plan;
+package heartbeat4j.protocol.plan;
 
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.ownership.ClusterSnapshot;
-import heartbeat4j.core.ownership.ClusterSnapshot.Member;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.policy.FenceDevice;
-import heartbeat4j.core.policy.FenceRules;
-import heartbeat4j.core.policy.HealthRules;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.ownership.ClusterSnapshot;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.FenceDevice;
+import heartbeat4j.protocol.model.policy.FenceRules;
+import heartbeat4j.protocol.model.policy.HealthRules;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.time.Duration;
 import java.util.ArrayList;

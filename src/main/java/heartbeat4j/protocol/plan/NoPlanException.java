@@ -1,4 +1,4 @@
-package heartbeat4j.core.plan;
+package heartbeat4j.protocol.plan;
 
 /** The model cannot predict the effect of the change; the message says why. */
 public final class NoPlanException extends Exception {

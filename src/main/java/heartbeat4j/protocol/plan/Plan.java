@@ -1,9 +1,9 @@
-package heartbeat4j.core.plan;
+package heartbeat4j.protocol.plan;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.Verb;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.Verb;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,17 +1,17 @@
-package heartbeat4j.core.plan;
+package heartbeat4j.protocol.plan;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.ownership.ClusterSnapshot;
-import heartbeat4j.core.ownership.ClusterSnapshot.Claim;
-import heartbeat4j.core.ownership.ClusterSnapshot.Member;
-import heartbeat4j.core.plan.Plan.Effect;
-import heartbeat4j.core.plan.Plan.Outcome;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.Status;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.ownership.ClusterSnapshot;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Claim;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
+import heartbeat4j.protocol.plan.Plan.Effect;
+import heartbeat4j.protocol.plan.Plan.Outcome;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.Status;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

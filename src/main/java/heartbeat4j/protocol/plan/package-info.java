@@ -1,2 +1,2 @@
 /** Predicts the effect of a change by applying it to an in-memory cluster of real nodes. */
-package heartbeat4j.core.plan;
+package heartbeat4j.protocol.plan;

@@ -1,19 +1,19 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.policy.HealthRules;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.step.StateChange;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.HealthRules;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.model.step.StateChange;
 
 import java.time.Duration;
 import java.util.ArrayList;

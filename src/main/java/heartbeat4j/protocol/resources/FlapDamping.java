@@ -1,8 +1,8 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.policy.FlapLimit;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.policy.FlapLimit;
 
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,11 +1,11 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.status.GroupCondition;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.status.GroupCondition;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.Status.GroupState;
 
 import java.time.Duration;
 import java.util.List;

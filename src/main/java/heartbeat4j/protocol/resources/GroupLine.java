@@ -1,13 +1,13 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,13 +1,13 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import heartbeat4j.core.groups.GroupScripts.Work;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
-import heartbeat4j.core.resource.ResourceStatus;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.StatusText;
-import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.protocol.resources.GroupScripts.Work;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
+import heartbeat4j.protocol.model.resource.ResourceStatus;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.StatusText;
+import heartbeat4j.protocol.model.status.Status.GroupState;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,14 +1,14 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.status.Status.GroupState;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.step.StateChange;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.status.Status.GroupState;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.model.step.StateChange;
 
 import java.util.List;
 

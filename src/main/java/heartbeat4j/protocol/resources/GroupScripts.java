@@ -1,16 +1,16 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceStatus;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Action.RunScript.Purpose;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceStatus;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Action.RunScript.Purpose;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,15 +1,15 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.Timing;
-import heartbeat4j.core.policy.VoteLease;
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.policy.VoteLease;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
 
 import java.time.Duration;
 import java.util.Collection;

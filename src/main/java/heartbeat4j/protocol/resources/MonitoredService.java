@@ -1,19 +1,19 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.ScriptText;
-import heartbeat4j.core.groups.GroupScripts.Work;
-import heartbeat4j.core.message.HealthReport;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceStatus;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.status.Status;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.ScriptText;
+import heartbeat4j.protocol.resources.GroupScripts.Work;
+import heartbeat4j.protocol.model.message.HealthReport;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceStatus;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.status.Status;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
 /**
  * A request to direct the outside world to this node again, because another node may have directed

@@ -1,15 +1,15 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
-import heartbeat4j.core.resourcechange.ConfigConsistency;
-import heartbeat4j.core.resourcechange.ResourceExclusion;
-import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
+import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
+import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
+import heartbeat4j.protocol.model.status.Status.GroupState;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,23 +1,23 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import static heartbeat4j.core.Notice.Level.ERROR;
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.groups.GroupScripts.Work;
-import heartbeat4j.core.groups.MonitoredService.Outcome;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceStatus;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.status.GroupCondition;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.step.StateChange;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.GroupScripts.Work;
+import heartbeat4j.protocol.resources.MonitoredService.Outcome;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceStatus;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.status.GroupCondition;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.model.step.StateChange;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.groups.ResourceState.Transition;
-import heartbeat4j.core.policy.ScriptLimits;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.ResourceStatus;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.StatusText;
-import heartbeat4j.core.step.Action;
+import heartbeat4j.protocol.resources.ResourceState.Transition;
+import heartbeat4j.protocol.model.policy.ScriptLimits;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.ResourceStatus;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.StatusText;
+import heartbeat4j.protocol.model.step.Action;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,26 +1,26 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.CommandResult;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.BuiltInAddresses;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.StatusText;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.resourcechange.LocalResources;
-import heartbeat4j.core.resourcechange.ResourceExclusion;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.status.Status.GroupState;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.CommandResult;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.BuiltInAddresses;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.StatusText;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.safety.resourcechange.LocalResources;
+import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.Status.GroupState;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.Status.GroupState;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.step.Role;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.Status.GroupState;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.model.step.Role;
 
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

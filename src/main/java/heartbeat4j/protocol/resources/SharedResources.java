@@ -1,15 +1,15 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

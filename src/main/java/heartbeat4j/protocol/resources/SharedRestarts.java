@@ -1,8 +1,8 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.status.Status.GroupState;
 
 import java.util.Map;
 import java.util.TreeMap;

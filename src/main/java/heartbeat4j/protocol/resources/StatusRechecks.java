@@ -1,7 +1,7 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import java.util.Optional;
 

@@ -1,16 +1,16 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
-import static heartbeat4j.core.Notice.Level.CRIT;
-import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.CRIT;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
 
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.StopFailure;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.status.Status.GroupState;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.StopFailure;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.Status.GroupState;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.util.Collection;
 import java.util.List;

@@ -1,4 +1,4 @@
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;
 
 /** The target state of a group on this node. */
 public enum TargetState {

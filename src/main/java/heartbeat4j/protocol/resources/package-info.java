@@ -1,2 +1,2 @@
 /** Starts, stops and monitors the resource groups of this node. */
-package heartbeat4j.core.groups;
+package heartbeat4j.protocol.resources;

@@ -1,4 +1,4 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 /** The control bytes that replace newlines in nested structs and texts of the classic format. */
 final class ClassicDelimiters {

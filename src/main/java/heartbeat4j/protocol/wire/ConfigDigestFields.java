@@ -1,7 +1,7 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
-import heartbeat4j.core.message.ConfigDigest;
-import heartbeat4j.core.message.ConfigDigest.Held;
+import heartbeat4j.protocol.model.message.ConfigDigest;
+import heartbeat4j.protocol.model.message.ConfigDigest.Held;
 
 import java.util.Collections;
 import java.util.List;

@@ -1,16 +1,16 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
-import static heartbeat4j.wire.OwnershipFields.append;
-import static heartbeat4j.wire.OwnershipFields.isHex;
-import static heartbeat4j.wire.OwnershipFields.parseHex;
+import static heartbeat4j.protocol.wire.OwnershipFields.append;
+import static heartbeat4j.protocol.wire.OwnershipFields.isHex;
+import static heartbeat4j.protocol.wire.OwnershipFields.parseHex;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Connectivity;
-import heartbeat4j.core.message.Connectivity.Holder;
-import heartbeat4j.core.message.Connectivity.Report;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Connectivity;
+import heartbeat4j.protocol.model.message.Connectivity.Holder;
+import heartbeat4j.protocol.model.message.Connectivity.Report;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 /** The result of encoding fields for sending. */
 public sealed interface Encoded {

@@ -1,6 +1,6 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 /**
  * The ha.cf options for encoding outgoing packets.

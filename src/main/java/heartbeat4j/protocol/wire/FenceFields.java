@@ -1,10 +1,10 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.FencingState;
-import heartbeat4j.core.message.FencingState.Silent;
-import heartbeat4j.core.message.SelfFenceState;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.FencingState;
+import heartbeat4j.protocol.model.message.FencingState.Silent;
+import heartbeat4j.protocol.model.message.SelfFenceState;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
-import heartbeat4j.core.ControlCharacters;
+import heartbeat4j.protocol.model.ControlCharacters;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.message.HealthReport;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.message.HealthReport;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.time.Duration;
 import java.util.List;

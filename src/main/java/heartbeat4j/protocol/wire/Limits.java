@@ -1,4 +1,4 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 /** The size limits of packets. Received input is rejected, and outgoing messages are refused. */
 public final class Limits {

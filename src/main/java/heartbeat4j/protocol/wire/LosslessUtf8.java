@@ -1,4 +1,4 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

@@ -1,11 +1,11 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.MemberReport;
-import heartbeat4j.core.message.MemberReport.Stage;
-import heartbeat4j.core.message.OwnershipReport.Echo;
-import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.MemberReport;
+import heartbeat4j.protocol.model.message.MemberReport.Stage;
+import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
+import heartbeat4j.protocol.model.policy.MemberList;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.message.Message.Header;
-import heartbeat4j.core.message.Message.Text;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.message.Message.Header;
+import heartbeat4j.protocol.model.message.Message.Text;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
 /**
  * Iterates over netstrings, {@code length:content,}, without allocating. A length that exceeds the

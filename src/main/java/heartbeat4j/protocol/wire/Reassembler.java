@@ -1,7 +1,7 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Message;
 
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.message.ReceptionReport;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.message.ReceptionReport;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;
 
-import heartbeat4j.core.message.ServiceReport;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.status.GroupCondition;
-import heartbeat4j.core.status.HostProblem;
+import heartbeat4j.protocol.model.message.ServiceReport;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.status.GroupCondition;
+import heartbeat4j.protocol.model.status.HostProblem;
 
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,2 +1,2 @@
 /** Encodes and decodes messages in Heartbeat's two formats. */
-package heartbeat4j.wire;
+package heartbeat4j.protocol.wire;

@@ -1,4 +1,4 @@
-package heartbeat4j.cli.admin;
+package heartbeat4j.tools.admin;
 
 import picocli.CommandLine.Option;
 

@@ -1,8 +1,8 @@
-package heartbeat4j.cli.admin;
+package heartbeat4j.tools.admin;
 
-import heartbeat4j.cli.common.CompletionPlaceholders;
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.OperatorRequest;
+import heartbeat4j.tools.common.CompletionPlaceholders;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.OperatorRequest;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

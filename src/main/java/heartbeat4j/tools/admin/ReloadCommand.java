@@ -1,8 +1,8 @@
-package heartbeat4j.cli.admin;
+package heartbeat4j.tools.admin;
 
-import heartbeat4j.cli.common.OperatorRequest;
-import heartbeat4j.cli.common.RequestSender;
-import heartbeat4j.control.ControlRequest;
+import heartbeat4j.tools.common.OperatorRequest;
+import heartbeat4j.tools.common.RequestSender;
+import heartbeat4j.daemon.control.ControlRequest;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,13 +1,13 @@
-package heartbeat4j.cli.admin;
+package heartbeat4j.tools.admin;
 
-import heartbeat4j.cli.admin.WaitGoals.Goal;
-import heartbeat4j.cli.common.CompletionPlaceholders;
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.OperatorRequest;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.SettingKind;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusDocument.GroupView;
+import heartbeat4j.tools.admin.WaitGoals.Goal;
+import heartbeat4j.tools.common.CompletionPlaceholders;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.OperatorRequest;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.SettingKind;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

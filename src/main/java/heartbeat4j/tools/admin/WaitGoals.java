@@ -1,7 +1,7 @@
-package heartbeat4j.cli.admin;
+package heartbeat4j.tools.admin;
 
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 
 import java.util.List;
 import java.util.Optional;

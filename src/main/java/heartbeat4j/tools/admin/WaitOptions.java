@@ -1,13 +1,13 @@
-package heartbeat4j.cli.admin;
+package heartbeat4j.tools.admin;
 
-import heartbeat4j.cli.admin.WaitGoals.Goal;
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.OperatorRequest;
-import heartbeat4j.cli.common.RequestSender;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.tools.admin.WaitGoals.Goal;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.OperatorRequest;
+import heartbeat4j.tools.common.RequestSender;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

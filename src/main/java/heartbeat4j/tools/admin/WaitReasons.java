@@ -1,13 +1,13 @@
-package heartbeat4j.cli.admin;
+package heartbeat4j.tools.admin;
 
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.core.status.AdminView;
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusDocument.GroupView;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.status.AdminView;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;

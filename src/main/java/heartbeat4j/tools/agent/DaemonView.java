@@ -1,10 +1,10 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
-import heartbeat4j.core.status.Finding;
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.core.status.MemberObstacle;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.protocol.model.status.Finding;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.MemberObstacle;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.host.DurableFile;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.DurableFile;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,17 +1,17 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.host.Prerequisites;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.plan.PlanInput;
-import heartbeat4j.core.policy.Policy;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.plan.PlanInput;
+import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.config.StagedConfig;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Severity;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Severity;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

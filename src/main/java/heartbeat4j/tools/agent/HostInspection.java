@@ -1,6 +1,6 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
-import heartbeat4j.cli.remote.Reachability;
+import heartbeat4j.tools.remote.Reachability;
 
 import java.util.List;
 import java.util.Optional;

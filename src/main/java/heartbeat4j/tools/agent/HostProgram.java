@@ -1,9 +1,9 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
-import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.host.ByteText;
-import heartbeat4j.host.HelperProcess;
+import heartbeat4j.tools.remote.NodeException;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.linux.ByteText;
+import heartbeat4j.linux.HelperProcess;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
-import heartbeat4j.cli.remote.Reachability;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.tools.remote.Reachability;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.daemon.config.LocalHostFacts;
-import heartbeat4j.host.address.AddressProbe;
-import heartbeat4j.host.address.AddressResource;
-import heartbeat4j.host.address.ConflictSearch;
+import heartbeat4j.linux.address.AddressProbe;
+import heartbeat4j.linux.address.AddressResource;
+import heartbeat4j.linux.address.ConflictSearch;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,14 +1,14 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.core.resource.Group;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.config.LoadedFiles;
-import heartbeat4j.host.ByteText;
+import heartbeat4j.linux.ByteText;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,8 +1,8 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.remote.NodeException;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,10 +1,10 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.daemon.config.DirectorFiles;
-import heartbeat4j.host.ByteText;
+import heartbeat4j.linux.ByteText;
 
 import java.io.IOException;
 import java.io.InputStream;

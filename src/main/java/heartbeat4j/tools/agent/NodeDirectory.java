@@ -1,4 +1,4 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
 /**
  * The permissions of a directory, which also protect all files below it.

@@ -1,4 +1,4 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
 import java.util.Locale;
 

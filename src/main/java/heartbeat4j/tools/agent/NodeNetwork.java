@@ -1,8 +1,8 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.Netmasks;
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.config.LocalHostFacts;
 
 import java.net.Inet6Address;

@@ -1,15 +1,15 @@
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;
 
-import heartbeat4j.cli.agent.Systemctl.Unit;
+import heartbeat4j.tools.agent.Systemctl.Unit;
 import heartbeat4j.config.host.BootServices;
 import heartbeat4j.config.host.Prerequisites;
 import heartbeat4j.config.host.SystemdUnits;
 import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceStatus;
-import heartbeat4j.host.process.ScriptEnvironment;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceStatus;
+import heartbeat4j.linux.process.ScriptEnvironment;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

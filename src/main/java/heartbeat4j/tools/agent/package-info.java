@@ -1,2 +1,2 @@
 /** The services through which a cluster-wide command works on each node. */
-package heartbeat4j.cli.agent;
+package heartbeat4j.tools.agent;

@@ -1,6 +1,6 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.cluster.ConfigDistribution.Mode;
+import heartbeat4j.tools.cluster.ConfigDistribution.Mode;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,8 +1,8 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.AppliedFiles;
-import heartbeat4j.cli.agent.AppliedFiles.Change;
-import heartbeat4j.cli.agent.NodeFile;
+import heartbeat4j.tools.agent.AppliedFiles;
+import heartbeat4j.tools.agent.AppliedFiles.Change;
+import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.config.ConfigFiles;
 
 import java.time.OffsetDateTime;

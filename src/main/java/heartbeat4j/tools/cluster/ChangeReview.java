@@ -1,11 +1,11 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.DaemonView;
-import heartbeat4j.cli.cluster.HaCfText.Line;
+import heartbeat4j.tools.agent.DaemonView;
+import heartbeat4j.tools.cluster.HaCfText.Line;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.host.ByteText;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.linux.ByteText;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

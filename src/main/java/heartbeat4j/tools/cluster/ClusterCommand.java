@@ -1,14 +1,14 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartbeat4j.cli.agent.ShellWords;
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.cli.remote.SshConnector;
+import heartbeat4j.tools.agent.ShellWords;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.remote.NodeException;
+import heartbeat4j.tools.remote.SshConnector;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.linux.threads.Threads;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,19 +1,19 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.AppliedFiles;
-import heartbeat4j.cli.agent.DaemonView;
-import heartbeat4j.cli.agent.FileHistory;
-import heartbeat4j.cli.agent.HostInspection;
-import heartbeat4j.cli.agent.NodeControl;
-import heartbeat4j.cli.agent.NodeDirectory;
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.agent.NodeFiles;
-import heartbeat4j.cli.agent.NodeLink;
-import heartbeat4j.cli.agent.NodeNetwork;
-import heartbeat4j.cli.agent.UdpProbe;
-import heartbeat4j.cli.remote.HaCommands;
-import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.cli.remote.Session;
+import heartbeat4j.tools.agent.AppliedFiles;
+import heartbeat4j.tools.agent.DaemonView;
+import heartbeat4j.tools.agent.FileHistory;
+import heartbeat4j.tools.agent.HostInspection;
+import heartbeat4j.tools.agent.NodeControl;
+import heartbeat4j.tools.agent.NodeDirectory;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeFiles;
+import heartbeat4j.tools.agent.NodeLink;
+import heartbeat4j.tools.agent.NodeNetwork;
+import heartbeat4j.tools.agent.UdpProbe;
+import heartbeat4j.tools.remote.HaCommands;
+import heartbeat4j.tools.remote.NodeException;
+import heartbeat4j.tools.remote.Session;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 

@@ -1,8 +1,8 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.MemberList;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -1,11 +1,11 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.DaemonView;
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.agent.NodeFiles;
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.agent.DaemonView;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeFiles;
+import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.protocol.model.status.GroupStatus;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.DaemonView;
-import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.core.status.OpenEnum;
+import heartbeat4j.tools.agent.DaemonView;
+import heartbeat4j.tools.remote.NodeException;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
 
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.remote.Connector;
-import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.cli.remote.Session;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.remote.Connector;
+import heartbeat4j.tools.remote.NodeException;
+import heartbeat4j.tools.remote.Session;
 import heartbeat4j.config.ConfigFiles;
 
 import java.io.PrintWriter;

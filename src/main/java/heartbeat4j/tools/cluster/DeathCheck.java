@@ -1,7 +1,7 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.cli.remote.Reachability;
+import heartbeat4j.tools.remote.NodeException;
+import heartbeat4j.tools.remote.Reachability;
 import heartbeat4j.config.ConfigFiles;
 
 import java.util.List;

@@ -1,7 +1,7 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.report.DiffMasker;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.report.DiffMasker;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 

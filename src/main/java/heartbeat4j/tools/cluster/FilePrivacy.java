@@ -1,7 +1,7 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.NodeDirectory;
-import heartbeat4j.cli.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeDirectory;
+import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.config.model.ConfigText;
 
 import java.util.List;

@@ -1,9 +1,9 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.LocalHostInspection;
-import heartbeat4j.cli.agent.NodeNetwork;
+import heartbeat4j.tools.agent.LocalHostInspection;
+import heartbeat4j.tools.agent.NodeNetwork;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.daemon.control.RuntimePaths;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

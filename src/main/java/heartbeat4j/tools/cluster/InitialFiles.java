@@ -1,16 +1,16 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.agent.NodeNetwork;
-import heartbeat4j.cli.agent.NodeNetwork.Address;
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeNetwork;
+import heartbeat4j.tools.agent.NodeNetwork.Address;
+import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.syntax.IpParser;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;

@@ -1,11 +1,11 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.AuthKeysParser;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.syntax.PlainText;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.diagnostics.Problems;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.config.diagnostics.Problems;
 
 import java.security.SecureRandom;
 import java.util.HexFormat;

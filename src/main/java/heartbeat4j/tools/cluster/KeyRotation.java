@@ -1,12 +1,12 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.agent.NodeFiles;
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeFiles;
+import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.KeyRotationMarker;
 import heartbeat4j.config.model.AuthKeys;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.NodeLink;
+import heartbeat4j.tools.agent.NodeLink;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.NodeNetwork;
-import heartbeat4j.cli.agent.NodeNetwork.Address;
-import heartbeat4j.cli.cluster.HaCfText.Line;
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.agent.NodeNetwork;
+import heartbeat4j.tools.agent.NodeNetwork.Address;
+import heartbeat4j.tools.cluster.HaCfText.Line;
+import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.config.model.ConfigText;
 
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 

@@ -1,7 +1,7 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.AppliedFiles;
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.agent.AppliedFiles;
+import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 

@@ -1,6 +1,6 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.NodeFiles;
+import heartbeat4j.tools.agent.NodeFiles;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Guarantee;

@@ -1,7 +1,7 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.DaemonView;
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.agent.DaemonView;
+import heartbeat4j.tools.remote.NodeException;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,11 +1,11 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.NodeDirectory;
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.agent.NodeFiles;
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.agent.NodeDirectory;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeFiles;
+import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.core.node.NodeListReload;
+import heartbeat4j.protocol.node.NodeListReload;
 
 import java.util.ArrayList;
 import java.util.Comparator;

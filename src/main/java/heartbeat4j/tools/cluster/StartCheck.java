@@ -1,14 +1,14 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.DaemonView;
-import heartbeat4j.cli.agent.HostInspection;
-import heartbeat4j.cli.agent.NodeNetwork;
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.agent.DaemonView;
+import heartbeat4j.tools.agent.HostInspection;
+import heartbeat4j.tools.agent.NodeNetwork;
+import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
-import heartbeat4j.core.status.GroupStatus;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
+import heartbeat4j.protocol.model.status.GroupStatus;
 
 import java.util.ArrayList;
 import java.util.HashSet;

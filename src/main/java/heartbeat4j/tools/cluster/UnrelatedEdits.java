@@ -1,8 +1,8 @@
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;
 
-import heartbeat4j.cli.agent.NodeFile;
-import heartbeat4j.cli.agent.NodeNetwork;
-import heartbeat4j.cli.cluster.HaCfText.Line;
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeNetwork;
+import heartbeat4j.tools.cluster.HaCfText.Line;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.PlainText;

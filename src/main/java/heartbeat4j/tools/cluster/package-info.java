@@ -1,2 +1,2 @@
 /** The commands that create a cluster and change it on all nodes. */
-package heartbeat4j.cli.cluster;
+package heartbeat4j.tools.cluster;

@@ -1,6 +1,6 @@
-package heartbeat4j.cli.common;
+package heartbeat4j.tools.common;
 
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.daemon.control.RuntimePaths;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

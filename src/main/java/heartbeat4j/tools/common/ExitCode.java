@@ -1,4 +1,4 @@
-package heartbeat4j.cli.common;
+package heartbeat4j.tools.common;
 
 /** The exit codes of all commands; scripts and init systems act on them. */
 public enum ExitCode {

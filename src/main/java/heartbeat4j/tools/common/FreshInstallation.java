@@ -1,4 +1,4 @@
-package heartbeat4j.cli.common;
+package heartbeat4j.tools.common;
 
 import heartbeat4j.config.ConfigFiles;
 

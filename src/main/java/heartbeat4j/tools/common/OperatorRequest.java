@@ -1,7 +1,7 @@
-package heartbeat4j.cli.common;
+package heartbeat4j.tools.common;
 
 import heartbeat4j.config.syntax.TimeText;
-import heartbeat4j.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlRequest;
 
 import java.util.Optional;
 import java.util.OptionalLong;

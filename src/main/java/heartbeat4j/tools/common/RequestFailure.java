@@ -1,6 +1,6 @@
-package heartbeat4j.cli.common;
+package heartbeat4j.tools.common;
 
-import heartbeat4j.control.ControlResult;
+import heartbeat4j.daemon.control.ControlResult;
 
 import java.time.Duration;
 

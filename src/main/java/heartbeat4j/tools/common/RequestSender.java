@@ -1,10 +1,10 @@
-package heartbeat4j.cli.common;
+package heartbeat4j.tools.common;
 
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.RuntimePaths;
 
 import picocli.CommandLine.Model.CommandSpec;
 

@@ -1,4 +1,4 @@
-package heartbeat4j.cli.common;
+package heartbeat4j.tools.common;
 
 import java.util.ArrayList;
 import java.util.List;

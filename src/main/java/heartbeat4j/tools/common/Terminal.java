@@ -1,4 +1,4 @@
-package heartbeat4j.cli.common;
+package heartbeat4j.tools.common;
 
 /**
  * Detects whether standard output is a terminal. The launcher does the test, because Java's console

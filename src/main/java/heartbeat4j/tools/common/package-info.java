@@ -1,2 +1,2 @@
 /** What commands share: exit codes, argument parsing and requests to the daemon. */
-package heartbeat4j.cli.common;
+package heartbeat4j.tools.common;

@@ -1,26 +1,26 @@
-package heartbeat4j.cli.config;
+package heartbeat4j.tools.config;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 
-import heartbeat4j.cli.common.CompletionPlaceholders;
-import heartbeat4j.cli.common.FreshInstallation;
+import heartbeat4j.tools.common.CompletionPlaceholders;
+import heartbeat4j.tools.common.FreshInstallation;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.explain.ConfigSummary;
 import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.config.model.Heartbeat3Notes;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.daemon.config.DirectorFiles;
 import heartbeat4j.daemon.config.DirectorFiles.Verdict;
 import heartbeat4j.daemon.config.ReadableConfig;
 import heartbeat4j.daemon.config.WriteProbe;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Severity;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Severity;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,4 +1,4 @@
-package heartbeat4j.cli.config;
+package heartbeat4j.tools.config;
 
 import heartbeat4j.config.ConfigFiles;
 

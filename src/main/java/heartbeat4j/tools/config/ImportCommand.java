@@ -1,14 +1,14 @@
-package heartbeat4j.cli.config;
+package heartbeat4j.tools.config;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.daemon.config.HostName;
-import heartbeat4j.diagnostics.Severity;
-import heartbeat4j.migrate.ImportResult;
-import heartbeat4j.migrate.KeepalivedImport;
-import heartbeat4j.migrate.KeepalivedImport.Input;
-import heartbeat4j.migrate.LdirectordImport;
-import heartbeat4j.migrate.syntax.Remark;
+import heartbeat4j.config.diagnostics.Severity;
+import heartbeat4j.tools.migrate.ImportResult;
+import heartbeat4j.tools.migrate.KeepalivedImport;
+import heartbeat4j.tools.migrate.KeepalivedImport.Input;
+import heartbeat4j.tools.migrate.LdirectordImport;
+import heartbeat4j.tools.migrate.syntax.Remark;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,7 +1,7 @@
-package heartbeat4j.cli.config;
+package heartbeat4j.tools.config;
 
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.migrate.syntax.IncludeResolver;
+import heartbeat4j.tools.migrate.syntax.IncludeResolver;
 
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;

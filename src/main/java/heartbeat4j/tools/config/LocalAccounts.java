@@ -1,6 +1,6 @@
-package heartbeat4j.cli.config;
+package heartbeat4j.tools.config;
 
-import heartbeat4j.migrate.keepalived.Accounts;
+import heartbeat4j.tools.migrate.keepalived.Accounts;
 
 import java.io.IOException;
 import java.nio.file.FileSystems;

@@ -1,2 +1,2 @@
 /** {@code ha check} and {@code ha import}. */
-package heartbeat4j.cli.config;
+package heartbeat4j.tools.config;

@@ -1,7 +1,7 @@
-package heartbeat4j.cli.decode;
+package heartbeat4j.tools.decode;
 
-import heartbeat4j.auth.Key;
-import heartbeat4j.auth.Method;
+import heartbeat4j.protocol.wire.auth.Key;
+import heartbeat4j.protocol.wire.auth.Method;
 
 import java.util.Optional;
 import java.util.OptionalInt;

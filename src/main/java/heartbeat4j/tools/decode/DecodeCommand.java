@@ -1,4 +1,4 @@
-package heartbeat4j.cli.decode;
+package heartbeat4j.tools.decode;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,7 +1,7 @@
-package heartbeat4j.cli.decode;
+package heartbeat4j.tools.decode;
 
-import heartbeat4j.wire.Field;
-import heartbeat4j.wire.Packet;
+import heartbeat4j.protocol.wire.Field;
+import heartbeat4j.protocol.wire.Packet;
 
 import java.util.List;
 import java.util.Locale;

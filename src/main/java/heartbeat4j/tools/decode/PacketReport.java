@@ -1,15 +1,15 @@
-package heartbeat4j.cli.decode;
+package heartbeat4j.tools.decode;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 
-import heartbeat4j.cli.decode.Inspection.Signature;
-import heartbeat4j.wire.Compression;
-import heartbeat4j.wire.Decoded;
-import heartbeat4j.wire.Encoding;
-import heartbeat4j.wire.Field;
-import heartbeat4j.wire.Packet;
-import heartbeat4j.wire.PacketCodec;
+import heartbeat4j.tools.decode.Inspection.Signature;
+import heartbeat4j.protocol.wire.Compression;
+import heartbeat4j.protocol.wire.Decoded;
+import heartbeat4j.protocol.wire.Encoding;
+import heartbeat4j.protocol.wire.Field;
+import heartbeat4j.protocol.wire.Packet;
+import heartbeat4j.protocol.wire.PacketCodec;
 
 import java.time.Instant;
 import java.util.ArrayList;

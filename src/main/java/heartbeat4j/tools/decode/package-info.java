@@ -1,2 +1,2 @@
 /** {@code ha decode}, which inspects captured packets. */
-package heartbeat4j.cli.decode;
+package heartbeat4j.tools.decode;

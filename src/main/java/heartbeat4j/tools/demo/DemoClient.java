@@ -1,6 +1,6 @@
-package heartbeat4j.cli.demo;
+package heartbeat4j.tools.demo;
 
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class DemoClient {
                         "-cp",
                         System.getProperty("java.class.path"),
                         // Not imported: it runs as a separate process in the hosts' network.
-                        "heartbeat4j.host.packet.EchoClient",
+                        "heartbeat4j.linux.packet.EchoClient",
                         DemoHosts.VIP);
         Threads.start("demo client", () -> readReplies(client));
     }

@@ -1,7 +1,7 @@
-package heartbeat4j.cli.demo;
+package heartbeat4j.tools.demo;
 
-import heartbeat4j.host.HelperProcess;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.linux.threads.Threads;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,6 +1,6 @@
-package heartbeat4j.cli.demo;
+package heartbeat4j.tools.demo;
 
-import heartbeat4j.host.HelperProcess;
+import heartbeat4j.linux.HelperProcess;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package heartbeat4j.cli.demo;
+package heartbeat4j.tools.demo;
 
 import java.io.IOException;
 import java.io.PrintWriter;

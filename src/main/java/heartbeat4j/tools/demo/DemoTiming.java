@@ -1,4 +1,4 @@
-package heartbeat4j.cli.demo;
+package heartbeat4j.tools.demo;
 
 /** The timing directives of the demo's ha.cf, in ha.cf syntax. */
 record DemoTiming(String keepalive, String deadtime, String initdead) {

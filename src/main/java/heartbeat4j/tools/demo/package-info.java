@@ -1,2 +1,2 @@
 /** {@code ha demo}, a failover between two hosts in namespaces. */
-package heartbeat4j.cli.demo;
+package heartbeat4j.tools.demo;

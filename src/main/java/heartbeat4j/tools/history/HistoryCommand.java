@@ -1,11 +1,11 @@
-package heartbeat4j.cli.history;
+package heartbeat4j.tools.history;
 
-import heartbeat4j.cli.common.CompletionPlaceholders;
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.OperatorRequest;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.history.HistoryReport;
+import heartbeat4j.tools.common.CompletionPlaceholders;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.OperatorRequest;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.daemon.history.HistoryReport;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

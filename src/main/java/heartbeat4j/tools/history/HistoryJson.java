@@ -1,11 +1,11 @@
-package heartbeat4j.cli.history;
+package heartbeat4j.tools.history;
 
 import com.google.gson.stream.JsonWriter;
 
-import heartbeat4j.history.Failover;
-import heartbeat4j.history.HistoryEvent;
-import heartbeat4j.history.HistoryReport;
-import heartbeat4j.history.TimedEvent;
+import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.daemon.history.HistoryEvent;
+import heartbeat4j.daemon.history.HistoryReport;
+import heartbeat4j.daemon.history.TimedEvent;
 
 import java.io.IOException;
 import java.io.Writer;

@@ -1,13 +1,13 @@
-package heartbeat4j.cli.history;
+package heartbeat4j.tools.history;
 
-import heartbeat4j.cli.common.RequestFailure;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.HistoryIndex;
-import heartbeat4j.history.ClockReading;
-import heartbeat4j.history.HistoryCollector;
-import heartbeat4j.history.HistoryReport;
+import heartbeat4j.tools.common.RequestFailure;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.HistoryIndex;
+import heartbeat4j.daemon.history.ClockReading;
+import heartbeat4j.daemon.history.HistoryCollector;
+import heartbeat4j.daemon.history.HistoryReport;
 
 import java.io.IOException;
 import java.nio.file.Path;

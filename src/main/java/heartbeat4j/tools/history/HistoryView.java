@@ -1,9 +1,9 @@
-package heartbeat4j.cli.history;
+package heartbeat4j.tools.history;
 
-import heartbeat4j.history.EventKind;
-import heartbeat4j.history.Failover;
-import heartbeat4j.history.HistoryReport;
-import heartbeat4j.history.TimedEvent;
+import heartbeat4j.daemon.history.EventKind;
+import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.daemon.history.HistoryReport;
+import heartbeat4j.daemon.history.TimedEvent;
 
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,12 +1,12 @@
-package heartbeat4j.cli.history;
+package heartbeat4j.tools.history;
 
-import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.core.step.OwnershipReason;
-import heartbeat4j.history.EventKind;
-import heartbeat4j.history.Failover;
-import heartbeat4j.history.HistoryEvent;
-import heartbeat4j.history.HistoryReport;
-import heartbeat4j.history.TimedEvent;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.daemon.history.EventKind;
+import heartbeat4j.daemon.history.Failover;
+import heartbeat4j.daemon.history.HistoryEvent;
+import heartbeat4j.daemon.history.HistoryReport;
+import heartbeat4j.daemon.history.TimedEvent;
 
 import java.io.IOException;
 import java.time.ZoneId;

@@ -1,2 +1,2 @@
 /** {@code ha history}, which shows the events of all nodes in one order. */
-package heartbeat4j.cli.history;
+package heartbeat4j.tools.history;

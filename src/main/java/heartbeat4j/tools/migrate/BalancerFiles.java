@@ -1,14 +1,14 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.director.config.FileLayout;
-import heartbeat4j.director.config.FileLayout.Entry;
-import heartbeat4j.director.config.FileLayout.Service;
-import heartbeat4j.migrate.keepalived.GlobalDefs;
-import heartbeat4j.migrate.keepalived.KeepalivedConfig;
-import heartbeat4j.migrate.keepalived.ServerPool;
-import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.balancer.config.FileLayout;
+import heartbeat4j.balancer.config.FileLayout.Entry;
+import heartbeat4j.balancer.config.FileLayout.Service;
+import heartbeat4j.tools.migrate.keepalived.GlobalDefs;
+import heartbeat4j.tools.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.tools.migrate.keepalived.ServerPool;
+import heartbeat4j.tools.migrate.syntax.Remarks;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

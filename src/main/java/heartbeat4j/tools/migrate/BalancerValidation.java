@@ -1,15 +1,15 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.PlainText;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Severity;
-import heartbeat4j.diagnostics.SourcePosition;
-import heartbeat4j.director.config.DirectorFileParser;
-import heartbeat4j.director.config.FileLayout;
-import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.migrate.TargetHost.Lacks;
-import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Severity;
+import heartbeat4j.config.diagnostics.SourcePosition;
+import heartbeat4j.balancer.config.DirectorFileParser;
+import heartbeat4j.balancer.config.FileLayout;
+import heartbeat4j.balancer.model.DirectorFile;
+import heartbeat4j.tools.migrate.TargetHost.Lacks;
+import heartbeat4j.tools.migrate.syntax.Remarks;
 
 import java.util.ArrayList;
 import java.util.Arrays;

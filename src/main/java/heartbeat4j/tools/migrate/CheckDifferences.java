@@ -1,9 +1,9 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.migrate.keepalived.ServerPool;
-import heartbeat4j.migrate.keepalived.ServerPool.Server;
-import heartbeat4j.migrate.keepalived.ServerPool.Setting;
-import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.tools.migrate.keepalived.ServerPool;
+import heartbeat4j.tools.migrate.keepalived.ServerPool.Server;
+import heartbeat4j.tools.migrate.keepalived.ServerPool.Setting;
+import heartbeat4j.tools.migrate.syntax.Remarks;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.director.config.FileLayout.Entry;
-import heartbeat4j.migrate.keepalived.ServerPool;
-import heartbeat4j.migrate.keepalived.VirtualServer;
-import heartbeat4j.migrate.syntax.IpAddress;
+import heartbeat4j.balancer.config.FileLayout.Entry;
+import heartbeat4j.tools.migrate.keepalived.ServerPool;
+import heartbeat4j.tools.migrate.keepalived.VirtualServer;
+import heartbeat4j.tools.migrate.syntax.IpAddress;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,14 +1,14 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.SourcePosition;
-import heartbeat4j.migrate.keepalived.KeepalivedConfig;
-import heartbeat4j.migrate.keepalived.TimeFormat;
-import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.SourcePosition;
+import heartbeat4j.tools.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.tools.migrate.keepalived.TimeFormat;
+import heartbeat4j.tools.migrate.syntax.Remarks;
 
 import java.util.ArrayList;
 import java.util.HashMap;

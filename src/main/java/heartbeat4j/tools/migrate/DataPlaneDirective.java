@@ -1,7 +1,7 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.director.config.FileLayout;
-import heartbeat4j.director.config.FileLayout.Entry;
+import heartbeat4j.balancer.config.FileLayout;
+import heartbeat4j.balancer.config.FileLayout.Entry;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.director.config.FileLayout.Service;
-import heartbeat4j.migrate.keepalived.ServerPool;
-import heartbeat4j.migrate.keepalived.VirtualServer;
+import heartbeat4j.balancer.config.FileLayout.Service;
+import heartbeat4j.tools.migrate.keepalived.ServerPool;
+import heartbeat4j.tools.migrate.keepalived.VirtualServer;
 
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.diagnostics.SourcePosition;
-import heartbeat4j.migrate.keepalived.KeepalivedConfig;
-import heartbeat4j.migrate.keepalived.ShellText;
-import heartbeat4j.migrate.keepalived.TrackReference;
-import heartbeat4j.migrate.keepalived.TrackedItem;
-import heartbeat4j.migrate.keepalived.VirtualAddress;
-import heartbeat4j.migrate.keepalived.VrrpInstance;
-import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.config.diagnostics.SourcePosition;
+import heartbeat4j.tools.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.tools.migrate.keepalived.ShellText;
+import heartbeat4j.tools.migrate.keepalived.TrackReference;
+import heartbeat4j.tools.migrate.keepalived.TrackedItem;
+import heartbeat4j.tools.migrate.keepalived.VirtualAddress;
+import heartbeat4j.tools.migrate.keepalived.VrrpInstance;
+import heartbeat4j.tools.migrate.syntax.Remarks;
+import heartbeat4j.tools.migrate.syntax.Statement;
 
 import java.util.ArrayList;
 import java.util.Collection;

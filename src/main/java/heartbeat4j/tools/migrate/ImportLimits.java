@@ -1,10 +1,10 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
 import heartbeat4j.config.haresources.HaResourcesParser;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.migrate.keepalived.KeepalivedConfig;
-import heartbeat4j.migrate.keepalived.VrrpInstance;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.tools.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.tools.migrate.keepalived.VrrpInstance;
 
 import java.util.List;
 

@@ -1,7 +1,7 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.migrate.syntax.Remark;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.tools.migrate.syntax.Remark;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.migrate.keepalived.VirtualRoute;
-import heartbeat4j.migrate.keepalived.VrrpInstance;
+import heartbeat4j.tools.migrate.keepalived.VirtualRoute;
+import heartbeat4j.tools.migrate.keepalived.VrrpInstance;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.migrate.keepalived.KeepalivedConfig;
-import heartbeat4j.migrate.keepalived.TrackReference;
-import heartbeat4j.migrate.keepalived.TrackedItem;
-import heartbeat4j.migrate.keepalived.VrrpInstance;
-import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.tools.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.tools.migrate.keepalived.TrackReference;
+import heartbeat4j.tools.migrate.keepalived.TrackedItem;
+import heartbeat4j.tools.migrate.keepalived.VrrpInstance;
+import heartbeat4j.tools.migrate.syntax.Remarks;
 
 import java.util.HashSet;
 import java.util.List;

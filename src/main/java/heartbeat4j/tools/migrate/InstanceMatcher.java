@@ -1,8 +1,8 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.migrate.keepalived.KeepalivedConfig;
-import heartbeat4j.migrate.keepalived.VrrpInstance;
-import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.tools.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.tools.migrate.keepalived.VrrpInstance;
+import heartbeat4j.tools.migrate.syntax.Remarks;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

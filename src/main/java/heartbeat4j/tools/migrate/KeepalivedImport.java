@@ -1,26 +1,26 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.diagnostics.Severity;
-import heartbeat4j.diagnostics.SourcePosition;
-import heartbeat4j.migrate.keepalived.Accounts;
-import heartbeat4j.migrate.keepalived.KeepalivedConfig;
-import heartbeat4j.migrate.keepalived.KeepalivedConfigReader;
-import heartbeat4j.migrate.syntax.BlockReader;
-import heartbeat4j.migrate.syntax.ImportCoverage;
-import heartbeat4j.migrate.syntax.IncludeResolver;
-import heartbeat4j.migrate.syntax.Includes;
-import heartbeat4j.migrate.syntax.Preprocessor;
-import heartbeat4j.migrate.syntax.Remark;
-import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.SourceLine;
-import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.config.diagnostics.Severity;
+import heartbeat4j.config.diagnostics.SourcePosition;
+import heartbeat4j.tools.migrate.keepalived.Accounts;
+import heartbeat4j.tools.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.tools.migrate.keepalived.KeepalivedConfigReader;
+import heartbeat4j.tools.migrate.syntax.BlockReader;
+import heartbeat4j.tools.migrate.syntax.ImportCoverage;
+import heartbeat4j.tools.migrate.syntax.IncludeResolver;
+import heartbeat4j.tools.migrate.syntax.Includes;
+import heartbeat4j.tools.migrate.syntax.Preprocessor;
+import heartbeat4j.tools.migrate.syntax.Remark;
+import heartbeat4j.tools.migrate.syntax.Remarks;
+import heartbeat4j.tools.migrate.syntax.SourceLine;
+import heartbeat4j.tools.migrate.syntax.Statement;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,13 +1,13 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.diagnostics.SourcePosition;
-import heartbeat4j.director.config.FileLayout;
-import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.SourceLine;
-import heartbeat4j.migrate.syntax.TextNormalizer;
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.config.diagnostics.SourcePosition;
+import heartbeat4j.balancer.config.FileLayout;
+import heartbeat4j.tools.migrate.syntax.Remarks;
+import heartbeat4j.tools.migrate.syntax.SourceLine;
+import heartbeat4j.tools.migrate.syntax.TextNormalizer;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.migrate.keepalived.KeepalivedConfig;
-import heartbeat4j.migrate.keepalived.VrrpInstance;
-import heartbeat4j.migrate.syntax.IpAddress;
-import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.tools.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.tools.migrate.keepalived.VrrpInstance;
+import heartbeat4j.tools.migrate.syntax.IpAddress;
+import heartbeat4j.tools.migrate.syntax.Remarks;
 
 import java.util.HashSet;
 import java.util.List;

@@ -1,4 +1,4 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.migrate.keepalived.KeepalivedConfig;
-import heartbeat4j.migrate.keepalived.TimeFormat;
-import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.tools.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.tools.migrate.keepalived.TimeFormat;
+import heartbeat4j.tools.migrate.syntax.Statement;
 
 import java.util.ArrayList;
 import java.util.List;

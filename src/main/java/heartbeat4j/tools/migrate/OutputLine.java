@@ -1,6 +1,6 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.diagnostics.SourcePosition;
+import heartbeat4j.config.diagnostics.SourcePosition;
 
 /**
  * A line of a generated file, with its origin.

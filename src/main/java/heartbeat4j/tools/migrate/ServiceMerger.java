@@ -1,11 +1,11 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.director.config.FileLayout.Entry;
-import heartbeat4j.director.config.FileLayout.Service;
-import heartbeat4j.migrate.keepalived.ServerPool;
-import heartbeat4j.migrate.keepalived.ServerPool.Setting;
-import heartbeat4j.migrate.keepalived.ShellText;
-import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.balancer.config.FileLayout.Entry;
+import heartbeat4j.balancer.config.FileLayout.Service;
+import heartbeat4j.tools.migrate.keepalived.ServerPool;
+import heartbeat4j.tools.migrate.keepalived.ServerPool.Setting;
+import heartbeat4j.tools.migrate.keepalived.ShellText;
+import heartbeat4j.tools.migrate.syntax.Remarks;
 
 import java.util.ArrayList;
 import java.util.Comparator;

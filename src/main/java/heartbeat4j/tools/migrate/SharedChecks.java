@@ -1,10 +1,10 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.director.config.DirectorDirective;
-import heartbeat4j.migrate.keepalived.ServerPool;
-import heartbeat4j.migrate.keepalived.ServerPool.Server;
-import heartbeat4j.migrate.keepalived.ServerPool.Setting;
-import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.balancer.config.DirectorDirective;
+import heartbeat4j.tools.migrate.keepalived.ServerPool;
+import heartbeat4j.tools.migrate.keepalived.ServerPool.Server;
+import heartbeat4j.tools.migrate.keepalived.ServerPool.Setting;
+import heartbeat4j.tools.migrate.syntax.Remarks;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;

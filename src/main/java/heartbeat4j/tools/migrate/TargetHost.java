@@ -1,7 +1,7 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.director.config.HostResolver;
+import heartbeat4j.balancer.config.HostResolver;
 
 import java.net.InetAddress;
 import java.util.Collection;

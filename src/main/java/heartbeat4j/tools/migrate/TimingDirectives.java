@@ -1,11 +1,11 @@
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;
 
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Timing;
-import heartbeat4j.migrate.keepalived.KeepalivedConfig;
-import heartbeat4j.migrate.keepalived.VrrpInstance;
-import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.tools.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.tools.migrate.keepalived.VrrpInstance;
+import heartbeat4j.tools.migrate.syntax.Remarks;
 
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,2 +1,2 @@
 /** Converts keepalived and ldirectord configurations for {@code ha import}. */
-package heartbeat4j.migrate;
+package heartbeat4j.tools.migrate;

@@ -1,12 +1,12 @@
-package heartbeat4j.cli.plan;
+package heartbeat4j.tools.plan;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 
-import heartbeat4j.core.plan.Plan;
-import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.protocol.plan.Plan;
+import heartbeat4j.config.diagnostics.Problem;
 
 import java.util.List;
 import java.util.Locale;

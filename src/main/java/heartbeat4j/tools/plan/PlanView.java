@@ -1,12 +1,12 @@
-package heartbeat4j.cli.plan;
+package heartbeat4j.tools.plan;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.plan.Change;
-import heartbeat4j.core.plan.Plan;
-import heartbeat4j.core.plan.Plan.Effect;
-import heartbeat4j.core.plan.Plan.Outcome;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.Verb;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.plan.Change;
+import heartbeat4j.protocol.plan.Plan;
+import heartbeat4j.protocol.plan.Plan.Effect;
+import heartbeat4j.protocol.plan.Plan.Outcome;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.Verb;
 
 import java.util.ArrayList;
 import java.util.List;

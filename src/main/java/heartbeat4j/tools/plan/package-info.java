@@ -1,2 +1,2 @@
 /** {@code ha plan}, which predicts the effect of a failure, a standby or a reload. */
-package heartbeat4j.cli.plan;
+package heartbeat4j.tools.plan;

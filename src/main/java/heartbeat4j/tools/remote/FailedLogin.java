@@ -1,4 +1,4 @@
-package heartbeat4j.cli.remote;
+package heartbeat4j.tools.remote;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package heartbeat4j.cli.remote;
+package heartbeat4j.tools.remote;
 
 /** A step failed on a node. The message states the cause and the remedy, for the operator. */
 public final class NodeException extends RuntimeException {

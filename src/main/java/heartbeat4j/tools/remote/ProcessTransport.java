@@ -1,9 +1,9 @@
-package heartbeat4j.cli.remote;
+package heartbeat4j.tools.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartbeat4j.host.HelperProcess;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.BufferedReader;
 import java.io.IOException;

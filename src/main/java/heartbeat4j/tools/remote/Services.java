@@ -1,4 +1,4 @@
-package heartbeat4j.cli.remote;
+package heartbeat4j.tools.remote;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -8,7 +8,7 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonSerializer;
 
-import heartbeat4j.control.Version;
+import heartbeat4j.daemon.control.Version;
 
 import java.io.Closeable;
 import java.io.IOException;

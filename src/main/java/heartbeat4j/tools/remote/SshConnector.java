@@ -1,9 +1,9 @@
-package heartbeat4j.cli.remote;
+package heartbeat4j.tools.remote;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.config.LocalHostFacts;
 
 import picocli.CommandLine.Model.CommandSpec;

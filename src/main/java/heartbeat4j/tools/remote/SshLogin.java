@@ -1,6 +1,6 @@
-package heartbeat4j.cli.remote;
+package heartbeat4j.tools.remote;
 
-import heartbeat4j.host.HelperProcess;
+import heartbeat4j.linux.HelperProcess;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,2 +1,2 @@
 /** Calls services on the cluster's nodes through the operator's ssh. */
-package heartbeat4j.cli.remote;
+package heartbeat4j.tools.remote;

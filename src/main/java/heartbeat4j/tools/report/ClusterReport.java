@@ -1,12 +1,12 @@
-package heartbeat4j.cli.report;
+package heartbeat4j.tools.report;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartbeat4j.cli.remote.Connector;
-import heartbeat4j.cli.remote.NodeException;
-import heartbeat4j.cli.remote.Session;
-import heartbeat4j.control.Version;
-import heartbeat4j.core.ScriptText;
+import heartbeat4j.tools.remote.Connector;
+import heartbeat4j.tools.remote.NodeException;
+import heartbeat4j.tools.remote.Session;
+import heartbeat4j.daemon.control.Version;
+import heartbeat4j.protocol.model.ScriptText;
 
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,8 +1,8 @@
-package heartbeat4j.cli.report;
+package heartbeat4j.tools.report;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
-import heartbeat4j.director.config.DirectorDirective;
+import heartbeat4j.balancer.config.DirectorDirective;
 
 import java.util.Optional;
 import java.util.regex.Matcher;

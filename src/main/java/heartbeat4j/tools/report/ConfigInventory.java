@@ -1,4 +1,4 @@
-package heartbeat4j.cli.report;
+package heartbeat4j.tools.report;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -6,9 +6,9 @@ import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.syntax.PlainText;
-import heartbeat4j.control.IoErrorText;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.daemon.control.IoErrorText;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.daemon.config.DirectorFiles;
 
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package heartbeat4j.cli.report;
+package heartbeat4j.tools.report;
 
 import heartbeat4j.config.ConfigFiles;
 

@@ -1,6 +1,6 @@
-package heartbeat4j.cli.report;
+package heartbeat4j.tools.report;
 
-import heartbeat4j.host.HelperProcess;
+import heartbeat4j.linux.HelperProcess;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,16 +1,16 @@
-package heartbeat4j.cli.report;
+package heartbeat4j.tools.report;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.remote.HaCommands;
-import heartbeat4j.cli.remote.NodeException;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.remote.HaCommands;
+import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.control.IoErrorText;
-import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.core.ScriptText;
+import heartbeat4j.daemon.control.IoErrorText;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.protocol.model.ScriptText;
 import heartbeat4j.daemon.config.HostName;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

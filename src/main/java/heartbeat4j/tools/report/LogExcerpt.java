@@ -1,7 +1,7 @@
-package heartbeat4j.cli.report;
+package heartbeat4j.tools.report;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.control.IoErrorText;
+import heartbeat4j.daemon.control.IoErrorText;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package heartbeat4j.cli.report;
+package heartbeat4j.tools.report;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

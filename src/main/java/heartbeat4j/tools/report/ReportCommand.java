@@ -1,10 +1,10 @@
-package heartbeat4j.cli.report;
+package heartbeat4j.tools.report;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.OperatorRequest;
-import heartbeat4j.cli.remote.Connector;
-import heartbeat4j.cli.remote.SshConnector;
-import heartbeat4j.host.DurableFile;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.OperatorRequest;
+import heartbeat4j.tools.remote.Connector;
+import heartbeat4j.tools.remote.SshConnector;
+import heartbeat4j.linux.DurableFile;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,9 +1,9 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusDocument.Address;
-import heartbeat4j.core.status.StatusDocument.Lease;
-import heartbeat4j.core.status.StatusDocument.Overlap;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.Address;
+import heartbeat4j.protocol.model.status.StatusDocument.Lease;
+import heartbeat4j.protocol.model.status.StatusDocument.Overlap;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.core.status.HealthCheckStatus;
-import heartbeat4j.core.status.HelperStatus;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.SettingKind;
-import heartbeat4j.core.status.VipStatus;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.HealthCheckStatus;
+import heartbeat4j.protocol.model.status.HelperStatus;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.SettingKind;
+import heartbeat4j.protocol.model.status.VipStatus;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusDocument.GroupView;
-import heartbeat4j.core.status.StatusDocument.Node;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusDocument.Node;
 
 import java.util.List;
 

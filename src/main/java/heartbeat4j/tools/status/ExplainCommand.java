@@ -1,14 +1,14 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
-import heartbeat4j.cli.common.CompletionPlaceholders;
-import heartbeat4j.cli.common.DaemonSocket;
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.history.LastMove;
-import heartbeat4j.control.ControlClient;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.tools.common.CompletionPlaceholders;
+import heartbeat4j.tools.common.DaemonSocket;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.history.LastMove;
+import heartbeat4j.daemon.control.ControlClient;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.RuntimePaths;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

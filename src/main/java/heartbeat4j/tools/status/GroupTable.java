@@ -1,8 +1,8 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
-import heartbeat4j.control.status.AgeFormat;
-import heartbeat4j.core.status.StatusDocument.GroupView;
-import heartbeat4j.core.status.StatusDocument.ResourceView;
+import heartbeat4j.daemon.control.status.AgeFormat;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusDocument.ResourceView;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.core.status.HealthCheckStatus;
-import heartbeat4j.core.status.NotifyStatus;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.HealthCheckStatus;
+import heartbeat4j.protocol.model.status.NotifyStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import java.util.ArrayList;
 import java.util.List;

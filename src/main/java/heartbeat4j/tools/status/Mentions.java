@@ -1,4 +1,4 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
 import java.util.HashSet;
 import java.util.Set;

@@ -1,8 +1,8 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
-import heartbeat4j.core.status.AdminView;
-import heartbeat4j.core.status.SettingKind;
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.protocol.model.status.AdminView;
+import heartbeat4j.protocol.model.status.SettingKind;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import java.time.Instant;
 import java.time.ZoneId;

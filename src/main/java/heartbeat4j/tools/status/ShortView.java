@@ -1,15 +1,15 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.core.status.GroupSummary;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.SettingKind;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusDocument.GroupView;
-import heartbeat4j.core.status.StatusDocument.Node;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.core.status.StatusProblems;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.GroupSummary;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.SettingKind;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusDocument.Node;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblems;
 
 import java.util.ArrayList;
 import java.util.Comparator;

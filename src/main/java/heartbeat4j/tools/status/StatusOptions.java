@@ -1,6 +1,6 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
-import heartbeat4j.cli.common.SimpleArguments;
+import heartbeat4j.tools.common.SimpleArguments;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
-import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.RequestFailure;
-import heartbeat4j.control.ControlRequest;
-import heartbeat4j.control.ControlResult;
-import heartbeat4j.control.DaemonEndpoint;
-import heartbeat4j.control.status.StatusJson;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusDocument.GroupView;
-import heartbeat4j.core.status.StatusProblems;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.RequestFailure;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusProblems;
 
 import java.io.PrintWriter;
 import java.util.List;

@@ -1,11 +1,11 @@
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;
 
-import heartbeat4j.core.status.LinkStatus;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusDocument.GroupView;
-import heartbeat4j.core.status.StatusDocument.Node;
-import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.protocol.model.status.LinkStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusDocument.Node;
+import heartbeat4j.protocol.model.status.StatusProblem;
 
 import java.util.ArrayList;
 import java.util.List;

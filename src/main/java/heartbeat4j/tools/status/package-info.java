@@ -1,2 +1,2 @@
 /** {@code ha status} and {@code ha explain}. */
-package heartbeat4j.cli.status;
+package heartbeat4j.tools.status;

@@ -1,17 +1,17 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.OpenResult;
-import heartbeat4j.control.status.StatusFixture;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.host.PeerCredentials;
-import heartbeat4j.wire.Encoding;
-import heartbeat4j.wire.Field;
+import heartbeat4j.daemon.control.OpenResult;
+import heartbeat4j.daemon.control.status.StatusFixture;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.linux.PeerCredentials;
+import heartbeat4j.protocol.wire.Encoding;
+import heartbeat4j.protocol.wire.Field;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;

@@ -1,10 +1,10 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.message.Message;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import heartbeat4j.control.OpenResult;
-import heartbeat4j.core.message.Message;
+import heartbeat4j.daemon.control.OpenResult;
+import heartbeat4j.protocol.model.message.Message;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

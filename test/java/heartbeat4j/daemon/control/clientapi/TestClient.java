@@ -1,8 +1,8 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
-import heartbeat4j.wire.Decoded;
-import heartbeat4j.wire.Encoding;
-import heartbeat4j.wire.Field;
+import heartbeat4j.protocol.wire.Decoded;
+import heartbeat4j.protocol.wire.Encoding;
+import heartbeat4j.protocol.wire.Field;
 
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;

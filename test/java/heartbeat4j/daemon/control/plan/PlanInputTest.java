@@ -1,4 +1,4 @@
-package heartbeat4j.control.plan;
+package heartbeat4j.daemon.control.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -6,15 +6,15 @@ import heartbeat4j.config.DefaultPolicy;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.ListenAddress;
 import heartbeat4j.config.model.StartupSettings;
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.ownership.ClusterSnapshot;
-import heartbeat4j.core.ownership.ClusterSnapshot.Claim;
-import heartbeat4j.core.ownership.ClusterSnapshot.Member;
-import heartbeat4j.core.policy.Monitor;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.ownership.ClusterSnapshot;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Claim;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
+import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,12 +1,12 @@
-package heartbeat4j.control.status;
+package heartbeat4j.daemon.control.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.GroupPlacement;
-import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.GroupPlacement;
+import heartbeat4j.protocol.model.status.Status.GroupState;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,21 +1,21 @@
-package heartbeat4j.control.status;
+package heartbeat4j.daemon.control.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.status.GroupStatus;
-import heartbeat4j.core.status.HelperStatus;
-import heartbeat4j.core.status.LinkStatus;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.SettingKind;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.core.status.StatusProblems;
-import heartbeat4j.core.status.VipStatus;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.status.HelperStatus;
+import heartbeat4j.protocol.model.status.LinkStatus;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.SettingKind;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblems;
+import heartbeat4j.protocol.model.status.VipStatus;
 
 import org.junit.jupiter.api.Test;
 

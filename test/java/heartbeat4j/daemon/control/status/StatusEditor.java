@@ -1,4 +1,4 @@
-package heartbeat4j.control.status;
+package heartbeat4j.daemon.control.status;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -7,7 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import java.util.List;
 

@@ -1,11 +1,11 @@
-package heartbeat4j.control.status;
+package heartbeat4j.daemon.control.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusDocument;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,4 +1,4 @@
-package heartbeat4j.control.status;
+package heartbeat4j.daemon.control.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

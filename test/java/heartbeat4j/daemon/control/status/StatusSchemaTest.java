@@ -1,4 +1,4 @@
-package heartbeat4j.control.status;
+package heartbeat4j.daemon.control.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 
-import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblem;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,11 +1,11 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import heartbeat4j.core.policy.AddressLease.Auto;
-import heartbeat4j.core.policy.AddressLease.Fixed;
-import heartbeat4j.core.policy.AddressLease.Off;
+import heartbeat4j.protocol.model.policy.AddressLease.Auto;
+import heartbeat4j.protocol.model.policy.AddressLease.Fixed;
+import heartbeat4j.protocol.model.policy.AddressLease.Off;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,8 +1,8 @@
-package heartbeat4j.core.resource;
+package heartbeat4j.protocol.model.resource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Fixture;
+import heartbeat4j.protocol.model.Fixture;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

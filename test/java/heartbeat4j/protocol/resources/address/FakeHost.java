@@ -1,9 +1,9 @@
-package heartbeat4j.core.address;
+package heartbeat4j.protocol.resources.address;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.engine.AddressEffects;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.daemon.engine.AddressEffects;
 
 import java.util.Optional;
 

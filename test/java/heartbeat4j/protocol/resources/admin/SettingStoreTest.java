@@ -1,14 +1,14 @@
-package heartbeat4j.core.admin;
+package heartbeat4j.protocol.resources.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.AdminSetting.Kind;
-import heartbeat4j.core.AdminSetting.SettingKey;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.AdminSetting.Kind;
+import heartbeat4j.protocol.model.AdminSetting.SettingKey;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,34 +1,34 @@
-package heartbeat4j.core.fencing;
+package heartbeat4j.protocol.safety.fencing;
 
-import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.OUR_GENERATION;
-import static heartbeat4j.core.Fixture.START;
-import static heartbeat4j.core.Fixture.seconds;
-import static heartbeat4j.core.Fixture.sentBodies;
+import static heartbeat4j.protocol.model.Fixture.BOB;
+import static heartbeat4j.protocol.model.Fixture.OUR_GENERATION;
+import static heartbeat4j.protocol.model.Fixture.START;
+import static heartbeat4j.protocol.model.Fixture.seconds;
+import static heartbeat4j.protocol.model.Fixture.sentBodies;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.CommandResult;
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Failback;
-import heartbeat4j.core.policy.FenceDevice;
-import heartbeat4j.core.policy.FenceRules;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.StopFailure;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.FenceId;
-import heartbeat4j.core.step.FenceResult;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.voting.VotingFixture;
+import heartbeat4j.protocol.model.CommandResult;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.model.policy.FenceDevice;
+import heartbeat4j.protocol.model.policy.FenceRules;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.StopFailure;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.FenceId;
+import heartbeat4j.protocol.model.step.FenceResult;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.safety.voting.VotingFixture;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
-package heartbeat4j.core.resourcechange;
+package heartbeat4j.protocol.safety.resourcechange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.config.TestConfig;
-import heartbeat4j.core.policy.Policy;
+import heartbeat4j.protocol.model.policy.Policy;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,21 +1,21 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import static heartbeat4j.core.Fixture.ALICE;
-import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.CAROL;
-import static heartbeat4j.core.Fixture.MAIL;
-import static heartbeat4j.core.Fixture.WEB;
-import static heartbeat4j.core.Fixture.millis;
-import static heartbeat4j.core.Fixture.seconds;
-import static heartbeat4j.core.voting.VotingFixture.entry;
+import static heartbeat4j.protocol.model.Fixture.ALICE;
+import static heartbeat4j.protocol.model.Fixture.BOB;
+import static heartbeat4j.protocol.model.Fixture.CAROL;
+import static heartbeat4j.protocol.model.Fixture.MAIL;
+import static heartbeat4j.protocol.model.Fixture.WEB;
+import static heartbeat4j.protocol.model.Fixture.millis;
+import static heartbeat4j.protocol.model.Fixture.seconds;
+import static heartbeat4j.protocol.safety.voting.VotingFixture.entry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,14 +1,14 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.voting.PeerState.Acknowledging;
-import heartbeat4j.core.voting.PeerState.Off;
-import heartbeat4j.core.voting.PeerState.OneWay;
-import heartbeat4j.core.voting.PeerState.ShutDown;
-import heartbeat4j.core.voting.PeerState.Unverified;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.safety.voting.PeerState.Acknowledging;
+import heartbeat4j.protocol.safety.voting.PeerState.Off;
+import heartbeat4j.protocol.safety.voting.PeerState.OneWay;
+import heartbeat4j.protocol.safety.voting.PeerState.ShutDown;
+import heartbeat4j.protocol.safety.voting.PeerState.Unverified;
 
 import org.junit.jupiter.api.Test;
 

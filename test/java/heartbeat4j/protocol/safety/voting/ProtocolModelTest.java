@@ -1,4 +1,4 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,9 +1,9 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,16 +1,16 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import static heartbeat4j.core.Fixture.BOB;
-import static heartbeat4j.core.Fixture.CAROL;
-import static heartbeat4j.core.Fixture.MAIL;
-import static heartbeat4j.core.Fixture.millis;
-import static heartbeat4j.core.voting.VotingFixture.entry;
+import static heartbeat4j.protocol.model.Fixture.BOB;
+import static heartbeat4j.protocol.model.Fixture.CAROL;
+import static heartbeat4j.protocol.model.Fixture.MAIL;
+import static heartbeat4j.protocol.model.Fixture.millis;
+import static heartbeat4j.protocol.safety.voting.VotingFixture.entry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.Fixture;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,12 +1,12 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.status.LinkStatus;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.wire.Field;
-import heartbeat4j.wire.Octets;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.protocol.model.status.LinkStatus;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.wire.Field;
+import heartbeat4j.protocol.wire.Octets;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.wire.Encoding;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.wire.Encoding;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.membership.Roster;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.status.NodeStatus;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.wire.Field;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.membership.Roster;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.status.NodeStatus;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.wire.Field;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

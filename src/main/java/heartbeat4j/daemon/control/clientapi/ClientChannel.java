@@ -1,6 +1,6 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
-import heartbeat4j.control.ConnectionSlot;
+import heartbeat4j.daemon.control.ConnectionSlot;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

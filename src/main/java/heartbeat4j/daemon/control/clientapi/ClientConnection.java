@@ -1,7 +1,7 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
-import heartbeat4j.wire.Decoded;
-import heartbeat4j.wire.Encoding;
+import heartbeat4j.protocol.wire.Decoded;
+import heartbeat4j.protocol.wire.Encoding;
 
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;

@@ -1,4 +1,4 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
 /** Receives the events of client connections; called on their threads. */
 public interface ClientListener {

@@ -1,11 +1,11 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
-import heartbeat4j.core.message.Message;
-import heartbeat4j.wire.Decoded;
-import heartbeat4j.wire.Encoded;
-import heartbeat4j.wire.Encoding;
-import heartbeat4j.wire.Field;
-import heartbeat4j.wire.PacketCodec;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.wire.Decoded;
+import heartbeat4j.protocol.wire.Encoded;
+import heartbeat4j.protocol.wire.Encoding;
+import heartbeat4j.protocol.wire.Field;
+import heartbeat4j.protocol.wire.PacketCodec;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
 /** A signed-on client program: its name and the messages that it subscribes to. */
 final class ClientProgram {

@@ -1,11 +1,11 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
-import heartbeat4j.control.ConnectionSlot;
-import heartbeat4j.control.IoErrorText;
-import heartbeat4j.control.OpenResult;
-import heartbeat4j.control.UnixListener;
-import heartbeat4j.threads.Threads;
-import heartbeat4j.wire.Decoded;
+import heartbeat4j.daemon.control.ConnectionSlot;
+import heartbeat4j.daemon.control.IoErrorText;
+import heartbeat4j.daemon.control.OpenResult;
+import heartbeat4j.daemon.control.UnixListener;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.protocol.wire.Decoded;
 
 import java.io.IOException;
 import java.net.ProtocolException;

@@ -1,11 +1,11 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
-import heartbeat4j.control.IoErrorText;
-import heartbeat4j.control.LineBuffer;
-import heartbeat4j.control.OpenResult;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.host.HelperProcess;
-import heartbeat4j.threads.Threads;
+import heartbeat4j.daemon.control.IoErrorText;
+import heartbeat4j.daemon.control.LineBuffer;
+import heartbeat4j.daemon.control.OpenResult;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.linux.HelperProcess;
+import heartbeat4j.linux.threads.Threads;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
-import heartbeat4j.core.message.Message;
+import heartbeat4j.protocol.model.message.Message;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

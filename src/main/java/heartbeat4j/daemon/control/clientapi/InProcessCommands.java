@@ -1,7 +1,7 @@
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;
 
-import heartbeat4j.control.CommandInvocation;
-import heartbeat4j.control.DaemonEndpoint;
+import heartbeat4j.daemon.control.CommandInvocation;
+import heartbeat4j.daemon.control.DaemonEndpoint;
 
 import java.util.List;
 import java.util.Optional;

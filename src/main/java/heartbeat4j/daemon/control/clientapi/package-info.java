@@ -1,2 +1,2 @@
 /** Heartbeat's client API socket and its FIFO for scripts. */
-package heartbeat4j.control.clientapi;
+package heartbeat4j.daemon.control.clientapi;

@@ -1,4 +1,4 @@
-package heartbeat4j.control.plan;
+package heartbeat4j.daemon.control.plan;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -12,9 +12,9 @@ import com.google.gson.JsonSerializationContext;
 import com.google.gson.JsonSerializer;
 
 import heartbeat4j.config.model.StartupSettings;
-import heartbeat4j.core.ownership.ClusterSnapshot;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.protocol.ownership.ClusterSnapshot;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Monitor;
 
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;

@@ -1,2 +1,2 @@
 /** What the daemon sends to {@code ha plan}, and its JSON format. */
-package heartbeat4j.control.plan;
+package heartbeat4j.daemon.control.plan;

@@ -1,4 +1,4 @@
-package heartbeat4j.control.status;
+package heartbeat4j.daemon.control.status;
 
 /** Formats the ages in a status, for {@code ha status} and the status page alike. */
 public final class AgeFormat {

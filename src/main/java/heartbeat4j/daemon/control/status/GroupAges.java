@@ -1,10 +1,10 @@
-package heartbeat4j.control.status;
+package heartbeat4j.daemon.control.status;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.GroupPlacement;
-import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.GroupPlacement;
+import heartbeat4j.protocol.model.status.Status.GroupState;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
-package heartbeat4j.control.status;
+package heartbeat4j.daemon.control.status;
 
-import static heartbeat4j.control.status.StatusJson.objects;
+import static heartbeat4j.daemon.control.status.StatusJson.objects;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -8,11 +8,11 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 
-import heartbeat4j.core.assessment.StatusDocuments;
-import heartbeat4j.core.status.AdminView;
-import heartbeat4j.core.status.GroupSummary;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblem.Code;
+import heartbeat4j.protocol.assessment.StatusDocuments;
+import heartbeat4j.protocol.model.status.AdminView;
+import heartbeat4j.protocol.model.status.GroupSummary;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
 
 /**
  * Assesses the status of a daemon before 4.3.0, which does not say where its groups run, and before

@@ -1,4 +1,4 @@
-package heartbeat4j.control.status;
+package heartbeat4j.daemon.control.status;
 
 import static java.util.Map.entry;
 
@@ -16,12 +16,12 @@ import com.google.gson.reflect.TypeToken;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonWriter;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.status.Finding;
-import heartbeat4j.core.status.MemberObstacle;
-import heartbeat4j.core.status.OpenEnum;
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblem;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.status.Finding;
+import heartbeat4j.protocol.model.status.MemberObstacle;
+import heartbeat4j.protocol.model.status.OpenEnum;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem;
 
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;

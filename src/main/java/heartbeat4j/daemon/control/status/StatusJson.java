@@ -1,13 +1,13 @@
-package heartbeat4j.control.status;
+package heartbeat4j.daemon.control.status;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
-import heartbeat4j.core.status.StatusDocument;
-import heartbeat4j.core.status.StatusProblem;
-import heartbeat4j.core.status.StatusProblems;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem;
+import heartbeat4j.protocol.model.status.StatusProblems;
 
 import java.util.List;
 import java.util.stream.Stream;

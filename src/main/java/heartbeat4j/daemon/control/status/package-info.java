@@ -1,2 +1,2 @@
 /** The status document and its JSON format. */
-package heartbeat4j.control.status;
+package heartbeat4j.daemon.control.status;

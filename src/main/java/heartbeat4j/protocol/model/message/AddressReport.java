@@ -1,4 +1,4 @@
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;
 
 import java.util.OptionalInt;
 

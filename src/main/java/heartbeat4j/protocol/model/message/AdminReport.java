@@ -1,8 +1,8 @@
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.SettingHistory;
-import heartbeat4j.core.status.Status;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.SettingHistory;
+import heartbeat4j.protocol.model.status.Status;
 
 import java.util.Collections;
 import java.util.List;

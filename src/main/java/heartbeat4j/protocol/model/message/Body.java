@@ -1,9 +1,9 @@
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.time.Duration;
 import java.util.List;

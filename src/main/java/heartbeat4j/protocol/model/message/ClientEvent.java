@@ -1,6 +1,6 @@
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;
 
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 /** A cluster event for local client API programs, as Heartbeat delivers it. */
 public sealed interface ClientEvent {

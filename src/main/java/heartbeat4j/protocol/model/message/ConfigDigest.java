@@ -1,6 +1,6 @@
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.util.Collections;
 import java.util.Optional;

@@ -1,7 +1,7 @@
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
 
 import java.util.List;
 

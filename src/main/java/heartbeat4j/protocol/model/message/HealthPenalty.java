@@ -1,8 +1,8 @@
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.Collections;
 import java.util.SortedMap;

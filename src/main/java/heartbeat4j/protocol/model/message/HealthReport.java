@@ -1,9 +1,9 @@
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.NodeName;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,8 +1,8 @@
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.MemberList;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.MemberList;
 
 import java.util.Collections;
 import java.util.List;

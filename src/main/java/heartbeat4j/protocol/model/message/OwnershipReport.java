@@ -1,11 +1,11 @@
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.time.Duration;
 import java.util.LinkedHashSet;

@@ -1,4 +1,4 @@
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;
 
 /** What a node advertises about {@code self_fence watchdog} in its heartbeats. */
 public enum SelfFenceState {

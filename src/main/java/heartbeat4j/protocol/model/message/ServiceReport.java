@@ -1,8 +1,8 @@
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;
 
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.status.GroupCondition;
-import heartbeat4j.core.status.HostProblem;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.status.GroupCondition;
+import heartbeat4j.protocol.model.status.HostProblem;
 
 import java.util.List;
 import java.util.Optional;

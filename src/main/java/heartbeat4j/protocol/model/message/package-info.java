@@ -1,2 +1,2 @@
 /** The messages that nodes exchange. */
-package heartbeat4j.core.message;
+package heartbeat4j.protocol.model.message;

@@ -1,9 +1,9 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.List;
 import java.util.OptionalInt;

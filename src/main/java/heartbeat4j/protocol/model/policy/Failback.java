@@ -1,4 +1,4 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
 /** What happens to a group when its preferred owner returns (auto_failback of ha.cf). */
 public enum Failback {

@@ -1,6 +1,6 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.time.Duration;
 

@@ -1,7 +1,7 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
-import heartbeat4j.core.resource.AddressArgument;
-import heartbeat4j.core.resource.Group;
+import heartbeat4j.protocol.model.resource.AddressArgument;
+import heartbeat4j.protocol.model.resource.Group;
 
 import java.util.List;
 

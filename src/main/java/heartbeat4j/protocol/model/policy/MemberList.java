@@ -1,8 +1,8 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 import java.util.Arrays;
 import java.util.Collection;

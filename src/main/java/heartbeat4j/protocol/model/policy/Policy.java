@@ -1,10 +1,10 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.Group;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.Group;
 
 import java.time.Duration;
 import java.util.ArrayList;

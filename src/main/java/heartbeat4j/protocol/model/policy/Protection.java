@@ -1,4 +1,4 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
 import java.util.Collections;
 import java.util.SortedSet;

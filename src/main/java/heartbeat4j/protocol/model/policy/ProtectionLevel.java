@@ -1,4 +1,4 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
 /** The strongest means by which a node keeps its groups from running twice, weakest first. */
 public enum ProtectionLevel {

@@ -1,6 +1,6 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 import java.util.List;
 

@@ -1,11 +1,11 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.Verb;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.Verb;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
 /** The {@code on_stop_failure} directive: what follows when a resource fails to stop. */
 public enum StopFailure {

@@ -1,6 +1,6 @@
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;
 
-import heartbeat4j.core.Durations;
+import heartbeat4j.protocol.model.Durations;
 
 import java.time.Duration;
 

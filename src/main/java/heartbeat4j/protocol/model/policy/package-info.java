@@ -1,2 +1,2 @@
 /** The configuration that the protocol works with: timing, quorum, fencing, health checks. */
-package heartbeat4j.core.policy;
+package heartbeat4j.protocol.model.policy;

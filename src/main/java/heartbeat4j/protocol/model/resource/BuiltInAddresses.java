@@ -1,4 +1,4 @@
-package heartbeat4j.core.resource;
+package heartbeat4j.protocol.model.resource;
 
 import java.util.List;
 

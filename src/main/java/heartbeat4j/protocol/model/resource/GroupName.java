@@ -1,6 +1,6 @@
-package heartbeat4j.core.resource;
+package heartbeat4j.protocol.model.resource;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.util.Collection;
 

@@ -1,4 +1,4 @@
-package heartbeat4j.core.resource;
+package heartbeat4j.protocol.model.resource;
 
 /** Identifies one script run within a daemon generation. */
 public record JobId(long number) implements Comparable<JobId> {

@@ -1,9 +1,9 @@
-package heartbeat4j.core.resource;
+package heartbeat4j.protocol.model.resource;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.ScriptText;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.ScriptText;
 
 import java.util.List;
 

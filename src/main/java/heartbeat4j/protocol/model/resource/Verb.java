@@ -1,4 +1,4 @@
-package heartbeat4j.core.resource;
+package heartbeat4j.protocol.model.resource;
 
 /** The operation that a resource script is called with, as its last argument. */
 public enum Verb {

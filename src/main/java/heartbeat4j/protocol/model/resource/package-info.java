@@ -1,2 +1,2 @@
 /** Resources, resource groups and script results. */
-package heartbeat4j.core.resource;
+package heartbeat4j.protocol.model.resource;

@@ -1,8 +1,8 @@
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;
 
-import heartbeat4j.core.AdminSetting;
+import heartbeat4j.protocol.model.AdminSetting;
 
 import java.time.Duration;
 import java.util.List;

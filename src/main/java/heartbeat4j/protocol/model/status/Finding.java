@@ -1,7 +1,7 @@
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;
 
-import heartbeat4j.core.status.StatusProblem.Code;
-import heartbeat4j.core.status.StatusProblem.Severity;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.status.StatusProblem.Severity;
 
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;
 
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 /** What one node contributes to the availability of a group. */
 public enum GroupCondition {

@@ -1,7 +1,7 @@
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.List;
 

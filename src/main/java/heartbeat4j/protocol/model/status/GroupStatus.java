@@ -1,4 +1,4 @@
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;
 
 /** The state of a group in the status document: a {@link Status.GroupState}, or a derived one. */
 public enum GroupStatus {

@@ -1,4 +1,4 @@
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;
 
 /**
  * The most severe of the problems that only a node itself can detect, as its peers learn it.

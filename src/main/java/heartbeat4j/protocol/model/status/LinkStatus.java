@@ -1,4 +1,4 @@
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;
 
 /** The state of a heartbeat link in the status document. */
 public enum LinkStatus {

@@ -1,6 +1,6 @@
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;
 
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 /**
  * A reason why no group starts while the member list or the fencing settings differ between nodes,

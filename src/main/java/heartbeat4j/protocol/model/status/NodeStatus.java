@@ -1,4 +1,4 @@
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;
 
 /** The state of a node in the status document, in Heartbeat's terms. */
 public enum NodeStatus {

@@ -1,4 +1,4 @@
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;
 
 import java.util.Locale;
 import java.util.function.UnaryOperator;

@@ -1,10 +1,10 @@
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;
 
-import static heartbeat4j.core.status.StatusProblem.Severity.CRITICAL;
+import static heartbeat4j.protocol.model.status.StatusProblem.Severity.CRITICAL;
 
-import heartbeat4j.core.status.StatusDocument.GroupView;
-import heartbeat4j.core.status.StatusProblem.Code;
-import heartbeat4j.core.status.StatusProblem.Severity;
+import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
+import heartbeat4j.protocol.model.status.StatusProblem.Code;
+import heartbeat4j.protocol.model.status.StatusProblem.Severity;
 
 import java.util.ArrayList;
 import java.util.EnumSet;

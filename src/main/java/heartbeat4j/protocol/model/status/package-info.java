@@ -1,2 +1,2 @@
 /** The snapshot of a node's state that operators see. */
-package heartbeat4j.core.status;
+package heartbeat4j.protocol.model.status;

@@ -1,8 +1,8 @@
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.SettingHistory;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.SettingHistory;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,21 +1,21 @@
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.CheckName;
-import heartbeat4j.core.Holdings;
-import heartbeat4j.core.LinkName;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.BuiltInAddresses;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.status.HostProblem;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.CheckName;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.BuiltInAddresses;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.status.HostProblem;
 
 import java.time.Duration;
 import java.util.Collections;

@@ -1,6 +1,6 @@
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;
 
-import heartbeat4j.core.Generation;
+import heartbeat4j.protocol.model.Generation;
 
 /**
  * Identifies one attempt to fence a node. It includes this node's generation, so that the late

@@ -1,6 +1,6 @@
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 /**
  * The result of an attempt to fence a node.

@@ -1,4 +1,4 @@
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;
 
 /** What a probe found out about the host of a silent peer, strongest evidence first. */
 public enum HostEvidence {

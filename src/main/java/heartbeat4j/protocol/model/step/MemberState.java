@@ -1,10 +1,10 @@
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.MemberList;
-import heartbeat4j.core.policy.Protection;
-import heartbeat4j.core.policy.ProtectionLevel;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.MemberList;
+import heartbeat4j.protocol.model.policy.Protection;
+import heartbeat4j.protocol.model.policy.ProtectionLevel;
 
 import java.util.Collections;
 import java.util.List;

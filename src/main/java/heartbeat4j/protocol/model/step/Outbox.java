@@ -1,8 +1,8 @@
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.status.Status;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.status.Status;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

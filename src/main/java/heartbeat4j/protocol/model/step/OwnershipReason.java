@@ -1,4 +1,4 @@
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;
 
 import java.util.Locale;
 

@@ -1,4 +1,4 @@
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;
 
 /** Identifies an operator's request, so that the answer reaches the right client. */
 public record RequestId(long number) {}

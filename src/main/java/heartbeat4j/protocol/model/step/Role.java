@@ -1,4 +1,4 @@
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;
 
 /** This node's role for a group, in VRRP terms. */
 public enum Role {

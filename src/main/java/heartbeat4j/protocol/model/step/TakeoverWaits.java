@@ -1,6 +1,6 @@
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;
 
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.NodeName;
 
 import java.time.Duration;
 import java.util.Collections;

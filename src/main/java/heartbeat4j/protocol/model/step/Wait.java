@@ -1,7 +1,7 @@
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;
 
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.Moment;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Moment;
 
 /**
  * A pending decision and what it is waiting for.

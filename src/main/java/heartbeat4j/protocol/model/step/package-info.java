@@ -1,2 +1,2 @@
 /** The inputs and outputs of one protocol step: events and actions. */
-package heartbeat4j.core.step;
+package heartbeat4j.protocol.model.step;

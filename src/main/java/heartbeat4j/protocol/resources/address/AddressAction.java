@@ -1,10 +1,10 @@
-package heartbeat4j.core.address;
+package heartbeat4j.protocol.resources.address;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,11 @@
-package heartbeat4j.core.address;
+package heartbeat4j.protocol.resources.address;
 
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.util.ArrayList;
 import java.util.Collection;

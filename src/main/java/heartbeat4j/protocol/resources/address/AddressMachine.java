@@ -1,21 +1,21 @@
-package heartbeat4j.core.address;
+package heartbeat4j.protocol.resources.address;
 
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Notice;
-import heartbeat4j.core.address.AddressEntry.State;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.JobId;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ScriptResult;
-import heartbeat4j.core.resource.Verb;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Action.RunScript;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.resources.address.AddressEntry.State;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.step.Action.RunScript;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.time.Duration;
 import java.util.ArrayList;

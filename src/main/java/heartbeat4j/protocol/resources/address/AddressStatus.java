@@ -1,6 +1,6 @@
-package heartbeat4j.core.address;
+package heartbeat4j.protocol.resources.address;
 
-import heartbeat4j.core.Moment;
+import heartbeat4j.protocol.model.Moment;
 
 import java.util.Optional;
 import java.util.OptionalInt;

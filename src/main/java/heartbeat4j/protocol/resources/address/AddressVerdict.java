@@ -1,7 +1,7 @@
-package heartbeat4j.core.address;
+package heartbeat4j.protocol.resources.address;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Notice;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.Notice;
 
 import java.util.Optional;
 

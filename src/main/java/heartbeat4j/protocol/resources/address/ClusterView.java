@@ -1,8 +1,8 @@
-package heartbeat4j.core.address;
+package heartbeat4j.protocol.resources.address;
 
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.status.Status;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.Status;
 
 import java.util.List;
 

@@ -1,11 +1,11 @@
-package heartbeat4j.core.address;
+package heartbeat4j.protocol.resources.address;
 
-import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.address.AddressEntry.State;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.address.AddressEntry.State;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.step.Event;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package heartbeat4j.core.address;
+package heartbeat4j.protocol.resources.address;
 
 import java.util.Optional;
 

@@ -1,2 +1,2 @@
 /** The virtual IP state machine: conflict probes and leases. */
-package heartbeat4j.core.address;
+package heartbeat4j.protocol.resources.address;

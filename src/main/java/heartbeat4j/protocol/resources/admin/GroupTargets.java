@@ -1,13 +1,13 @@
-package heartbeat4j.core.admin;
+package heartbeat4j.protocol.resources.admin;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.AdminSetting.Kind;
-import heartbeat4j.core.ControlCharacters;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
-import heartbeat4j.core.resourcechange.ConfigChecksums;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.AdminSetting.Kind;
+import heartbeat4j.protocol.model.ControlCharacters;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
+import heartbeat4j.protocol.safety.resourcechange.ConfigChecksums;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,9 +1,9 @@
-package heartbeat4j.core.admin;
+package heartbeat4j.protocol.resources.admin;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.message.AdminReport;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.model.message.AdminReport;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.Collection;
 import java.util.List;

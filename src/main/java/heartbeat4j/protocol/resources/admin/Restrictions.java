@@ -1,8 +1,8 @@
-package heartbeat4j.core.admin;
+package heartbeat4j.protocol.resources.admin;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import java.util.Collections;
 import java.util.Map;

@@ -1,10 +1,10 @@
-package heartbeat4j.core.admin;
+package heartbeat4j.protocol.resources.admin;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.AdminSetting.Kind;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.AdminSetting.Kind;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,13 +1,13 @@
-package heartbeat4j.core.admin;
+package heartbeat4j.protocol.resources.admin;
 
-import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.AdminSetting.Kind;
-import heartbeat4j.core.AdminSetting.SettingKey;
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.SettingHistory;
-import heartbeat4j.core.message.AdminReport;
-import heartbeat4j.core.resourcechange.ConfigChecksums;
+import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.AdminSetting.Kind;
+import heartbeat4j.protocol.model.AdminSetting.SettingKey;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.SettingHistory;
+import heartbeat4j.protocol.model.message.AdminReport;
+import heartbeat4j.protocol.safety.resourcechange.ConfigChecksums;
 
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,2 +1,2 @@
 /** Cluster-wide administrative settings: maintenance, standby and disabled groups. */
-package heartbeat4j.core.admin;
+package heartbeat4j.protocol.resources.admin;

@@ -1,19 +1,19 @@
-package heartbeat4j.core.fencing;
+package heartbeat4j.protocol.safety.fencing;
 
-import static heartbeat4j.core.Notice.Level.ERROR;
-import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.policy.FenceDevice;
-import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.FenceId;
-import heartbeat4j.core.step.FenceResult;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.step.Wait;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.FenceDevice;
+import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.FenceId;
+import heartbeat4j.protocol.model.step.FenceResult;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.model.step.Wait;
 
 import java.time.Duration;
 import java.util.Optional;

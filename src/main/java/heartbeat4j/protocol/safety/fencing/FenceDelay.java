@@ -1,10 +1,10 @@
-package heartbeat4j.core.fencing;
+package heartbeat4j.protocol.safety.fencing;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.LocalHealth;
-import heartbeat4j.core.policy.FenceDevice;
-import heartbeat4j.core.voting.OnlyPeer;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.membership.LocalHealth;
+import heartbeat4j.protocol.model.policy.FenceDevice;
+import heartbeat4j.protocol.safety.voting.OnlyPeer;
 
 import java.time.Duration;
 

@@ -1,21 +1,21 @@
-package heartbeat4j.core.fencing;
+package heartbeat4j.protocol.safety.fencing;
 
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.CommandResult;
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.policy.FenceDevice;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.ProtectionLevel;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Outbox;
+import heartbeat4j.protocol.model.CommandResult;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.policy.FenceDevice;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.ProtectionLevel;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Outbox;
 
 import java.time.Duration;
 import java.util.Optional;

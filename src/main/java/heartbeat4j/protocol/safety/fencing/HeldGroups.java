@@ -1,12 +1,12 @@
-package heartbeat4j.core.fencing;
+package heartbeat4j.protocol.safety.fencing;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.voting.ClaimState;
-import heartbeat4j.core.voting.Electorate;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.safety.voting.ClaimState;
+import heartbeat4j.protocol.safety.voting.Electorate;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,26 +1,26 @@
-package heartbeat4j.core.fencing;
+package heartbeat4j.protocol.safety.fencing;
 
-import static heartbeat4j.core.Notice.Level.CRIT;
-import static heartbeat4j.core.Notice.Level.ERROR;
-import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.CRIT;
+import static heartbeat4j.protocol.model.Notice.Level.ERROR;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.message.SelfFenceState;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.WatchdogTiming;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.step.TakeoverWaits;
-import heartbeat4j.core.voting.ClaimState;
-import heartbeat4j.core.voting.Electorate;
-import heartbeat4j.core.voting.PeerOwnershipState;
-import heartbeat4j.core.voting.WatchdogGuard;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.message.SelfFenceState;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.WatchdogTiming;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.model.step.TakeoverWaits;
+import heartbeat4j.protocol.safety.voting.ClaimState;
+import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
+import heartbeat4j.protocol.safety.voting.WatchdogGuard;
 
 import java.time.Duration;
 import java.util.Collection;

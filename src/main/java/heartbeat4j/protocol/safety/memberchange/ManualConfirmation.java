@@ -1,10 +1,10 @@
-package heartbeat4j.core.memberchange;
+package heartbeat4j.protocol.safety.memberchange;
 
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.step.StateChange;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.model.step.StateChange;
 
 /** Records {@code ha fence-confirm}, which applies to members and to removed nodes alike. */
 public final class ManualConfirmation {

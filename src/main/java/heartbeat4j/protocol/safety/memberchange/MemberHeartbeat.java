@@ -1,20 +1,20 @@
-package heartbeat4j.core.memberchange;
+package heartbeat4j.protocol.safety.memberchange;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.message.Acknowledgement;
-import heartbeat4j.core.message.AdminReport;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.MemberReport;
-import heartbeat4j.core.message.MemberReport.Stage;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.message.SelfFenceState;
-import heartbeat4j.core.policy.Protection;
-import heartbeat4j.core.policy.ProtectionLevel;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.message.Acknowledgement;
+import heartbeat4j.protocol.model.message.AdminReport;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.MemberReport;
+import heartbeat4j.protocol.model.message.MemberReport.Stage;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.message.SelfFenceState;
+import heartbeat4j.protocol.model.policy.Protection;
+import heartbeat4j.protocol.model.policy.ProtectionLevel;
 
 import java.time.Duration;
 import java.util.Collections;

@@ -1,11 +1,11 @@
-package heartbeat4j.core.memberchange;
+package heartbeat4j.protocol.safety.memberchange;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.MemberReport.Stage;
-import heartbeat4j.core.policy.MemberList;
-import heartbeat4j.core.policy.Protection;
-import heartbeat4j.core.status.MemberObstacle;
-import heartbeat4j.core.status.MemberObstacle.Kind;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.MemberReport.Stage;
+import heartbeat4j.protocol.model.policy.MemberList;
+import heartbeat4j.protocol.model.policy.Protection;
+import heartbeat4j.protocol.model.status.MemberObstacle;
+import heartbeat4j.protocol.model.status.MemberObstacle.Kind;
 
 import java.util.ArrayList;
 import java.util.List;

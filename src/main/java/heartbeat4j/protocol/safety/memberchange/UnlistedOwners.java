@@ -1,7 +1,7 @@
-package heartbeat4j.core.memberchange;
+package heartbeat4j.protocol.safety.memberchange;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
 
 import java.util.Collections;
 import java.util.Map;

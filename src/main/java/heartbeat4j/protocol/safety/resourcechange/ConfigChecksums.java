@@ -1,14 +1,14 @@
-package heartbeat4j.core.resourcechange;
+package heartbeat4j.protocol.safety.resourcechange;
 
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.ConfigDigest;
-import heartbeat4j.core.policy.GroupMoves;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.Quorum;
-import heartbeat4j.core.policy.Timing;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.ConfigDigest;
+import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.Quorum;
+import heartbeat4j.protocol.model.policy.Timing;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,20 +1,20 @@
-package heartbeat4j.core.resourcechange;
+package heartbeat4j.protocol.safety.resourcechange;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.message.Acknowledgement;
-import heartbeat4j.core.message.Body;
-import heartbeat4j.core.message.ConfigDigest;
-import heartbeat4j.core.message.ConfigDigest.Held;
-import heartbeat4j.core.message.Message;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.policy.GroupMoves;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Group;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.message.Acknowledgement;
+import heartbeat4j.protocol.model.message.Body;
+import heartbeat4j.protocol.model.message.ConfigDigest;
+import heartbeat4j.protocol.model.message.ConfigDigest.Held;
+import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.policy.GroupMoves;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;

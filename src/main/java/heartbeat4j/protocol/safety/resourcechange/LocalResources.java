@@ -1,6 +1,6 @@
-package heartbeat4j.core.resourcechange;
+package heartbeat4j.protocol.safety.resourcechange;
 
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import java.util.List;
 

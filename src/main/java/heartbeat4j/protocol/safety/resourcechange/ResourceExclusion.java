@@ -1,10 +1,10 @@
-package heartbeat4j.core.resourcechange;
+package heartbeat4j.protocol.safety.resourcechange;
 
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.message.ConfigDigest;
-import heartbeat4j.core.message.ConfigDigest.Held;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resource.Resource;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.message.ConfigDigest;
+import heartbeat4j.protocol.model.message.ConfigDigest.Held;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.Resource;
 
 import java.util.LinkedHashMap;
 import java.util.List;

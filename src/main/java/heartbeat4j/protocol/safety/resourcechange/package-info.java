@@ -1,2 +1,2 @@
 /** May a resource start while haresources differs between nodes? Part of the safety core. */
-package heartbeat4j.core.resourcechange;
+package heartbeat4j.protocol.safety.resourcechange;

@@ -1,12 +1,12 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.admin.Administration;
-import heartbeat4j.core.admin.Restrictions;
-import heartbeat4j.core.groups.TargetState;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.Wait;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.admin.Administration;
+import heartbeat4j.protocol.resources.admin.Restrictions;
+import heartbeat4j.protocol.resources.TargetState;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.Wait;
 
 import java.util.List;
 import java.util.Optional;

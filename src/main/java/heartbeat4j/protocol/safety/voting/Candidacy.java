@@ -1,18 +1,18 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.groups.TargetState;
-import heartbeat4j.core.memberchange.MemberChange;
-import heartbeat4j.core.message.OwnershipReport.Handover;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.step.OwnershipReason;
-import heartbeat4j.core.voting.ClaimState.Cause;
-import heartbeat4j.core.voting.PlacementAdvisor.Advice;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.resources.TargetState;
+import heartbeat4j.protocol.safety.memberchange.MemberChange;
+import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.step.OwnershipReason;
+import heartbeat4j.protocol.safety.voting.ClaimState.Cause;
+import heartbeat4j.protocol.safety.voting.PlacementAdvisor.Advice;
 
 import java.time.Duration;
 import java.util.List;

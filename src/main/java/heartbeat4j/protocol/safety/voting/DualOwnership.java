@@ -1,14 +1,14 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.Reclaim;
-import heartbeat4j.core.memberchange.MemberHeartbeat;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.resource.ResourceIdentity;
-import heartbeat4j.core.resourcechange.ConfigConsistency;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.Reclaim;
+import heartbeat4j.protocol.safety.memberchange.MemberHeartbeat;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
+import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
 
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,19 +1,19 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.memberchange.MemberChange;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.message.OwnershipReport.Handover;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.VoteLease;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resourcechange.ConfigConsistency;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.safety.memberchange.MemberChange;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.message.HealthPenalty;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.VoteLease;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
 
 import java.time.Duration;
 import java.util.ArrayList;

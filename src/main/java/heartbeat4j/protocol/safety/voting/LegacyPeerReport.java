@@ -1,7 +1,7 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.List;
 import java.util.function.Predicate;

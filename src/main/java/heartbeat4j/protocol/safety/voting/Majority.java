@@ -1,11 +1,11 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.memberchange.MemberChange;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.Quorum;
-import heartbeat4j.core.policy.VoteLease;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.safety.memberchange.MemberChange;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.Quorum;
+import heartbeat4j.protocol.model.policy.VoteLease;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,4 +1,4 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
 /** How this node knows that a peer is off. */
 public enum OffEvidence {

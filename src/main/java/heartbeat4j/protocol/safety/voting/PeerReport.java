@@ -1,17 +1,17 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.message.ConfigDigest;
-import heartbeat4j.core.message.Connectivity;
-import heartbeat4j.core.message.Connectivity.Holder;
-import heartbeat4j.core.message.Connectivity.Report;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.message.OwnershipReport.Echo;
-import heartbeat4j.core.message.OwnershipReport.Entry;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.message.ConfigDigest;
+import heartbeat4j.protocol.model.message.Connectivity;
+import heartbeat4j.protocol.model.message.Connectivity.Holder;
+import heartbeat4j.protocol.model.message.Connectivity.Report;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
+import heartbeat4j.protocol.model.message.OwnershipReport.Entry;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;

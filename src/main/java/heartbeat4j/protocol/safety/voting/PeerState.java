@@ -1,6 +1,6 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Generation;
+import heartbeat4j.protocol.model.Generation;
 
 /**
  * What this node knows about the newest generation of a peer. Silence does not change the state; it

@@ -1,9 +1,9 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.OwnershipReport.Entry;
-import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport.Entry;
+import heartbeat4j.protocol.model.resource.GroupName;
 
 import java.util.Collections;
 import java.util.Map;

@@ -1,6 +1,6 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Moment;
+import heartbeat4j.protocol.model.Moment;
 
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.OwnershipReport.Stance;
-import heartbeat4j.core.step.OwnershipReason;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.model.step.OwnershipReason;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.message.Connectivity;
-import heartbeat4j.core.message.Connectivity.Holder;
-import heartbeat4j.core.message.Connectivity.Report;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.resource.GroupName;
-import heartbeat4j.core.resourcechange.ConfigConsistency;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.message.Connectivity;
+import heartbeat4j.protocol.model.message.Connectivity.Holder;
+import heartbeat4j.protocol.model.message.Connectivity.Report;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
 
 import java.util.ArrayList;
 import java.util.List;

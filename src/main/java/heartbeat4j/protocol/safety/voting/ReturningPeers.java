@@ -1,10 +1,10 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.Reclaim;
-import heartbeat4j.core.message.Connectivity;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.resources.Reclaim;
+import heartbeat4j.protocol.model.message.Connectivity;
 
 import java.util.Collection;
 import java.util.Map;

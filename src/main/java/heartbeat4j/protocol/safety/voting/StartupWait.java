@@ -1,10 +1,10 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.policy.AddressLease;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.policy.VoteLease;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.model.policy.AddressLease;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.VoteLease;
 
 import java.time.Duration;
 import java.util.OptionalInt;

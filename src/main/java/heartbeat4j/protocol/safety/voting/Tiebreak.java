@@ -1,16 +1,16 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import static heartbeat4j.core.Notice.Level.INFO;
-import static heartbeat4j.core.Notice.Level.WARN;
+import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Formats;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.TiebreakerMonitor;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.step.Outbox;
-import heartbeat4j.core.step.Wait;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.TiebreakerMonitor;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.step.Outbox;
+import heartbeat4j.protocol.model.step.Wait;
 
 import java.time.Duration;
 import java.util.Optional;

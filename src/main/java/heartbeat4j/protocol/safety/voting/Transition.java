@@ -1,15 +1,15 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import static heartbeat4j.core.Invariants.check;
-import static heartbeat4j.core.message.OwnershipReport.Stance.ASKING;
-import static heartbeat4j.core.message.OwnershipReport.Stance.FOUND;
-import static heartbeat4j.core.message.OwnershipReport.Stance.IDLE;
-import static heartbeat4j.core.message.OwnershipReport.Stance.OWNING;
-import static heartbeat4j.core.message.OwnershipReport.Stance.RELEASING;
-import static heartbeat4j.core.message.OwnershipReport.Stance.UNFIT;
+import static heartbeat4j.protocol.model.Invariants.check;
+import static heartbeat4j.protocol.model.message.OwnershipReport.Stance.ASKING;
+import static heartbeat4j.protocol.model.message.OwnershipReport.Stance.FOUND;
+import static heartbeat4j.protocol.model.message.OwnershipReport.Stance.IDLE;
+import static heartbeat4j.protocol.model.message.OwnershipReport.Stance.OWNING;
+import static heartbeat4j.protocol.model.message.OwnershipReport.Stance.RELEASING;
+import static heartbeat4j.protocol.model.message.OwnershipReport.Stance.UNFIT;
 
-import heartbeat4j.core.memberchange.MemberChange;
-import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.protocol.safety.memberchange.MemberChange;
+import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 
 import java.util.List;
 

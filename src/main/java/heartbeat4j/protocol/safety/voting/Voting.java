@@ -1,15 +1,15 @@
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.core.Durations;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.admin.Administration;
-import heartbeat4j.core.memberchange.MemberChange;
-import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.message.Connectivity;
-import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.policy.Policy;
-import heartbeat4j.core.resourcechange.ConfigConsistency;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.resources.admin.Administration;
+import heartbeat4j.protocol.safety.memberchange.MemberChange;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.message.Connectivity;
+import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,4 +5,4 @@
  * a group is taken when all reachable nodes agree; a tie-breaker may then decide which node is
  * isolated.
  */
-package heartbeat4j.core.voting;
+package heartbeat4j.protocol.safety.voting;

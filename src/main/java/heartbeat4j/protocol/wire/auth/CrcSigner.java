@@ -1,4 +1,4 @@
-package heartbeat4j.auth;
+package heartbeat4j.protocol.wire.auth;
 
 /**
  * The checksum of POSIX cksum without the appended length: polynomial 0x04C11DB7, start 0, not

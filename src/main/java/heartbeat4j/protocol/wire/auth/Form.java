@@ -1,4 +1,4 @@
-package heartbeat4j.auth;
+package heartbeat4j.protocol.wire.auth;
 
 /** The encoding of a packet; Heartbeat 3 selects the key differently for each. */
 public enum Form {

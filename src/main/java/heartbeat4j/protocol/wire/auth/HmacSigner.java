@@ -1,4 +1,4 @@
-package heartbeat4j.auth;
+package heartbeat4j.protocol.wire.auth;
 
 import org.bouncycastle.crypto.ExtendedDigest;
 import org.bouncycastle.crypto.digests.MD5Digest;

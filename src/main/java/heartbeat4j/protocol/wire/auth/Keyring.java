@@ -1,4 +1,4 @@
-package heartbeat4j.auth;
+package heartbeat4j.protocol.wire.auth;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -1,4 +1,4 @@
-package heartbeat4j.auth;
+package heartbeat4j.protocol.wire.auth;
 
 import java.util.Locale;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package heartbeat4j.auth;
+package heartbeat4j.protocol.wire.auth;
 
 /** Computes the token of one method under one secret; thread-safe. */
 sealed interface Signer permits HmacSigner, CrcSigner {

@@ -1,4 +1,4 @@
-package heartbeat4j.auth;
+package heartbeat4j.protocol.wire.auth;
 
 /** The result of verifying a packet's signature. */
 public sealed interface Verdict {

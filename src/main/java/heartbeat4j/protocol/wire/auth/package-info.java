@@ -1,2 +1,2 @@
 /** The keys of authkeys and packet signatures. */
-package heartbeat4j.auth;
+package heartbeat4j.protocol.wire.auth;

@@ -1,4 +1,4 @@
-package heartbeat4j.migrate.keepalived;
+package heartbeat4j.tools.migrate.keepalived;
 
 import java.util.function.Predicate;
 

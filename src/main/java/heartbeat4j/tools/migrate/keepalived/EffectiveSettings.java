@@ -1,11 +1,11 @@
-package heartbeat4j.migrate.keepalived;
+package heartbeat4j.tools.migrate.keepalived;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.core.Formats;
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.migrate.keepalived.TrackedItem.Kind;
-import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.Word;
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.tools.migrate.keepalived.TrackedItem.Kind;
+import heartbeat4j.tools.migrate.syntax.Remarks;
+import heartbeat4j.tools.migrate.syntax.Word;
 
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
-package heartbeat4j.migrate.keepalived;
+package heartbeat4j.tools.migrate.keepalived;
 
-import heartbeat4j.diagnostics.SourcePosition;
+import heartbeat4j.config.diagnostics.SourcePosition;
 
 import java.util.ArrayList;
 import java.util.List;

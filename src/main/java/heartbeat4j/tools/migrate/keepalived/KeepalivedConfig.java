@@ -1,6 +1,6 @@
-package heartbeat4j.migrate.keepalived;
+package heartbeat4j.tools.migrate.keepalived;
 
-import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.tools.migrate.syntax.Statement;
 
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,12 +1,12 @@
-package heartbeat4j.migrate.keepalived;
+package heartbeat4j.tools.migrate.keepalived;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.migrate.keepalived.ServerPool.Setting;
-import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.Statement;
-import heartbeat4j.migrate.syntax.StatementValues;
-import heartbeat4j.migrate.syntax.Word;
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.tools.migrate.keepalived.ServerPool.Setting;
+import heartbeat4j.tools.migrate.syntax.Remarks;
+import heartbeat4j.tools.migrate.syntax.Statement;
+import heartbeat4j.tools.migrate.syntax.StatementValues;
+import heartbeat4j.tools.migrate.syntax.Word;
 
 import java.util.HashSet;
 import java.util.List;

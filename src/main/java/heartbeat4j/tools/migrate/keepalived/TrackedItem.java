@@ -1,7 +1,7 @@
-package heartbeat4j.migrate.keepalived;
+package heartbeat4j.tools.migrate.keepalived;
 
-import heartbeat4j.diagnostics.SourcePosition;
-import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.config.diagnostics.SourcePosition;
+import heartbeat4j.tools.migrate.syntax.Statement;
 
 import java.util.Optional;
 

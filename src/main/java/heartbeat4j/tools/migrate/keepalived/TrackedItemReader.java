@@ -1,14 +1,14 @@
-package heartbeat4j.migrate.keepalived;
+package heartbeat4j.tools.migrate.keepalived;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.core.policy.Check;
-import heartbeat4j.diagnostics.SourcePosition;
-import heartbeat4j.migrate.keepalived.CommandReader.Command;
-import heartbeat4j.migrate.keepalived.TrackedItem.Kind;
-import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.Statement;
-import heartbeat4j.migrate.syntax.StatementValues;
-import heartbeat4j.migrate.syntax.Word;
+import heartbeat4j.protocol.model.policy.Check;
+import heartbeat4j.config.diagnostics.SourcePosition;
+import heartbeat4j.tools.migrate.keepalived.CommandReader.Command;
+import heartbeat4j.tools.migrate.keepalived.TrackedItem.Kind;
+import heartbeat4j.tools.migrate.syntax.Remarks;
+import heartbeat4j.tools.migrate.syntax.Statement;
+import heartbeat4j.tools.migrate.syntax.StatementValues;
+import heartbeat4j.tools.migrate.syntax.Word;
 
 import java.util.LinkedHashMap;
 import java.util.List;

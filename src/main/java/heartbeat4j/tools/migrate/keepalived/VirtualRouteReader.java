@@ -1,10 +1,10 @@
-package heartbeat4j.migrate.keepalived;
+package heartbeat4j.tools.migrate.keepalived;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.migrate.syntax.IpAddress;
-import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.Statement;
-import heartbeat4j.migrate.syntax.StatementValues;
+import heartbeat4j.tools.migrate.syntax.IpAddress;
+import heartbeat4j.tools.migrate.syntax.Remarks;
+import heartbeat4j.tools.migrate.syntax.Statement;
+import heartbeat4j.tools.migrate.syntax.StatementValues;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
-package heartbeat4j.migrate.keepalived;
+package heartbeat4j.tools.migrate.keepalived;
 
-import heartbeat4j.diagnostics.SourcePosition;
-import heartbeat4j.migrate.syntax.IpAddress;
-import heartbeat4j.migrate.syntax.Word;
+import heartbeat4j.config.diagnostics.SourcePosition;
+import heartbeat4j.tools.migrate.syntax.IpAddress;
+import heartbeat4j.tools.migrate.syntax.Word;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,2 +1,2 @@
 /** Reads VRRP instances, tracked items and virtual servers from keepalived.conf. */
-package heartbeat4j.migrate.keepalived;
+package heartbeat4j.tools.migrate.keepalived;

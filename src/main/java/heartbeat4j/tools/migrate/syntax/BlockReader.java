@@ -1,7 +1,7 @@
-package heartbeat4j.migrate.syntax;
+package heartbeat4j.tools.migrate.syntax;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.migrate.syntax.KnownKeywords.Shape;
+import heartbeat4j.tools.migrate.syntax.KnownKeywords.Shape;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

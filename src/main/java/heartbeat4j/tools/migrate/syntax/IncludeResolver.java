@@ -1,4 +1,4 @@
-package heartbeat4j.migrate.syntax;
+package heartbeat4j.tools.migrate.syntax;
 
 import java.util.List;
 import java.util.Optional;

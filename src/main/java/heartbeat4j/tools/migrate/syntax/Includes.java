@@ -1,7 +1,7 @@
-package heartbeat4j.migrate.syntax;
+package heartbeat4j.tools.migrate.syntax;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.migrate.syntax.IncludeResolver.Source;
+import heartbeat4j.tools.migrate.syntax.IncludeResolver.Source;
 
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
-package heartbeat4j.migrate.syntax;
+package heartbeat4j.tools.migrate.syntax;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.diagnostics.SourcePosition;
+import heartbeat4j.config.diagnostics.SourcePosition;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
-package heartbeat4j.migrate.syntax;
+package heartbeat4j.tools.migrate.syntax;
 
-import heartbeat4j.diagnostics.SourcePosition;
+import heartbeat4j.config.diagnostics.SourcePosition;
 
 /**
  * A line of input, before or after preprocessing.

@@ -1,9 +1,9 @@
-package heartbeat4j.migrate.syntax;
+package heartbeat4j.tools.migrate.syntax;
 
-import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.diagnostics.SourcePosition;
+import heartbeat4j.config.diagnostics.SourcePosition;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
-package heartbeat4j.migrate.syntax;
+package heartbeat4j.tools.migrate.syntax;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.diagnostics.Problems;
+import heartbeat4j.config.diagnostics.Problems;
 
 import java.util.Locale;
 import java.util.Optional;

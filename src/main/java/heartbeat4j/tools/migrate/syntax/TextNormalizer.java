@@ -1,7 +1,7 @@
-package heartbeat4j.migrate.syntax;
+package heartbeat4j.tools.migrate.syntax;
 
 import heartbeat4j.config.syntax.PlainText;
-import heartbeat4j.diagnostics.SourcePosition;
+import heartbeat4j.config.diagnostics.SourcePosition;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,2 +1,2 @@
 /** The preprocessor, lexer and block parser for keepalived.conf. */
-package heartbeat4j.migrate.syntax;
+package heartbeat4j.tools.migrate.syntax;
