@@ -291,6 +291,18 @@
               </regexPropertySettings>
             </configuration>
           </execution>
+          <!-- The main classes, whose names are the same in all releases. -->
+          <execution>
+            <id>entry-points</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>src/main/entry-points</source>
+              </sources>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <!-- Within a phase, plugins run in this order: assembly, jdeb, and then exec. -->
@@ -436,6 +448,7 @@
                 <argument>${project.basedir}/src/build/Format.java</argument>
                 <argument>${format.mode}</argument>
                 <argument>src/main/java</argument>
+                <argument>src/main/entry-points</argument>
                 <argument>test/java</argument>
               </arguments>
             </configuration>

@@ -51,7 +51,7 @@ class ProductTextTest {
 
     private static Path find(String fileName) throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("src/main"))) {
-            List<Path> found = files.filter(file -> file.endsWith(fileName)).toList();
+            List<Path> found = files.filter(file -> file.endsWith(fileName) && !file.startsWith("src/main/entry-points")).toList();
             assertEquals(1, found.size(), "files named " + fileName);
             return found.getFirst();
         }

@@ -75,7 +75,7 @@ class HeartbeatTest {
     /** Starts a process whose command line passes the PID file's check for a daemon. */
     private long startDaemon() throws IOException {
         daemon =
-                new ProcessBuilder("sh", "-c", "sleep 600; :", "heartbeat4j.tools.Heartbeat").start();
+                new ProcessBuilder("sh", "-c", "sleep 600; :", "heartbeat4j.cli.Heartbeat").start();
         Files.writeString(paths.pidFile(), "%10d\n".formatted(daemon.pid()));
         return daemon.pid();
     }
@@ -109,7 +109,7 @@ class HeartbeatTest {
         assertEquals(0, run("-k"));
 
         // The process has exited, but remains a zombie until this JVM reaps it.
-        assertFalse(Daemon.isAlive(pid, "heartbeat4j.tools.Heartbeat"));
+        assertFalse(Daemon.isAlive(pid, "heartbeat4j.cli.Heartbeat"));
         assertEquals("", out.text() + err.text());
     }
 

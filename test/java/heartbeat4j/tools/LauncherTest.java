@@ -29,7 +29,7 @@ class LauncherTest extends LauncherLayout {
 
         assertEquals(directory.resolve("jvm/b-new/bin/java").toString(), java.getFirst());
         assertEquals(
-                List.of("heartbeat4j.tools.ClStatus", "nodestatus", "a b"),
+                List.of("heartbeat4j.cli.ClStatus", "nodestatus", "a b"),
                 java.subList(java.size() - 3, java.size()));
         String mainJar = directory.resolve("home/lib/heartbeat4j-1.jar").toString();
         String gson = directory.resolve("home/lib/gson-2.jar").toString();
@@ -235,7 +235,7 @@ class LauncherTest extends LauncherLayout {
         assertEquals(6, outcome.code());
         List<String> java = outcome.javaArguments();
         assertEquals(
-                List.of("heartbeat4j.tools.Heartbeat", "-d", "-d", "-l"),
+                List.of("heartbeat4j.cli.Heartbeat", "-d", "-d", "-l"),
                 java.subList(java.size() - 4, java.size()));
         assertTrue(java.contains("-XX:+ExitOnOutOfMemoryError"), java.toString());
         assertTrue(java.contains("-Dheartbeat.ready="), java.toString());

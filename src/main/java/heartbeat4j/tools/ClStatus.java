@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * {@code cl_status}: queries nodes, links and resources, with Heartbeat's output and exit codes.
  * Like the original, it connects to the daemon before it validates the parameters.
  */
-final class ClStatus {
+public final class ClStatus {
     /** Heartbeat's timeout, after which the daemon is considered hung. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

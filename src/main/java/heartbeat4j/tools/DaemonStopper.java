@@ -36,7 +36,7 @@ final class DaemonStopper {
 
     private static ExitCode awaitExit(long pid, Runnable reminder) {
         long remindAt = System.nanoTime() + ProgressReporter.FIRST_REMINDER.toNanos();
-        while (Daemon.isAlive(pid, Heartbeat.class.getName())) {
+        while (Daemon.isAlive(pid, Heartbeat.MAIN_CLASS)) {
             if (System.nanoTime() - remindAt >= 0) {
                 reminder.run();
                 printWaitReason(pid);
@@ -54,7 +54,7 @@ final class DaemonStopper {
 
     /** Whether the process has exited by the deadline, a value of {@link System#nanoTime}. */
     static boolean exitsBefore(long pid, long deadline) throws InterruptedException {
-        while (Daemon.isAlive(pid, Heartbeat.class.getName())) {
+        while (Daemon.isAlive(pid, Heartbeat.MAIN_CLASS)) {
             if (System.nanoTime() - deadline >= 0) {
                 return false;
             }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** {@code hb_standby [all|local|foreign|failback]}: hands over resources to the peer. */
-final class HbStandby {
+public final class HbStandby {
     private HbStandby() {}
 
     public static void main(String[] arguments) {

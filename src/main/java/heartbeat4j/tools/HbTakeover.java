@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** {@code hb_takeover [all|local|foreign|failback]}: takes resources from the peer. */
-final class HbTakeover {
+public final class HbTakeover {
     private HbTakeover() {}
 
     public static void main(String[] arguments) {

@@ -28,7 +28,10 @@ import java.util.OptionalLong;
  * {@code heartbeat}: starts, stops, reloads and queries the daemon, with Heartbeat's options,
  * output and exit codes. This process becomes the daemon; the launcher puts it in the background.
  */
-final class Heartbeat {
+public final class Heartbeat {
+    /** The entry point that the launcher names; it identifies the daemon of every release. */
+    static final String MAIN_CLASS = "heartbeat4j.cli.Heartbeat";
+
     static final String OPTIONS = "dDkMrRsvWlVfC:";
 
     private final RuntimePaths paths;
@@ -84,7 +87,7 @@ final class Heartbeat {
 
     private static DaemonOptions toDaemonOptions(DaemonArguments arguments) {
         return new DaemonOptions(
-                Heartbeat.class.getName(),
+                MAIN_CLASS,
                 arguments.debug(),
                 arguments.verbose(),
                 arguments.manageResources(),
@@ -129,11 +132,11 @@ final class Heartbeat {
     }
 
     private OptionalLong runningPid() {
-        return Daemon.runningPid(paths, Heartbeat.class.getName());
+        return Daemon.runningPid(paths, MAIN_CLASS);
     }
 
     private static boolean isHeartbeat3(long pid) {
-        return Daemon.isHeartbeat3(pid, Heartbeat.class.getName());
+        return Daemon.isHeartbeat3(pid, MAIN_CLASS);
     }
 
     private ExitCode printUsage() {

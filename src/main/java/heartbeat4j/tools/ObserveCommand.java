@@ -44,7 +44,7 @@ final class ObserveCommand {
             log.err().println(USAGE);
             return ExitCode.USAGE.number();
         }
-        OptionalLong pid = ObserverDaemon.runningPid(paths, Heartbeat.class.getName());
+        OptionalLong pid = ObserverDaemon.runningPid(paths, Heartbeat.MAIN_CLASS);
         if (options.has('s')) {
             return printStatus(pid).number();
         }

@@ -10,7 +10,7 @@ import java.util.List;
  * The AOT training run of {@code make-archives}: runs all commands in one JVM against a training
  * daemon, so that their classes enter the shared AOT cache. Their results are ignored.
  */
-final class Rehearsal {
+public final class Rehearsal {
     private Rehearsal() {}
 
     public static void main(String[] arguments) {

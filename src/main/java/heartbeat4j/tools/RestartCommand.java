@@ -90,7 +90,7 @@ final class RestartCommand implements Callable<Integer> {
                             .formatted(withinText, secondsMin, secondsMax));
             return ExitCode.USAGE.number();
         }
-        OptionalLong pid = Daemon.runningPid(runtimePaths(), Heartbeat.class.getName());
+        OptionalLong pid = Daemon.runningPid(runtimePaths(), Heartbeat.MAIN_CLASS);
         ExitCode code = unit.isEmpty() && !stopOnly ? restart(pid) : stopWithoutStarting(pid);
         err.flush();
         return code.number();

@@ -95,7 +95,8 @@ final class CheckProcess {
                 "-Dslf4j.internal.verbosity=ERROR",
                 "-cp",
                 resolveClassPath(System.getProperty("java.class.path")),
-                "heartbeat4j.balancer.probe.HealthCheckMain",
+                // The entry point that the jar of an earlier or later release has too.
+"heartbeat4j.director.probe.HealthCheckMain",
                 CheckProtocol.CAUSES_OPTION);
     }
 
