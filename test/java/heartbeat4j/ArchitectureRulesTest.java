@@ -40,7 +40,7 @@ class ArchitectureRulesTest {
         LayerTable table =
                 new LayerTable(
                         "a\na.x\nab\nb\nb.x\nc.x a.* b d\na.y\nd",
-                        "* java.lang\nc java.io\nd java.net");
+                        List.of(), "* java.lang\nc java.io\nd java.net");
 
         assertEquals(
                 List.of(
@@ -51,6 +51,28 @@ class ArchitectureRulesTest {
                         "java.lang..",
                         "java.io.."),
                 table.allowedFor("heartbeat4j.c.x"));
+    }
+
+    @Test
+    void separatePackageIsAllowedOnlyByName() {
+        LayerTable table = new LayerTable("a\na.x\na.x.y\nb a.*\nc a.x.*", List.of("a.x"), "*");
+
+        assertEquals(List.of("heartbeat4j.b", "heartbeat4j.a"), table.allowedFor("heartbeat4j.b"));
+        assertEquals(List.of("heartbeat4j.c", "heartbeat4j.a.x", "heartbeat4j.a.x.y"), table.allowedFor("heartbeat4j.c"));
+    }
+
+    @Test
+    void ownRowOfLibrariesReplacesThatOfTheParent() {
+        LayerTable table = new LayerTable("a\na.x", List.of(), "*\na java.io\na.x");
+
+        assertEquals(List.of("heartbeat4j.a.x"), table.allowedFor("heartbeat4j.a.x"));
+    }
+
+    @Test
+    void rowOutsideItsLayerIsNoticed() {
+        LayerTable table = new LayerTable("a\na.x\nab\na.y", List.of(), "*");
+
+        assertEquals(List.of("a", "ab", "a"), table.layers());
     }
 
     @ParameterizedTest

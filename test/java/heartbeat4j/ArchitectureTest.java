@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -23,140 +24,181 @@ import java.util.stream.Collectors;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
+    /** The top-level packages. Each may use only those before it. */
+    private static final List<String> LAYERS = List.of("protocol", "linux", "config", "balancer", "daemon", "tools");
+
     /**
      * Each package, followed by the project's packages that it may use; {@code x.*} is x with its
      * sub-packages. Only packages of earlier rows count, so dependencies cannot form a cycle. Every
-     * row after {@code threads} may use that package.
+     * row after {@code linux.threads} may use that package.
      */
     private static final String PACKAGES =
             """
-            core
-            core.resource       core
-            core.policy         core.*
-            core.status         core.*
-            core.message        core.*
-            core.step           core.*
-            core.membership     core.*
-            core.address        core.*
-            core.resourcechange core.*
-            core.groups         core.*
-            core.admin          core.*
-            core.memberchange   core.*
-            core.voting         core.*
-            core.fencing        core.*
-            core.placement      core.*
-            core.ownership      core.*
-            core.heartbeat3     core.*
-            core.observer       core.*
-            core.assessment     core.*
-            core.node           core.*
-            core.plan           core.*
-            threads
-            auth
-            wire                core.*
-            link
-            log                 core.*
-            engine              core.* auth wire log
-            host                core.*
-            host.state          core.* host
-            host.process        core.* host log
-            host.netlink        core.* host
-            host.packet         core.* host host.netlink
-            host.address        core.* host host.netlink host.packet
-            history             core.* host
-            diagnostics         core
-            config.model        core.* diagnostics
-            config.syntax       core.* diagnostics config.*
-            config.host         core.* diagnostics config.*
-            config.explain      core.* diagnostics config.*
-            config.hacf         core.* diagnostics config.*
-            config.haresources  core.* diagnostics config.*
-            config              core.* diagnostics config.*
-            control             core.*
-            control.status      core.*
-            control.plan        core.* config.model
-            control.clientapi   core.* wire control.* host
-            director.model      core diagnostics
-            director.runtime    core director.model
-            director.probe      core director.model director.runtime host
-            director.health     core director.model director.runtime
-            director.dataplane  core director.model director.runtime
-            director.nft        core director.model director.runtime director.dataplane host
-            director.ipvs       core director.model director.runtime director.dataplane host
-            director.config     core diagnostics director.model director.nft director.ipvs
-            director            core diagnostics director.* host
-            migrate.syntax      core.* diagnostics config.*
-            migrate.keepalived  core.* diagnostics config.* migrate.*
-            migrate             core.* diagnostics config.* director.model director.config \
-                                migrate.*
-            monitoring          core.* config.model control control.status director log history
-            runtime             core.* config.model control.* engine host.* log
-            vip                 core.* config.model control.* engine host.* runtime
-            fencing             core.* config.model control.* engine host.* log runtime
-            health              core.* config.model control.* engine host.* log runtime vip
-            daemon.config       core.* diagnostics auth config.* director.* engine host.* link log \
-                                control wire
-            daemon.resource     core.* config.* control.* director.* engine host.* log runtime vip \
-                                diagnostics daemon.config
-            daemon              core.* config.* control.* engine fencing health host.* link log \
-                                runtime vip wire diagnostics director history monitoring daemon.*
-            daemon.observer     core.* config.* control.* engine host.* link log runtime \
-                                diagnostics daemon.*
-            cli.common          config.* control.* daemon.config
-            cli.admin           core.status control.* cli.common
-            cli.history         core.step control.* history cli.common
-            cli.status          core core.status control.* cli.common cli.history
-            cli.config          core.status diagnostics config.* control.* daemon.config \
-                                migrate.* cli.common
-            cli.plan            core.* diagnostics config.* control.* daemon.config cli.common
-            cli.decode          core.message auth wire
-            cli.demo            host
-            cli.remote          config.model control daemon.config host
-            cli.report          core.* config.* control host director.config daemon.config \
-                                cli.common cli.remote
-            cli.agent           core.* diagnostics config.* control.* daemon.config host.* \
-                                cli.common cli.remote
-            cli.cluster         core.* diagnostics config.* control.* host cli.*
-            cli                 core.status control.* daemon.* runtime cli.* host
-            """;
+      protocol.model
+      protocol.model.resource         protocol.model
+      protocol.model.policy           protocol.*
+      protocol.model.status           protocol.*
+      protocol.model.message          protocol.*
+      protocol.model.step             protocol.*
+      protocol.membership             protocol.*
+      protocol.resources.address      protocol.*
+      protocol.safety.resourcechange  protocol.*
+      protocol.resources              protocol.*
+      protocol.resources.admin        protocol.*
+      protocol.safety.memberchange    protocol.*
+      protocol.safety.voting          protocol.*
+      protocol.safety.fencing         protocol.*
+      protocol.placement              protocol.*
+      protocol.ownership              protocol.*
+      protocol.heartbeat3             protocol.*
+      protocol.observer               protocol.*
+      protocol.assessment             protocol.*
+      protocol.node                   protocol.*
+      protocol.plan                   protocol.*
+      protocol.wire.auth
+      protocol.wire                   protocol.*
+
+      linux.threads
+      linux.link
+      linux.log                       protocol.*
+      linux                           protocol.*
+      linux.state                     protocol.* linux
+      linux.process                   protocol.* linux linux.log
+      linux.netlink                   protocol.* linux
+      linux.packet                    protocol.* linux linux.netlink
+      linux.address                   protocol.* linux linux.netlink linux.packet
+
+      config.diagnostics              protocol.model
+      config.model                    protocol.* config.diagnostics
+      config.syntax                   protocol.* config.diagnostics config.*
+      config.host                     protocol.* config.diagnostics config.*
+      config.explain                  protocol.* config.diagnostics config.*
+      config.hacf                     protocol.* config.diagnostics config.*
+      config.haresources              protocol.* config.diagnostics config.*
+      config                          protocol.* config.diagnostics config.*
+
+      balancer.model                  protocol.model config.diagnostics
+      balancer.runtime                protocol.model balancer.model
+      balancer.probe                  protocol.model linux balancer.model balancer.runtime
+      balancer.health                 protocol.model balancer.model balancer.runtime
+      balancer.dataplane              protocol.model balancer.model balancer.runtime
+      balancer.nft                    protocol.model linux balancer.model balancer.runtime \
+                                      balancer.dataplane
+      balancer.ipvs                   protocol.model linux balancer.model balancer.runtime \
+                                      balancer.dataplane
+      balancer.config                 protocol.model config.diagnostics balancer.model \
+                                      balancer.nft balancer.ipvs
+      balancer                        protocol.model linux config.diagnostics balancer.*
+
+      daemon.engine                   protocol.* protocol.wire.auth protocol.wire linux.log
+      daemon.history                  protocol.* linux
+      daemon.control                  protocol.*
+      daemon.control.status           protocol.*
+      daemon.control.plan             protocol.* config.model
+      daemon.control.clientapi        protocol.* protocol.wire linux daemon.control.*
+      daemon.monitoring               protocol.* linux.log config.model balancer daemon.control \
+                                      daemon.control.status daemon.history
+      daemon.runtime                  protocol.* linux.* linux.log config.model daemon.control.* \
+                                      daemon.engine
+      daemon.vip                      protocol.* linux.* config.model daemon.control.* \
+                                      daemon.engine daemon.runtime
+      daemon.fencing                  protocol.* linux.* linux.log config.model daemon.control.* \
+                                      daemon.engine daemon.runtime
+      daemon.health                   protocol.* linux.* linux.log config.model daemon.control.* \
+                                      daemon.engine daemon.runtime daemon.vip
+      daemon.config                   protocol.* protocol.wire.auth protocol.wire linux.* \
+                                      linux.link linux.log config.diagnostics config.* balancer.* \
+                                      daemon.engine daemon.control
+      daemon.resource                 protocol.* linux.* linux.log config.* config.diagnostics \
+                                      balancer.* daemon.control.* daemon.engine daemon.runtime \
+                                      daemon.vip daemon.config
+      daemon                          protocol.* protocol.wire linux.* linux.link linux.log \
+                                      config.* config.diagnostics balancer daemon.control.* \
+                                      daemon.engine daemon.fencing daemon.health daemon.runtime \
+                                      daemon.vip daemon.history daemon.monitoring daemon.*
+      daemon.observer                 protocol.* linux.* linux.link linux.log config.* \
+                                      config.diagnostics daemon.control.* daemon.engine \
+                                      daemon.runtime daemon.config daemon.resource daemon
+
+      tools.migrate.syntax            protocol.* config.diagnostics config.*
+      tools.migrate.keepalived        protocol.* config.diagnostics config.* tools.migrate.*
+      tools.migrate                   protocol.* config.diagnostics config.* balancer.model \
+                                      balancer.config tools.migrate.*
+      tools.common                    config.* daemon.control.* daemon.config
+      tools.admin                     protocol.model.status daemon.control.* tools.common
+      tools.history                   protocol.model.step daemon.control.* daemon.history \
+                                      tools.common
+      tools.status                    protocol.model protocol.model.status daemon.control.* \
+                                      tools.common tools.history
+      tools.config                    protocol.model.status config.diagnostics config.* \
+                                      daemon.control.* daemon.config tools.migrate.* tools.common
+      tools.plan                      protocol.* config.diagnostics config.* daemon.control.* \
+                                      daemon.config tools.common
+      tools.decode                    protocol.model.message protocol.wire.auth protocol.wire
+      tools.demo                      linux
+      tools.remote                    linux config.model daemon.control daemon.config
+      tools.report                    protocol.* linux config.* balancer.config daemon.control \
+                                      daemon.config tools.common tools.remote
+      tools.agent                     protocol.* linux.* config.diagnostics config.* \
+                                      daemon.control.* daemon.config tools.common tools.remote
+      tools.cluster                   protocol.* linux config.diagnostics config.* \
+                                      daemon.control.* tools.*
+      tools                           protocol.model.status linux daemon.control.* daemon.config \
+                                      daemon.resource daemon daemon.observer daemon.runtime \
+                                      tools.*
+      """;
+
+    /** A pattern such as {@code linux.*} leaves out these packages and their sub-packages. */
+    private static final List<String> SEPARATE = List.of("protocol.wire", "linux.link", "linux.log", "config.diagnostics", "tools.migrate");
 
     /**
-     * Top-level packages, each followed by the libraries that it may use, with their sub-packages.
-     * The row {@code *} applies to every package.
+     * Packages, each followed by the libraries that it may use, with their sub-packages. A package without a row has that of its parent, and the row {@code *} applies to every package.
      */
     private static final String LIBRARIES =
             """
-            *           java.lang java.security java.time java.util com.google.errorprone
-            auth        java.nio.charset org.bouncycastle
-            cli         java.io java.net java.nio com.google.gson picocli \
-                        org.apache.commons.compress
-            config      java.net java.nio.charset
-            control     java.io java.net java.nio jdk.net com.google.gson
-            daemon      java.io java.net java.nio javax.xml.stream jdk.net com.google.gson
-            director    java.io java.net java.nio java.sql javax.naming javax.net org.aaa4j.radius \
-                        javax.security.auth.x500 org.bouncycastle \
-                        org.apache.commons.net org.apache.hc.core5 org.xbill.DNS redis.clients.jedis
-            engine      java.net
-            fencing     java.io java.nio
-            health      java.io java.nio
-            history     java.io java.nio
-            host        java.io java.net java.nio org.apache.commons.exec
-            link        java.io java.net java.nio
-            log         java.io java.net java.nio org.slf4j
-            migrate     java.net java.nio.charset
-            monitoring  java.io java.net java.nio io.prometheus org.apache.hc
-            runtime     java.net java.nio
-            vip         java.io java.net java.nio
-            wire        java.io java.nio org.apache.commons.compress
-            """;
+      *                   java.lang java.security java.time java.util com.google.errorprone
+      protocol.wire       java.io java.nio org.apache.commons.compress
+      protocol.wire.auth  java.nio.charset org.bouncycastle
+      linux               java.io java.net java.nio org.apache.commons.exec
+      linux.link          java.io java.net java.nio
+      linux.log           java.io java.net java.nio org.slf4j
+      linux.threads
+      config              java.net java.nio.charset
+      config.diagnostics
+      balancer            java.io java.net java.nio java.sql javax.naming javax.net \
+                          org.aaa4j.radius javax.security.auth.x500 org.bouncycastle \
+                          org.apache.commons.net org.apache.hc.core5 org.xbill.DNS \
+                          redis.clients.jedis
+      daemon              java.io java.net java.nio javax.xml.stream jdk.net com.google.gson
+      daemon.control      java.io java.net java.nio jdk.net com.google.gson
+      daemon.engine       java.net
+      daemon.fencing      java.io java.nio
+      daemon.health       java.io java.nio
+      daemon.history      java.io java.nio
+      daemon.monitoring   java.io java.net java.nio io.prometheus org.apache.hc
+      daemon.runtime      java.net java.nio
+      daemon.vip          java.io java.net java.nio
+      tools               java.io java.net java.nio com.google.gson picocli \
+                          org.apache.commons.compress
+      tools.migrate       java.net java.nio.charset
+      """;
 
-    private final LayerTable layers = new LayerTable(PACKAGES, LIBRARIES);
+    /** These packages only forward to the layers; see {@link EntryPointsTest}. */
+    private static final List<String> ENTRY_POINTS = List.of("heartbeat4j.cli", "heartbeat4j.director.probe");
+
+    private final LayerTable layers = new LayerTable(PACKAGES, SEPARATE, LIBRARIES);
     private final JavaClasses product = new ClassFileImporter().importPath("target/classes");
+
+    @Test
+    void rowsFollowTheOrderOfTheLayers() {
+        assertEquals(LAYERS, layers.layers());
+    }
 
     @Test
     void layerTableListsExactlyTheProductPackages() {
         Set<String> packages = new TreeSet<>();
-        product.forEach(type -> packages.add(type.getPackageName()));
+        product.stream().filter(type -> !type.getSimpleName().equals("package-info")).forEach(type -> packages.add(type.getPackageName()));
+        packages.removeAll(ENTRY_POINTS);
 
         assertEquals(new TreeSet<>(layers.packages()), packages);
     }
