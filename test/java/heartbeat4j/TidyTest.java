@@ -93,14 +93,11 @@ class TidyTest {
     }
 
     @Test
-    void theArchitecturePageListsEveryPackage() throws IOException {
-        String page = Files.readString(Path.of("src/site/markdown/developers/architecture.md"));
+    void everyPackageOfTheProductIsDescribed() {
+        Set<String> undescribed = packages(Source::main);
+        undescribed.removeAll(packages(it -> it.main() && it.file().endsWith("package-info.java") && it.lines().getFirst().startsWith("/**")));
 
-        assertEquals(
-                List.of(),
-                packages(Source::main).stream()
-                        .filter(it -> !page.contains("| `" + it + "` |"))
-                        .toList());
+        assertEquals(Set.of(), undescribed);
     }
 
     @Test

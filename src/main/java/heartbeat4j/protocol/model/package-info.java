@@ -1,4 +1,2 @@
-/**
- * Identifiers and time; with its sub-packages, the cluster protocol as a deterministic function.
- */
+/** Identifiers and time. The sub-packages have the other values that all parts of the protocol share. */
 package heartbeat4j.protocol.model;
