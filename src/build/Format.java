@@ -15,7 +15,7 @@ public final class Format {
     private static final Formatter FORMATTER =
             new Formatter(
                     JavaFormatterOptions.builder()
-                            .style(JavaFormatterOptions.Style.AOSP)
+                            .style(JavaFormatterOptions.Style.GOOGLE)
                             .formatJavadoc(true)
                             .build());
 
@@ -42,7 +42,7 @@ public final class Format {
                     FORMATTER.formatSource(
                             ImportOrderer.reorderImports(
                                     RemoveUnusedImports.removeUnusedImports(text),
-                                    JavaFormatterOptions.Style.AOSP));
+                                    JavaFormatterOptions.Style.GOOGLE));
             boolean differs = !wanted.equals(text);
             if (differs && repair) {
                 Files.writeString(file, wanted);
