@@ -13,52 +13,51 @@ import java.util.regex.Pattern;
  * @param glibc the oldest version on which the packages run
  */
 record PackageInfo(
-        String version,
-        Instant time,
-        String architecture,
-        String glibc,
-        String maintainer,
-        String summary,
-        String description) {
-    static final String NAME = "heartbeat4j";
+    String version,
+    Instant time,
+    String architecture,
+    String glibc,
+    String maintainer,
+    String summary,
+    String description) {
+  static final String NAME = "heartbeat4j";
 
-    /** Where the installed manual lists the changes. */
-    static final String CHANGES =
-            "See /usr/share/doc/heartbeat4j/src/site/markdown/changelog.md.";
+  /** Where the installed manual lists the changes. */
+  static final String CHANGES = "See /usr/share/doc/heartbeat4j/src/site/markdown/changelog.md.";
 
-    /** The arguments are the version, the timestamp, the architecture and the version of glibc. */
-    static PackageInfo of(String[] arguments) throws IOException {
-        String control = Files.readString(Path.of("src/main/deb/control/control"));
-        String[] description = field(control, "Description").split("\n", 2);
-        return new PackageInfo(
-                arguments[0],
-                Instant.parse(arguments[1]),
-                arguments[2],
-                arguments[3],
-                field(control, "Maintainer"),
-                description[0],
-                description[1].replaceAll("(?m)^ (\\.$)?", ""));
+  /** The arguments are the version, the timestamp, the architecture and the version of glibc. */
+  static PackageInfo of(String[] arguments) throws IOException {
+    String control = Files.readString(Path.of("src/main/deb/control/control"));
+    String[] description = field(control, "Description").split("\n", 2);
+    return new PackageInfo(
+        arguments[0],
+        Instant.parse(arguments[1]),
+        arguments[2],
+        arguments[3],
+        field(control, "Maintainer"),
+        description[0],
+        description[1].replaceAll("(?m)^ (\\.$)?", ""));
+  }
+
+  private static String field(String control, String name) {
+    Matcher field = Pattern.compile("(?m)^" + name + ": (.*(\n .*)*)").matcher(control);
+    if (!field.find()) {
+      throw new IllegalArgumentException("the control file has no field " + name);
     }
+    return field.group(1);
+  }
 
-    private static String field(String control, String name) {
-        Matcher field = Pattern.compile("(?m)^" + name + ": (.*(\n .*)*)").matcher(control);
-        if (!field.find()) {
-            throw new IllegalArgumentException("the control file has no field " + name);
-        }
-        return field.group(1);
-    }
+  /** The architecture as rpm and "uname -m" call it. */
+  String machine() {
+    return switch (architecture) {
+      case "amd64" -> "x86_64";
+      case "arm64" -> "aarch64";
+      default -> architecture;
+    };
+  }
 
-    /** The architecture as rpm and "uname -m" call it. */
-    String machine() {
-        return switch (architecture) {
-            case "amd64" -> "x86_64";
-            case "arm64" -> "aarch64";
-            default -> architecture;
-        };
-    }
-
-    /** The name of the archive and of the SBOM, without their extensions. */
-    String baseName() {
-        return NAME + "-" + version + "-linux-" + architecture;
-    }
+  /** The name of the archive and of the SBOM, without their extensions. */
+  String baseName() {
+    return NAME + "-" + version + "-linux-" + architecture;
+  }
 }

@@ -1,5 +1,5 @@
-import heartbeat4j.tools.CommandSpecs;
 import heartbeat4j.config.model.Directive;
+import heartbeat4j.tools.CommandSpecs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,28 +25,38 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Generates the man pages and the bash and zsh completion in the directory given as the first argument. Command pages
- * come from the picocli specifications; file pages come from the manual and the table of directives.
+ * Generates the man pages and the bash and zsh completion in the directory given as the first
+ * argument. Command pages come from the picocli specifications; file pages come from the manual and
+ * the table of directives.
  */
 public final class Pages {
-    private static final Path MANUAL = Path.of("src/site/markdown");
+  private static final Path MANUAL = Path.of("src/site/markdown");
 
-    private static final Map<String, String> FILES =
-            Map.of(
-                    "ha.cf", "configuration of a high availability cluster",
-                    "haresources", "resource groups of a high availability cluster",
-                    "authkeys", "shared keys that authenticate heartbeat packets");
+  private static final Map<String, String> FILES =
+      Map.of(
+          "ha.cf", "configuration of a high availability cluster",
+          "haresources", "resource groups of a high availability cluster",
+          "authkeys", "shared keys that authenticate heartbeat packets");
 
-    private static final List<String> ADMINISTRATION = List.of("heartbeat", "ha");
+  private static final List<String> ADMINISTRATION = List.of("heartbeat", "ha");
 
-    private static final List<String> SEE_ALSO =
-            List.of(
-                    "heartbeat(8)", "ha(8)", "cl_status(1)", "hb_standby(1)", "hb_takeover(1)", "ha.cf(5)",
-                    "haresources(5)", "authkeys(5)", "ha-guarantees(7)");
+  private static final List<String> SEE_ALSO =
+      List.of(
+          "heartbeat(8)",
+          "ha(8)",
+          "cl_status(1)",
+          "hb_standby(1)",
+          "hb_takeover(1)",
+          "ha.cf(5)",
+          "haresources(5)",
+          "authkeys(5)",
+          "ha-guarantees(7)");
 
-    /** Appended to each completion script that needs node or group names. The queries start no JVM. */
-    private static final String ASK_FOR_NAMES =
-            """
+  /**
+   * Appended to each completion script that needs node or group names. The queries start no JVM.
+   */
+  private static final String ASK_FOR_NAMES =
+      """
 
             # The cluster's group or node names, if heartbeat is running.
             function _heartbeat_groups() {
@@ -59,204 +69,236 @@ public final class Pages {
             }
             """;
 
-    private final Path folder;
-    private final String version;
-    private final String date;
+  private final Path folder;
+  private final String version;
+  private final String date;
 
-    private Pages(Path folder, String version, LocalDate date) {
-        this.folder = folder;
-        this.version = version;
-        this.date = date.format(DateTimeFormatter.ofPattern("d MMMM uuuu", Locale.ENGLISH));
-    }
+  private Pages(Path folder, String version, LocalDate date) {
+    this.folder = folder;
+    this.version = version;
+    this.date = date.format(DateTimeFormatter.ofPattern("d MMMM uuuu", Locale.ENGLISH));
+  }
 
-    public static void main(String[] arguments) throws IOException {
-        LocalDate date = LocalDate.parse(arguments[2].substring(0, "2026-01-01".length()));
-        new Pages(Path.of(arguments[0]), arguments[1], date).write();
-    }
+  public static void main(String[] arguments) throws IOException {
+    LocalDate date = LocalDate.parse(arguments[2].substring(0, "2026-01-01".length()));
+    new Pages(Path.of(arguments[0]), arguments[1], date).write();
+  }
 
-    private void write() throws IOException {
-        for (CommandLine command : CommandSpecs.all()) {
-            String name = command.getCommandName();
-            write(name, ADMINISTRATION.contains(name) ? 8 : 1, command(command.getCommandSpec(), name));
-            if (name.equals("ha")) {
-                for (CommandLine sub : command.getSubcommands().values()) {
-                    String page = name + "-" + sub.getCommandName();
-                    write(page, 8, command(sub.getCommandSpec(), page));
-                }
-            }
-            complete(name, command);
+  private void write() throws IOException {
+    for (CommandLine command : CommandSpecs.all()) {
+      String name = command.getCommandName();
+      write(name, ADMINISTRATION.contains(name) ? 8 : 1, command(command.getCommandSpec(), name));
+      if (name.equals("ha")) {
+        for (CommandLine sub : command.getSubcommands().values()) {
+          String page = name + "-" + sub.getCommandName();
+          write(page, 8, command(sub.getCommandSpec(), page));
         }
-        for (String file : FILES.keySet()) {
-            write(file, 5, manualPage(file, FILES.get(file), file));
-        }
-        write("ha-guarantees", 7, manualPage("ha-guarantees", "when a resource can run twice, and how soon it fails over", "guarantees"));
+      }
+      complete(name, command);
     }
-
-    private interface Content {
-        void write(ManPage page) throws IOException;
+    for (String file : FILES.keySet()) {
+      write(file, 5, manualPage(file, FILES.get(file), file));
     }
+    write(
+        "ha-guarantees",
+        7,
+        manualPage(
+            "ha-guarantees",
+            "when a resource can run twice, and how soon it fails over",
+            "guarantees"));
+  }
 
-    private void write(String name, int section, Content content) throws IOException {
-        ManPage page = new ManPage(name, section, date, version);
-        content.write(page);
-        page.section("SEE ALSO");
-        String self = name + "(" + section + ")";
-        page.line(
-                Stream.concat(SEE_ALSO.stream(), Stream.of("/usr/share/doc/heartbeat4j"))
-                        .filter(other -> !other.equals(self))
-                        .map(Pages::reference)
-                        .collect(Collectors.joining(", ")));
-        Path file = folder.resolve("man/man" + section + "/" + name + "." + section + ".gz");
-        Files.createDirectories(file.getParent());
-        // Debian Policy 12.1 asks for "gzip -9".
-        GzipParameters gzip = new GzipParameters();
-        gzip.setCompressionLevel(Deflater.BEST_COMPRESSION);
-        try (OutputStream out = new GzipCompressorOutputStream(Files.newOutputStream(file), gzip)) {
-            out.write(page.toString().getBytes(StandardCharsets.UTF_8));
-        }
+  private interface Content {
+    void write(ManPage page) throws IOException;
+  }
+
+  private void write(String name, int section, Content content) throws IOException {
+    ManPage page = new ManPage(name, section, date, version);
+    content.write(page);
+    page.section("SEE ALSO");
+    String self = name + "(" + section + ")";
+    page.line(
+        Stream.concat(SEE_ALSO.stream(), Stream.of("/usr/share/doc/heartbeat4j"))
+            .filter(other -> !other.equals(self))
+            .map(Pages::reference)
+            .collect(Collectors.joining(", ")));
+    Path file = folder.resolve("man/man" + section + "/" + name + "." + section + ".gz");
+    Files.createDirectories(file.getParent());
+    // Debian Policy 12.1 asks for "gzip -9".
+    GzipParameters gzip = new GzipParameters();
+    gzip.setCompressionLevel(Deflater.BEST_COMPRESSION);
+    try (OutputStream out = new GzipCompressorOutputStream(Files.newOutputStream(file), gzip)) {
+      out.write(page.toString().getBytes(StandardCharsets.UTF_8));
     }
+  }
 
-    private static Content command(CommandSpec spec, String name) {
-        return page -> {
-            List<String> description = texts(spec.usageMessage().description());
-            page.section("NAME");
-            String brief = description.getFirst().replaceFirst("\\.( .*)?$", "");
-            page.line(ManPage.escape(name) + " \\- " + ManPage.escape(Character.toLowerCase(brief.charAt(0)) + brief.substring(1)));
-            page.section("SYNOPSIS");
-            synopsis(spec).forEach(line -> page.paragraph(call(line)));
-            page.section("DESCRIPTION");
-            description.forEach(text -> page.paragraph(ManPage.escape(text)));
-            arguments(spec, page);
-            subCommands(spec, page);
-            Map<String, String> codes = spec.usageMessage().exitCodeList();
-            if (!codes.isEmpty()) {
-                page.section("EXIT STATUS");
-                codes.forEach((code, meaning) -> page.tagged(ManPage.bold(code.strip()), List.of(ManPage.escape(meaning))));
-            }
-            page.section("FILES");
-            page.tagged(ManPage.italic("/etc/ha.d"), List.of("Configuration: ha.cf, haresources and authkeys. Set HA_DIR to override."));
-            page.tagged(ManPage.italic("/run/heartbeat"), List.of("Sockets and records of running groups. Set HA_RUN_DIR to override."));
-            page.tagged(ManPage.italic("/var/lib/heartbeat"), List.of("Persistent state, such as the node's UUID. Set HA_LIB_DIR to override."));
-        };
+  private static Content command(CommandSpec spec, String name) {
+    return page -> {
+      List<String> description = texts(spec.usageMessage().description());
+      page.section("NAME");
+      String brief = description.getFirst().replaceFirst("\\.( .*)?$", "");
+      page.line(
+          ManPage.escape(name)
+              + " \\- "
+              + ManPage.escape(Character.toLowerCase(brief.charAt(0)) + brief.substring(1)));
+      page.section("SYNOPSIS");
+      synopsis(spec).forEach(line -> page.paragraph(call(line)));
+      page.section("DESCRIPTION");
+      description.forEach(text -> page.paragraph(ManPage.escape(text)));
+      arguments(spec, page);
+      subCommands(spec, page);
+      Map<String, String> codes = spec.usageMessage().exitCodeList();
+      if (!codes.isEmpty()) {
+        page.section("EXIT STATUS");
+        codes.forEach(
+            (code, meaning) ->
+                page.tagged(ManPage.bold(code.strip()), List.of(ManPage.escape(meaning))));
+      }
+      page.section("FILES");
+      page.tagged(
+          ManPage.italic("/etc/ha.d"),
+          List.of("Configuration: ha.cf, haresources and authkeys. Set HA_DIR to override."));
+      page.tagged(
+          ManPage.italic("/run/heartbeat"),
+          List.of("Sockets and records of running groups. Set HA_RUN_DIR to override."));
+      page.tagged(
+          ManPage.italic("/var/lib/heartbeat"),
+          List.of("Persistent state, such as the node's UUID. Set HA_LIB_DIR to override."));
+    };
+  }
+
+  private static String call(String line) {
+    int end = (line + " ").indexOf(' ');
+    return ManPage.bold(line.substring(0, end)) + ManPage.escape(line.substring(end));
+  }
+
+  private static String reference(String page) {
+    int end = page.indexOf('(');
+    return end < 0
+        ? ManPage.italic(page)
+        : ManPage.bold(page.substring(0, end)) + page.substring(end);
+  }
+
+  private static List<String> texts(String[] lines) {
+    return Arrays.stream(lines)
+        .map(line -> line.formatted().strip())
+        .filter(line -> !line.isEmpty())
+        .toList();
+  }
+
+  private static List<String> synopsis(CommandSpec spec) {
+    String[] own = spec.usageMessage().customSynopsis();
+    if (own.length > 0) {
+      return texts(own);
     }
+    String text = new Help(spec, Help.defaultColorScheme(Help.Ansi.OFF)).synopsis(0);
+    return List.of(text.replaceAll("\\s+", " ").strip());
+  }
 
-    private static String call(String line) {
-        int end = (line + " ").indexOf(' ');
-        return ManPage.bold(line.substring(0, end)) + ManPage.escape(line.substring(end));
+  private static void arguments(CommandSpec spec, ManPage page) {
+    List<OptionSpec> options = spec.options().stream().filter(option -> !option.hidden()).toList();
+    if (options.isEmpty() && spec.positionalParameters().isEmpty()) {
+      return;
     }
-
-    private static String reference(String page) {
-        int end = page.indexOf('(');
-        return end < 0 ? ManPage.italic(page) : ManPage.bold(page.substring(0, end)) + page.substring(end);
+    page.section("OPTIONS");
+    for (PositionalParamSpec parameter : spec.positionalParameters()) {
+      page.tagged(ManPage.italic(parameter.paramLabel()), escaped(parameter.description()));
     }
+    switches(options, page);
+  }
 
-    private static List<String> texts(String[] lines) {
-        return Arrays.stream(lines).map(line -> line.formatted().strip()).filter(line -> !line.isEmpty()).toList();
+  private static void switches(List<OptionSpec> options, ManPage page) {
+    for (OptionSpec option : options) {
+      String names =
+          Arrays.stream(option.names()).map(ManPage::bold).collect(Collectors.joining(", "));
+      boolean value = option.arity().max() > 0;
+      String between = option.longestName().startsWith("--") ? "=" : " ";
+      page.tagged(
+          names + (value ? between + ManPage.italic(option.paramLabel()) : ""),
+          escaped(option.description()));
     }
+  }
 
-    private static List<String> synopsis(CommandSpec spec) {
-        String[] own = spec.usageMessage().customSynopsis();
-        if (own.length > 0) {
-            return texts(own);
-        }
-        String text = new Help(spec, Help.defaultColorScheme(Help.Ansi.OFF)).synopsis(0);
-        return List.of(text.replaceAll("\\s+", " ").strip());
+  private static List<String> escaped(String[] lines) {
+    return texts(lines).stream().map(ManPage::escape).toList();
+  }
+
+  private static void subCommands(CommandSpec spec, ManPage page) {
+    if (spec.subcommands().isEmpty()) {
+      return;
     }
-
-    private static void arguments(CommandSpec spec, ManPage page) {
-        List<OptionSpec> options = spec.options().stream().filter(option -> !option.hidden()).toList();
-        if (options.isEmpty() && spec.positionalParameters().isEmpty()) {
-            return;
-        }
-        page.section("OPTIONS");
-        for (PositionalParamSpec parameter : spec.positionalParameters()) {
-            page.tagged(ManPage.italic(parameter.paramLabel()), escaped(parameter.description()));
-        }
-        switches(options, page);
+    page.section("COMMANDS");
+    for (CommandLine sub : spec.subcommands().values()) {
+      CommandSpec of = sub.getCommandSpec();
+      boolean ownPage = spec.name().equals("ha");
+      String tag =
+          ownPage ? ManPage.bold("ha-" + of.name()) + "(8)" : ManPage.bold(synopsis(of).getFirst());
+      List<String> description = escaped(of.usageMessage().description());
+      if (ownPage) {
+        page.tagged(tag, description.subList(0, 1));
+      } else {
+        page.tagged(tag, description);
+        page.indent();
+        switches(of.options(), page);
+        page.outdent();
+      }
     }
+  }
 
-    private static void switches(List<OptionSpec> options, ManPage page) {
-        for (OptionSpec option : options) {
-            String names = Arrays.stream(option.names()).map(ManPage::bold).collect(Collectors.joining(", "));
-            boolean value = option.arity().max() > 0;
-            String between = option.longestName().startsWith("--") ? "=" : " ";
-            page.tagged(names + (value ? between + ManPage.italic(option.paramLabel()) : ""), escaped(option.description()));
-        }
+  private static Content manualPage(String name, String brief, String source) {
+    return page -> {
+      page.section("NAME");
+      page.line(ManPage.escape(name) + " \\- " + ManPage.escape(brief));
+      page.section("DESCRIPTION");
+      String text = Files.readString(MANUAL.resolve(source + ".md"));
+      String[] parts = text.split("<!-- (Written by|End of what is written).*-->");
+      MarkdownPage.write(parts[0], page);
+      if (parts.length > 1) {
+        Directive.all().forEach(directive -> directive(directive, page));
+        MarkdownPage.write(parts[2], page);
+      }
+    };
+  }
+
+  private static void directive(Directive directive, ManPage page) {
+    List<String> lines = new ArrayList<>(List.of(ManPage.escape(directive.help())));
+    directive.defaultValue().ifPresent(value -> lines.add("Default: " + ManPage.escape(value)));
+    switch (directive.effect()) {
+      case WORKS -> {}
+      case OWN -> lines.add("Not supported by Heartbeat 3.");
+      case NONE -> lines.add("No effect.");
     }
+    page.tagged(
+        ManPage.bold(directive.keyword()) + " " + ManPage.escape(directive.grammar()), lines);
+  }
 
-    private static List<String> escaped(String[] lines) {
-        return texts(lines).stream().map(ManPage::escape).toList();
+  private void complete(String name, CommandLine command) throws IOException {
+    String script = AutoComplete.bash(name, command);
+    // Remove picocli's installation instructions, which do not apply.
+    script =
+        script.replaceFirst(
+            "(?s)\\A.*?(?=\\nif \\[ -n \"\\$BASH_VERSION)",
+            "# Completion of " + name + " for bash; zsh reads it too.\n");
+    // In zsh, functions do not see picocli's alias.
+    script = script.replace("  alias compopt=complete\n", "  function compopt() { :; }\n");
+    if (script.contains("@nodes@") || script.contains("@groups@")) {
+      script =
+          script
+                  .replace("(\"@nodes@\")", "($(_heartbeat_nodes))")
+                  .replace("(\"@groups@\")", "($(_heartbeat_groups))")
+                  .replace("(\"@groups@ @nodes@\")", "($(_heartbeat_groups) $(_heartbeat_nodes))")
+              + ASK_FOR_NAMES;
     }
-
-    private static void subCommands(CommandSpec spec, ManPage page) {
-        if (spec.subcommands().isEmpty()) {
-            return;
-        }
-        page.section("COMMANDS");
-        for (CommandLine sub : spec.subcommands().values()) {
-            CommandSpec of = sub.getCommandSpec();
-            boolean ownPage = spec.name().equals("ha");
-            String tag = ownPage ? ManPage.bold("ha-" + of.name()) + "(8)" : ManPage.bold(synopsis(of).getFirst());
-            List<String> description = escaped(of.usageMessage().description());
-            if (ownPage) {
-                page.tagged(tag, description.subList(0, 1));
-            } else {
-                page.tagged(tag, description);
-                page.indent();
-                switches(of.options(), page);
-                page.outdent();
-            }
-        }
-    }
-
-    private static Content manualPage(String name, String brief, String source) {
-        return page -> {
-            page.section("NAME");
-            page.line(ManPage.escape(name) + " \\- " + ManPage.escape(brief));
-            page.section("DESCRIPTION");
-            String text = Files.readString(MANUAL.resolve(source + ".md"));
-            String[] parts = text.split("<!-- (Written by|End of what is written).*-->");
-            MarkdownPage.write(parts[0], page);
-            if (parts.length > 1) {
-                Directive.all().forEach(directive -> directive(directive, page));
-                MarkdownPage.write(parts[2], page);
-            }
-        };
-    }
-
-    private static void directive(Directive directive, ManPage page) {
-        List<String> lines = new ArrayList<>(List.of(ManPage.escape(directive.help())));
-        directive.defaultValue().ifPresent(value -> lines.add("Default: " + ManPage.escape(value)));
-        switch (directive.effect()) {
-            case WORKS -> {}
-            case OWN -> lines.add("Not supported by Heartbeat 3.");
-            case NONE -> lines.add("No effect.");
-        }
-        page.tagged(ManPage.bold(directive.keyword()) + " " + ManPage.escape(directive.grammar()), lines);
-    }
-
-    private void complete(String name, CommandLine command) throws IOException {
-        String script = AutoComplete.bash(name, command);
-        // Remove picocli's installation instructions, which do not apply.
-        script = script.replaceFirst("(?s)\\A.*?(?=\\nif \\[ -n \"\\$BASH_VERSION)", "# Completion of " + name + " for bash; zsh reads it too.\n");
-        // In zsh, functions do not see picocli's alias.
-        script = script.replace("  alias compopt=complete\n", "  function compopt() { :; }\n");
-        if (script.contains("@nodes@") || script.contains("@groups@")) {
-            script = script.replace("(\"@nodes@\")", "($(_heartbeat_nodes))")
-                            .replace("(\"@groups@\")", "($(_heartbeat_groups))")
-                            .replace("(\"@groups@ @nodes@\")", "($(_heartbeat_groups) $(_heartbeat_nodes))")
-                    + ASK_FOR_NAMES;
-        }
-        Path bash = Files.createDirectories(folder.resolve("bash-completion/completions"));
-        Files.writeString(bash.resolve(name), script);
-        Path zsh = Files.createDirectories(folder.resolve("zsh/vendor-completions"));
-        Files.writeString(
-                zsh.resolve("_" + name),
-                """
+    Path bash = Files.createDirectories(folder.resolve("bash-completion/completions"));
+    Files.writeString(bash.resolve(name), script);
+    Path zsh = Files.createDirectories(folder.resolve("zsh/vendor-completions"));
+    Files.writeString(
+        zsh.resolve("_" + name),
+        """
                 #compdef %1$s
                 source "${${(%%):-%%x}:A:h}/../../bash-completion/completions/%1$s"
                 _bash_complete -o default -F _complete_%1$s
                 """
-                        .formatted(name));
-    }
+            .formatted(name));
+  }
 }

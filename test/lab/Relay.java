@@ -21,64 +21,63 @@ import java.util.concurrent.TimeUnit;
  * </pre>
  */
 final class Relay {
-    private static final int PORT = 694;
-    private static final int DELAY_MILLIS_MAX = 150;
+  private static final int PORT = 694;
+  private static final int DELAY_MILLIS_MAX = 150;
 
-    private final Random random = new Random(1);
-    private final ScheduledExecutorService later = Executors.newSingleThreadScheduledExecutor();
-    private final DatagramSocket socket;
-    private final String swallowed;
-    private final Path bad;
+  private final Random random = new Random(1);
+  private final ScheduledExecutorService later = Executors.newSingleThreadScheduledExecutor();
+  private final DatagramSocket socket;
+  private final String swallowed;
+  private final Path bad;
 
-    private Relay(DatagramSocket socket, String swallowed, Path bad) {
-        this.socket = socket;
-        this.swallowed = swallowed;
-        this.bad = bad;
+  private Relay(DatagramSocket socket, String swallowed, Path bad) {
+    this.socket = socket;
+    this.swallowed = swallowed;
+    this.bad = bad;
+  }
+
+  public static void main(String[] args) throws IOException {
+    if (args.length != 4) {
+      System.err.println("usage: java Relay.java HOST_IP HOST_IP TEXT BAD");
+      System.exit(2);
     }
-
-    public static void main(String[] args) throws IOException {
-        if (args.length != 4) {
-            System.err.println("usage: java Relay.java HOST_IP HOST_IP TEXT BAD");
-            System.exit(2);
-        }
-        InetAddress one = InetAddress.getByName(args[0]);
-        InetAddress other = InetAddress.getByName(args[1]);
-        try (DatagramSocket socket = new DatagramSocket(PORT)) {
-            Relay relay = new Relay(socket, args[2], Path.of(args[3]));
-            System.out.println("ready");
-            while (true) {
-                DatagramPacket packet = new DatagramPacket(new byte[65_536], 65_536);
-                socket.receive(packet);
-                relay.pass(packet, packet.getAddress().equals(one) ? other : one);
-            }
-        }
+    InetAddress one = InetAddress.getByName(args[0]);
+    InetAddress other = InetAddress.getByName(args[1]);
+    try (DatagramSocket socket = new DatagramSocket(PORT)) {
+      Relay relay = new Relay(socket, args[2], Path.of(args[3]));
+      System.out.println("ready");
+      while (true) {
+        DatagramPacket packet = new DatagramPacket(new byte[65_536], 65_536);
+        socket.receive(packet);
+        relay.pass(packet, packet.getAddress().equals(one) ? other : one);
+      }
     }
+  }
 
-    private void pass(DatagramPacket packet, InetAddress to) {
-        String text =
-                new String(packet.getData(), 0, packet.getLength(), StandardCharsets.ISO_8859_1);
-        if (text.contains(swallowed)) {
-            return;
-        }
-        packet.setSocketAddress(new InetSocketAddress(to, PORT));
-        if (!Files.exists(bad)) {
-            send(packet, 0);
-            return;
-        }
-        send(packet, random.nextInt(3) == 0 ? random.nextInt(DELAY_MILLIS_MAX) : 0);
-        send(packet, random.nextInt(DELAY_MILLIS_MAX));
+  private void pass(DatagramPacket packet, InetAddress to) {
+    String text = new String(packet.getData(), 0, packet.getLength(), StandardCharsets.ISO_8859_1);
+    if (text.contains(swallowed)) {
+      return;
     }
+    packet.setSocketAddress(new InetSocketAddress(to, PORT));
+    if (!Files.exists(bad)) {
+      send(packet, 0);
+      return;
+    }
+    send(packet, random.nextInt(3) == 0 ? random.nextInt(DELAY_MILLIS_MAX) : 0);
+    send(packet, random.nextInt(DELAY_MILLIS_MAX));
+  }
 
-    private void send(DatagramPacket packet, int delayMillis) {
-        later.schedule(() -> deliver(packet), delayMillis, TimeUnit.MILLISECONDS);
-    }
+  private void send(DatagramPacket packet, int delayMillis) {
+    later.schedule(() -> deliver(packet), delayMillis, TimeUnit.MILLISECONDS);
+  }
 
-    private void deliver(DatagramPacket packet) {
-        try {
-            socket.send(packet);
-        } catch (IOException e) {
-            // The host is off; UDP senders must tolerate the loss.
-            System.err.println("not passed on: " + e.getMessage());
-        }
+  private void deliver(DatagramPacket packet) {
+    try {
+      socket.send(packet);
+    } catch (IOException e) {
+      // The host is off; UDP senders must tolerate the loss.
+      System.err.println("not passed on: " + e.getMessage());
     }
+  }
 }

@@ -3,20 +3,17 @@ package heartbeat4j;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
-
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /**
  * Checks the layering of the product's packages and the determinism of its core. A change to a
@@ -24,16 +21,17 @@ import java.util.stream.Collectors;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
-    /** The top-level packages. Each may use only those before it. */
-    private static final List<String> LAYERS = List.of("protocol", "linux", "config", "balancer", "daemon", "tools");
+  /** The top-level packages. Each may use only those before it. */
+  private static final List<String> LAYERS =
+      List.of("protocol", "linux", "config", "balancer", "daemon", "tools");
 
-    /**
-     * Each package, followed by the project's packages that it may use; {@code x.*} is x with its
-     * sub-packages. Only packages of earlier rows count, so dependencies cannot form a cycle. Every
-     * row after {@code linux.threads} may use that package.
-     */
-    private static final String PACKAGES =
-            """
+  /**
+   * Each package, followed by the project's packages that it may use; {@code x.*} is x with its
+   * sub-packages. Only packages of earlier rows count, so dependencies cannot form a cycle. Every
+   * row after {@code linux.threads} may use that package.
+   */
+  private static final String PACKAGES =
+      """
       protocol.model
       protocol.model.resource         protocol.model
       protocol.model.policy           protocol.*
@@ -148,14 +146,16 @@ class ArchitectureTest {
                                       tools.*
       """;
 
-    /** A pattern such as {@code linux.*} leaves out these packages and their sub-packages. */
-    private static final List<String> SEPARATE = List.of("protocol.wire", "linux.link", "linux.log", "config.diagnostics", "tools.migrate");
+  /** A pattern such as {@code linux.*} leaves out these packages and their sub-packages. */
+  private static final List<String> SEPARATE =
+      List.of("protocol.wire", "linux.link", "linux.log", "config.diagnostics", "tools.migrate");
 
-    /**
-     * Packages, each followed by the libraries that it may use, with their sub-packages. A package without a row has that of its parent, and the row {@code *} applies to every package.
-     */
-    private static final String LIBRARIES =
-            """
+  /**
+   * Packages, each followed by the libraries that it may use, with their sub-packages. A package
+   * without a row has that of its parent, and the row {@code *} applies to every package.
+   */
+  private static final String LIBRARIES =
+      """
       *                   java.lang java.security java.time java.util com.google.errorprone
       protocol.wire       java.io java.nio org.apache.commons.compress
       protocol.wire.auth  java.nio.charset org.bouncycastle
@@ -183,97 +183,95 @@ class ArchitectureTest {
       tools.migrate       java.net java.nio.charset
       """;
 
-    /** These packages only forward to the layers; see {@link EntryPointsTest}. */
-    private static final List<String> ENTRY_POINTS = List.of("heartbeat4j.cli", "heartbeat4j.director.probe");
+  /** These packages only forward to the layers; see {@link EntryPointsTest}. */
+  private static final List<String> ENTRY_POINTS =
+      List.of("heartbeat4j.cli", "heartbeat4j.director.probe");
 
-    private final LayerTable layers = new LayerTable(PACKAGES, SEPARATE, LIBRARIES);
-    private final JavaClasses product = new ClassFileImporter().importPath("target/classes");
+  private final LayerTable layers = new LayerTable(PACKAGES, SEPARATE, LIBRARIES);
+  private final JavaClasses product = new ClassFileImporter().importPath("target/classes");
 
-    @Test
-    void rowsFollowTheOrderOfTheLayers() {
-        assertEquals(LAYERS, layers.layers());
-    }
+  @Test
+  void rowsFollowTheOrderOfTheLayers() {
+    assertEquals(LAYERS, layers.layers());
+  }
 
-    @Test
-    void layerTableListsExactlyTheProductPackages() {
-        Set<String> packages = new TreeSet<>();
-        product.stream().filter(type -> !type.getSimpleName().equals("package-info")).forEach(type -> packages.add(type.getPackageName()));
-        packages.removeAll(ENTRY_POINTS);
+  @Test
+  void layerTableListsExactlyTheProductPackages() {
+    Set<String> packages = new TreeSet<>();
+    product.stream()
+        .filter(type -> !type.getSimpleName().equals("package-info"))
+        .forEach(type -> packages.add(type.getPackageName()));
+    packages.removeAll(ENTRY_POINTS);
 
-        assertEquals(new TreeSet<>(layers.packages()), packages);
-    }
+    assertEquals(new TreeSet<>(layers.packages()), packages);
+  }
 
-    @Test
-    void packageDependenciesFollowTheLayerTable() {
-        assertAll(layers.packages().stream().map(name -> () -> checkDependencies(name)));
-    }
+  @Test
+  void packageDependenciesFollowTheLayerTable() {
+    assertAll(layers.packages().stream().map(name -> () -> checkDependencies(name)));
+  }
 
-    private void checkDependencies(String name) {
-        ArchitectureRules.useOnly(layers.allowedFor(name))
-                .check(product.that(resideInAPackage(name)));
-    }
+  private void checkDependencies(String name) {
+    ArchitectureRules.useOnly(layers.allowedFor(name)).check(product.that(resideInAPackage(name)));
+  }
 
-    @Test
-    void coreIsDeterministic() {
-        ArchitectureRules.deterministic()
-                .check(product.that(resideInAPackage("heartbeat4j.protocol..").and(resideOutsideOfPackage("heartbeat4j.protocol.wire.."))));
-    }
+  @Test
+  void coreIsDeterministic() {
+    ArchitectureRules.deterministic()
+        .check(
+            product.that(
+                resideInAPackage("heartbeat4j.protocol..")
+                    .and(resideOutsideOfPackage("heartbeat4j.protocol.wire.."))));
+  }
 
-    @Test
-    void productStartsNoVirtualThread() {
-        ArchitectureRules.noVirtualThreads().check(product);
-    }
+  @Test
+  void productStartsNoVirtualThread() {
+    ArchitectureRules.noVirtualThreads().check(product);
+  }
 
-    @Test
-    void onlyHelperProcessCreatesProcesses() {
-        ArchitectureRules.processesHaveOneOwner().check(product);
-    }
+  @Test
+  void onlyHelperProcessCreatesProcesses() {
+    ArchitectureRules.processesHaveOneOwner().check(product);
+  }
 
-    @Test
-    void onlyOnePackageCreatesThreads() {
-        ArchitectureRules.noThreadCreation()
-                .check(product.that(resideOutsideOfPackage("heartbeat4j.linux.threads")));
-    }
+  @Test
+  void onlyOnePackageCreatesThreads() {
+    ArchitectureRules.noThreadCreation()
+        .check(product.that(resideOutsideOfPackage("heartbeat4j.linux.threads")));
+  }
 
-    @Test
-    void nativeCallsStayInTheSystemLayer() {
-        ArchitectureRules.noNativeCalls()
-                .check(product.that(resideOutsideOfPackage("heartbeat4j.linux..")));
-    }
+  @Test
+  void nativeCallsStayInTheSystemLayer() {
+    ArchitectureRules.noNativeCalls()
+        .check(product.that(resideOutsideOfPackage("heartbeat4j.linux..")));
+  }
 
-    @Test
-    void durationArithmeticAvoidsBigDecimal() {
-        ArchitectureRules.noSlowDurationArithmetic().check(product);
-    }
+  @Test
+  void durationArithmeticAvoidsBigDecimal() {
+    ArchitectureRules.noSlowDurationArithmetic().check(product);
+  }
 
-    /** None of these commands can start a resource, move a vote or declare a node off. */
-    @Test
-    void placementGivesTheSafetyCoreOnlyHarmlessCommands() {
-        var safetyCore =
-                resideInAnyPackage(
-                        "..protocol.safety.voting",
-                        "..protocol.safety.fencing",
-                        "..protocol.safety.memberchange",
-                        "..protocol.safety.resourcechange");
+  /** None of these commands can start a resource, move a vote or declare a node off. */
+  @Test
+  void placementGivesTheSafetyCoreOnlyHarmlessCommands() {
+    var safetyCore =
+        resideInAnyPackage(
+            "..protocol.safety.voting",
+            "..protocol.safety.fencing",
+            "..protocol.safety.memberchange",
+            "..protocol.safety.resourcechange");
 
-        Set<String> commands =
-                product.that(resideInAPackage("heartbeat4j.protocol.placement")).stream()
-                        .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
-                        .filter(call -> safetyCore.test(call.getTargetOwner()))
-                        .filter(
-                                call ->
-                                        call.getTarget()
-                                                .getRawReturnType()
-                                                .isEquivalentTo(void.class))
-                        .filter(call -> !call.getName().equals("<init>"))
-                        .map(call -> call.getTargetOwner().getSimpleName() + "." + call.getName())
-                        .collect(Collectors.toSet());
+    Set<String> commands =
+        product.that(resideInAPackage("heartbeat4j.protocol.placement")).stream()
+            .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+            .filter(call -> safetyCore.test(call.getTargetOwner()))
+            .filter(call -> call.getTarget().getRawReturnType().isEquivalentTo(void.class))
+            .filter(call -> !call.getName().equals("<init>"))
+            .map(call -> call.getTargetOwner().getSimpleName() + "." + call.getName())
+            .collect(Collectors.toSet());
 
-        assertEquals(
-                Set.of(
-                        "Candidacy.release",
-                        "Candidacy.retryFailedStart",
-                        "PeerReport.clearStartFailure"),
-                commands);
-    }
+    assertEquals(
+        Set.of("Candidacy.release", "Candidacy.retryFailedStart", "PeerReport.clearStartFailure"),
+        commands);
+  }
 }

@@ -2,7 +2,6 @@ package heartbeat4j.balancer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.balancer.health.ServerHealthTrackerTest;
 import heartbeat4j.balancer.health.WeightOverride;
 import heartbeat4j.balancer.model.Endpoint;
@@ -10,10 +9,7 @@ import heartbeat4j.balancer.nft.NftProcess;
 import heartbeat4j.balancer.runtime.DirectorContext;
 import heartbeat4j.balancer.runtime.Netfilter;
 import heartbeat4j.balancer.runtime.ProgramRunner;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
+import heartbeat4j.protocol.model.Moment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,122 +18,126 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that operator requests are answered promptly while the load balancer waits for I/O. */
 class DirectorTest {
-    private static final String NAME = "ldirectord.cf";
+  private static final String NAME = "ldirectord.cf";
 
-    private static final String SERVICE =
-            """
+  private static final String SERVICE =
+      """
             virtual = 198.51.100.100:80
                 real = 192.0.2.11:80 masq 5
                 real = 192.0.2.12:80 masq 5
                 checktype = on
             """;
 
-    /** This is shorter than the load balancer's timeout for the kernel. */
-    private static final int ANSWER_SECONDS_MAX = 20;
+  /** This is shorter than the load balancer's timeout for the kernel. */
+  private static final int ANSWER_SECONDS_MAX = 20;
 
-    @TempDir private Path directory;
+  @TempDir private Path directory;
 
-    private DirectorContext context() {
-        return new DirectorContext(
-                "alice",
-                () -> new Moment(System.nanoTime()),
-                (_, _, _) -> new ProgramRunner.ProgramResult(true, ""),
-                (_, _) -> {},
-                directory.resolve("settings"),
-                directory.resolve("orders"),
-                _ -> {},
-                _ -> {},
-                new NoConnections());
+  private DirectorContext context() {
+    return new DirectorContext(
+        "alice",
+        () -> new Moment(System.nanoTime()),
+        (_, _, _) -> new ProgramRunner.ProgramResult(true, ""),
+        (_, _) -> {},
+        directory.resolve("settings"),
+        directory.resolve("orders"),
+        _ -> {},
+        _ -> {},
+        new NoConnections());
+  }
+
+  private static final class NoConnections implements Netfilter {
+    @Override
+    public void deleteConnections(int mark, int mask) {}
+
+    @Override
+    public void deleteUnmarkedUdpFlows(Set<Endpoint> destinations, int mark, int mask) {}
+
+    @Override
+    public Monitor openTransactionMonitor(String table) throws IOException {
+      throw new IOException("no kernel");
     }
 
-    private static final class NoConnections implements Netfilter {
-        @Override
-        public void deleteConnections(int mark, int mask) {}
-
-        @Override
-        public void deleteUnmarkedUdpFlows(Set<Endpoint> destinations, int mark, int mask) {}
-
-        @Override
-        public Monitor openTransactionMonitor(String table) throws IOException {
-            throw new IOException("no kernel");
-        }
-
-        @Override
-        public Map<Integer, Integer> countConnections(int mark, int mask) {
-            return Map.of();
-        }
-
-        @Override
-        public Optional<Runnable> listenForConntrackEvents(
-                int mark, int mask, Listener listener, Runnable round) {
-            return Optional.empty();
-        }
+    @Override
+    public Map<Integer, Integer> countConnections(int mark, int mask) {
+      return Map.of();
     }
 
-    private static int weight(Director director) throws Exception {
-        return director.requestView()
-                .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
-                .services()
-                .getFirst()
-                .servers()
-                .getFirst()
-                .weight();
+    @Override
+    public Optional<Runnable> listenForConntrackEvents(
+        int mark, int mask, Listener listener, Runnable round) {
+      return Optional.empty();
+    }
+  }
+
+  private static int weight(Director director) throws Exception {
+    return director
+        .requestView()
+        .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+        .services()
+        .getFirst()
+        .servers()
+        .getFirst()
+        .weight();
+  }
+
+  @Test
+  void weightOverrideIsAnsweredWhileKernelAndDiskAreBusy() throws Exception {
+    // Writing to this FIFO blocks until it is read, which simulates a slow disk.
+    Path busy = directory.resolve("orders.new");
+    assertEquals(0, new ProcessBuilder("mkfifo", "" + busy).start().waitFor());
+    Path end = directory.resolve("end");
+    String silent = "while [ ! -e '" + end + "' ]; do sleep 0.05; done";
+    Director director =
+        new Director(
+            Map.of(NAME, ServerHealthTrackerTest.file(SERVICE)),
+            List.of(),
+            context(),
+            new NftProcess(List.of("sh", "-c", silent)));
+    try {
+      var activation = director.activateFile(NAME);
+      for (int weight : List.of(0, 7)) {
+        WeightOverride override = new WeightOverride(weight, Moment.NEVER);
+
+        List<String> matched =
+            director
+                .setWeightOverride("192.0.2.11", Optional.of(override), () -> true)
+                .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+
+        assertEquals(List.of("192.0.2.11:80"), matched);
+        assertEquals(weight, weight(director));
+      }
+      assertEquals(false, activation.isDone(), "the kernel was busy all the time");
+    } finally {
+      Files.createFile(end);
+      Files.readAllBytes(busy);
+      director.shutDown(true);
+    }
+  }
+
+  @Test
+  void requestsDuringAndAfterTheShutdownAreAnswered() throws Exception {
+    Director director =
+        new Director(
+            Map.of(NAME, ServerHealthTrackerTest.file("")),
+            List.of(),
+            context(),
+            new NftProcess(List.of("false")));
+
+    Thread reload = Thread.ofPlatform().start(director::close);
+    while (reload.isAlive()) {
+      assertEquals(Optional.empty(), director.deactivateFile(NAME).get(1, TimeUnit.MINUTES));
     }
 
-    @Test
-    void weightOverrideIsAnsweredWhileKernelAndDiskAreBusy() throws Exception {
-        // Writing to this FIFO blocks until it is read, which simulates a slow disk.
-        Path busy = directory.resolve("orders.new");
-        assertEquals(0, new ProcessBuilder("mkfifo", "" + busy).start().waitFor());
-        Path end = directory.resolve("end");
-        String silent = "while [ ! -e '" + end + "' ]; do sleep 0.05; done";
-        Director director =
-                new Director(
-                        Map.of(NAME, ServerHealthTrackerTest.file(SERVICE)),
-                        List.of(),
-                        context(),
-                        new NftProcess(List.of("sh", "-c", silent)));
-        try {
-            var activation = director.activateFile(NAME);
-            for (int weight : List.of(0, 7)) {
-                WeightOverride override = new WeightOverride(weight, Moment.NEVER);
-
-                List<String> matched =
-                        director.setWeightOverride("192.0.2.11", Optional.of(override), () -> true)
-                                .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
-
-                assertEquals(List.of("192.0.2.11:80"), matched);
-                assertEquals(weight, weight(director));
-            }
-            assertEquals(false, activation.isDone(), "the kernel was busy all the time");
-        } finally {
-            Files.createFile(end);
-            Files.readAllBytes(busy);
-            director.shutDown(true);
-        }
-    }
-
-    @Test
-    void requestsDuringAndAfterTheShutdownAreAnswered() throws Exception {
-        Director director =
-                new Director(
-                        Map.of(NAME, ServerHealthTrackerTest.file("")),
-                        List.of(),
-                        context(),
-                        new NftProcess(List.of("false")));
-
-        Thread reload = Thread.ofPlatform().start(director::close);
-        while (reload.isAlive()) {
-            assertEquals(Optional.empty(), director.deactivateFile(NAME).get(1, TimeUnit.MINUTES));
-        }
-
-        assertEquals(Optional.empty(), director.deactivateFile(NAME).get(1, TimeUnit.MINUTES));
-        assertEquals(false, director.queryFileActive(NAME).get(1, TimeUnit.MINUTES));
-        assertEquals(
-                Optional.of("the load balancer has shut down"),
-                director.activateFile(NAME).get(1, TimeUnit.MINUTES));
-    }
+    assertEquals(Optional.empty(), director.deactivateFile(NAME).get(1, TimeUnit.MINUTES));
+    assertEquals(false, director.queryFileActive(NAME).get(1, TimeUnit.MINUTES));
+    assertEquals(
+        Optional.of("the load balancer has shut down"),
+        director.activateFile(NAME).get(1, TimeUnit.MINUTES));
+  }
 }

@@ -6,84 +6,80 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.config.model.Configuration;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the three files are parsed the same in every encoding and with every line ending. */
 class FileEncodingTest {
-    private static final String HA_CF = "# Büro\n" + TestConfig.HA_CF;
-    private static final String HARESOURCES =
-            "primary 198.51.100.50 \\\n httpd\nsecondary 198.51.100.51 Delay::1\n";
+  private static final String HA_CF = "# Büro\n" + TestConfig.HA_CF;
+  private static final String HARESOURCES =
+      "primary 198.51.100.50 \\\n httpd\nsecondary 198.51.100.51 Delay::1\n";
 
-    private static final String BOM = "\ufeff";
+  private static final String BOM = "\ufeff";
 
-    /** Combinations of byte order mark, line ending and character set that editors produce. */
-    private enum TextFileFormat {
-        PLAIN("", "\n", StandardCharsets.UTF_8),
-        WITH_MARK(BOM, "\n", StandardCharsets.UTF_8),
-        UTF_16("", "\n", StandardCharsets.UTF_16LE),
-        UTF_16_WITH_MARK(BOM, "\n", StandardCharsets.UTF_16LE),
-        UTF_16_BIG_ENDIAN("", "\n", StandardCharsets.UTF_16BE),
-        UTF_16_BIG_ENDIAN_WITH_MARK(BOM, "\n", StandardCharsets.UTF_16BE),
-        DOS("", "\r\n", StandardCharsets.UTF_8),
-        NOTEPAD(BOM, "\r\n", StandardCharsets.UTF_16LE),
-        MACINTOSH("", "\r", StandardCharsets.UTF_8);
+  /** Combinations of byte order mark, line ending and character set that editors produce. */
+  private enum TextFileFormat {
+    PLAIN("", "\n", StandardCharsets.UTF_8),
+    WITH_MARK(BOM, "\n", StandardCharsets.UTF_8),
+    UTF_16("", "\n", StandardCharsets.UTF_16LE),
+    UTF_16_WITH_MARK(BOM, "\n", StandardCharsets.UTF_16LE),
+    UTF_16_BIG_ENDIAN("", "\n", StandardCharsets.UTF_16BE),
+    UTF_16_BIG_ENDIAN_WITH_MARK(BOM, "\n", StandardCharsets.UTF_16BE),
+    DOS("", "\r\n", StandardCharsets.UTF_8),
+    NOTEPAD(BOM, "\r\n", StandardCharsets.UTF_16LE),
+    MACINTOSH("", "\r", StandardCharsets.UTF_8);
 
-        private final String bom;
-        private final String lineEnd;
-        private final Charset charset;
+    private final String bom;
+    private final String lineEnd;
+    private final Charset charset;
 
-        TextFileFormat(String bom, String lineEnd, Charset charset) {
-            this.bom = bom;
-            this.lineEnd = lineEnd;
-            this.charset = charset;
-        }
-
-        private Optional<String> file(String text) {
-            String saved = bom + text.replace("\n", lineEnd);
-            return Optional.of(ConfigFiles.decode(saved.getBytes(charset)));
-        }
-
-        private ConfigResult validate() {
-            return new ConfigFiles(file(HA_CF), file(TestConfig.AUTHKEYS), file(HARESOURCES))
-                    .check(new FakeHostFacts());
-        }
+    TextFileFormat(String bom, String lineEnd, Charset charset) {
+      this.bom = bom;
+      this.lineEnd = lineEnd;
+      this.charset = charset;
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void configurationIsIndependentOfEncodingAndLineEndings(TextFileFormat saved) {
-        Configuration plain = TestConfig.assertAccepted(TextFileFormat.PLAIN.validate());
-
-        ConfigResult result = saved.validate();
-
-        Configuration read = TestConfig.assertAccepted(result);
-        assertEquals(Explanation.of(plain), Explanation.of(read));
-        assertEquals(plain.groups(), read.groups());
-        assertArrayEquals(plain.keys().signingKey().bytes(), read.keys().signingKey().bytes());
-        assertEquals(List.of(), TestConfig.warnings(result));
+    private Optional<String> file(String text) {
+      String saved = bom + text.replace("\n", lineEnd);
+      return Optional.of(ConfigFiles.decode(saved.getBytes(charset)));
     }
 
-    @Test
-    void nonBreakingSpaceIsReported() {
-        String nonBreakingSpace = "\u00c2\u00a0";
-
-        List<String> resources =
-                TestConfig.warnings(
-                        TestConfig.haresources("primary" + nonBreakingSpace + "httpd\n"));
-        List<String> keys =
-                TestConfig.warnings(
-                        TestConfig.authkeys("auth 1\n1" + nonBreakingSpace + "sha1 secret\n"));
-
-        String expected = ": warning: the line contains a non-breaking space";
-        assertTrue(resources.getFirst().startsWith("haresources:1" + expected), "" + resources);
-        assertTrue(keys.getFirst().startsWith("authkeys:2" + expected), "" + keys);
+    private ConfigResult validate() {
+      return new ConfigFiles(file(HA_CF), file(TestConfig.AUTHKEYS), file(HARESOURCES))
+          .check(new FakeHostFacts());
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void configurationIsIndependentOfEncodingAndLineEndings(TextFileFormat saved) {
+    Configuration plain = TestConfig.assertAccepted(TextFileFormat.PLAIN.validate());
+
+    ConfigResult result = saved.validate();
+
+    Configuration read = TestConfig.assertAccepted(result);
+    assertEquals(Explanation.of(plain), Explanation.of(read));
+    assertEquals(plain.groups(), read.groups());
+    assertArrayEquals(plain.keys().signingKey().bytes(), read.keys().signingKey().bytes());
+    assertEquals(List.of(), TestConfig.warnings(result));
+  }
+
+  @Test
+  void nonBreakingSpaceIsReported() {
+    String nonBreakingSpace = "\u00c2\u00a0";
+
+    List<String> resources =
+        TestConfig.warnings(TestConfig.haresources("primary" + nonBreakingSpace + "httpd\n"));
+    List<String> keys =
+        TestConfig.warnings(TestConfig.authkeys("auth 1\n1" + nonBreakingSpace + "sha1 secret\n"));
+
+    String expected = ": warning: the line contains a non-breaking space";
+    assertTrue(resources.getFirst().startsWith("haresources:1" + expected), "" + resources);
+    assertTrue(keys.getFirst().startsWith("authkeys:2" + expected), "" + keys);
+  }
 }

@@ -3,69 +3,66 @@ package heartbeat4j.linux;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 class HelperProcessTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
+  private static final Duration LONG = Duration.ofMinutes(1);
 
-    private static HelperProcess shell(String code) {
-        return HelperProcess.of("/bin/sh", "-c", code);
+  private static HelperProcess shell(String code) {
+    return HelperProcess.of("/bin/sh", "-c", code);
+  }
+
+  @Test
+  void resultHasExitCodeAndBothStreams() throws IOException {
+    HelperProcess program = shell("cat; echo error >&2; exit 3").withInput(new byte[] {-4});
+
+    assertEquals(new HelperProcess.Result(3, "\u00fc", "error\n"), program.run(LONG));
+  }
+
+  @Test
+  void outputBeyondTheLimitIsDiscarded() throws IOException {
+    HelperProcess.Result result = shell("head -c 1200000 /dev/zero").run(LONG);
+
+    assertEquals(0, result.exitCode());
+    assertEquals(HelperProcess.OUTPUT_BYTES_MAX, result.output().length());
+  }
+
+  @Test
+  void programThatNeverStopsPrintingTimesOut() {
+    IOException failure =
+        assertThrows(IOException.class, () -> HelperProcess.of("yes").run(Duration.ofMillis(100)));
+
+    assertEquals("yes timed out after 0 s", failure.getMessage());
+  }
+
+  @Test
+  void childThatKeepsThePipeOpenDoesNotDelayTheResult() throws IOException {
+    long child = Long.parseLong(shell("sleep 600 & echo $!").run(LONG).text().strip());
+
+    ProcessHandle.of(child).orElseThrow().destroyForcibly();
+  }
+
+  @Test
+  void childIsKilledIfTheJdkCannotCreateItsThread() throws Exception {
+    List<Process> lost = new ArrayList<>();
+    HelperProcess.Launch launch =
+        () -> {
+          lost.add(new ProcessBuilder("sleep", "600").inheritIO().start());
+          throw new OutOfMemoryError("unable to create native thread");
+        };
+
+    assertThrows(IOException.class, () -> HelperProcess.start(launch));
+
+    // Without this file, which is a kernel option, the child cannot be found.
+    if (!Files.exists(Path.of("/proc/thread-self/children"))) {
+      lost.getFirst().destroyForcibly();
     }
-
-    @Test
-    void resultHasExitCodeAndBothStreams() throws IOException {
-        HelperProcess program = shell("cat; echo error >&2; exit 3").withInput(new byte[] {-4});
-
-        assertEquals(new HelperProcess.Result(3, "\u00fc", "error\n"), program.run(LONG));
-    }
-
-    @Test
-    void outputBeyondTheLimitIsDiscarded() throws IOException {
-        HelperProcess.Result result = shell("head -c 1200000 /dev/zero").run(LONG);
-
-        assertEquals(0, result.exitCode());
-        assertEquals(HelperProcess.OUTPUT_BYTES_MAX, result.output().length());
-    }
-
-    @Test
-    void programThatNeverStopsPrintingTimesOut() {
-        IOException failure =
-                assertThrows(
-                        IOException.class,
-                        () -> HelperProcess.of("yes").run(Duration.ofMillis(100)));
-
-        assertEquals("yes timed out after 0 s", failure.getMessage());
-    }
-
-    @Test
-    void childThatKeepsThePipeOpenDoesNotDelayTheResult() throws IOException {
-        long child = Long.parseLong(shell("sleep 600 & echo $!").run(LONG).text().strip());
-
-        ProcessHandle.of(child).orElseThrow().destroyForcibly();
-    }
-
-    @Test
-    void childIsKilledIfTheJdkCannotCreateItsThread() throws Exception {
-        List<Process> lost = new ArrayList<>();
-        HelperProcess.Launch launch =
-                () -> {
-                    lost.add(new ProcessBuilder("sleep", "600").inheritIO().start());
-                    throw new OutOfMemoryError("unable to create native thread");
-                };
-
-        assertThrows(IOException.class, () -> HelperProcess.start(launch));
-
-        // Without this file, which is a kernel option, the child cannot be found.
-        if (!Files.exists(Path.of("/proc/thread-self/children"))) {
-            lost.getFirst().destroyForcibly();
-        }
-        assertEquals(128 + Libc.SIGKILL, lost.getFirst().waitFor());
-    }
+    assertEquals(128 + Libc.SIGKILL, lost.getFirst().waitFor());
+  }
 }

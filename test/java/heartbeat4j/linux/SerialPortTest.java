@@ -3,18 +3,17 @@ package heartbeat4j.linux;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.BufferedReader;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.io.BufferedReader;
-
 class SerialPortTest {
-    /**
-     * Creates a pseudo-terminal and prints its name. With the argument "true", TIOCSLCKTRMIOS locks
-     * its rate, so that it ignores a new one as a slow port does.
-     */
-    private static final String TERMINAL =
-            """
+  /**
+   * Creates a pseudo-terminal and prints its name. With the argument "true", TIOCSLCKTRMIOS locks
+   * its rate, so that it ignores a new one as a slow port does.
+   */
+  private static final String TERMINAL =
+      """
             use Fcntl;
             my ($unlock, $number) = (pack("i", 0), pack("i", 0));
             my $rate = pack("I3 x52", 0, 0, 0x100f);
@@ -26,19 +25,19 @@ class SerialPortTest {
             <STDIN>;
             """;
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void rateThatTheDeviceIgnoresIsNoticed(boolean locked) throws Exception {
-        Process terminal = new ProcessBuilder("perl", "-e", TERMINAL, "" + locked).start();
-        try (BufferedReader output = terminal.inputReader()) {
-            String device = output.readLine();
-            assumeTrue(device != null, "needs pseudo-terminals, and root to lock their rate");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rateThatTheDeviceIgnoresIsNoticed(boolean locked) throws Exception {
+    Process terminal = new ProcessBuilder("perl", "-e", TERMINAL, "" + locked).start();
+    try (BufferedReader output = terminal.inputReader()) {
+      String device = output.readLine();
+      assumeTrue(device != null, "needs pseudo-terminals, and root to lock their rate");
 
-            try (SerialPort port = SerialPort.open(device, 230400)) {
-                assertEquals(!locked, port.isRateAccepted());
-            }
-        } finally {
-            terminal.destroy();
-        }
+      try (SerialPort port = SerialPort.open(device, 230400)) {
+        assertEquals(!locked, port.isRateAccepted());
+      }
+    } finally {
+      terminal.destroy();
     }
+  }
 }

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
  */
 @LabTest
 class AotCacheIT {
-    /** Records a cache at once, and runs the given command when it is to verify one. */
-    private static final String RECORDING_JAVA =
-            """
+  /** Records a cache at once, and runs the given command when it is to verify one. */
+  private static final String RECORDING_JAVA =
+      """
             #!/bin/sh
             for option; do
                 case $option in
@@ -24,58 +24,58 @@ class AotCacheIT {
             done
             """;
 
-    /** Ignores SIGTERM and leaves an unfinished cache. */
-    private static final String HANGING_JAVA =
-            """
+  /** Ignores SIGTERM and leaves an unfinished cache. */
+  private static final String HANGING_JAVA =
+      """
             #!/bin/sh
             trap '' TERM
             : >/var/lib/heartbeat/copy/lib/training.aot.d/commands.aot
             exec sleep 4242
             """;
 
-    @Test
-    void onlyVerifiedCachesAreInstalledAndAFailedRunLeavesThePreviousOnes() {
-        try (Lab lab = Lab.up(Pair.JJ, 1, "primary")) {
-            LabHost host = lab.host("primary");
-            host.write("lib/java/release", "rw-r--r--", "JAVA_VERSION=\"99\"\n");
-            String copy = "mkdir tmp copy; tar -C '%s' --exclude='*.aot*' -c . | tar -C copy -x";
-            run(host, copy.formatted(Program.HOME.toAbsolutePath())).mustSucceed();
+  @Test
+  void onlyVerifiedCachesAreInstalledAndAFailedRunLeavesThePreviousOnes() {
+    try (Lab lab = Lab.up(Pair.JJ, 1, "primary")) {
+      LabHost host = lab.host("primary");
+      host.write("lib/java/release", "rw-r--r--", "JAVA_VERSION=\"99\"\n");
+      String copy = "mkdir tmp copy; tar -C '%s' --exclude='*.aot*' -c . | tar -C copy -x";
+      run(host, copy.formatted(Program.HOME.toAbsolutePath())).mustSucceed();
 
-            makeArchives(host, RECORDING_JAVA.formatted("true"), "").mustSucceed();
-            assertEquals("loading commands.aot", run(host, "copy/bin/heartbeat -V").line());
-            assertEquals("loading heartbeat-daemon.aot", run(host, "copy/bin/heartbeat -f").line());
-            String installed = listFiles(host);
+      makeArchives(host, RECORDING_JAVA.formatted("true"), "").mustSucceed();
+      assertEquals("loading commands.aot", run(host, "copy/bin/heartbeat -V").line());
+      assertEquals("loading heartbeat-daemon.aot", run(host, "copy/bin/heartbeat -f").line());
+      String installed = listFiles(host);
 
-            Shell.Output rejected = makeArchives(host, RECORDING_JAVA.formatted("exit 1"), "");
-            assertFailed(rejected, "make-archives: the JVM cannot load");
-            assertEquals(installed, listFiles(host));
+      Shell.Output rejected = makeArchives(host, RECORDING_JAVA.formatted("exit 1"), "");
+      assertFailed(rejected, "make-archives: the JVM cannot load");
+      assertEquals(installed, listFiles(host));
 
-            Shell.Output hung = makeArchives(host, HANGING_JAVA, "--timeout 2");
-            assertFailed(hung, "make-archives: not finished");
-            lab.await(
-                    "its processes have ended",
-                    () -> host.run("pgrep", "-f", "^sleep (4242|infinity)$").exit() == 1);
-            assertEquals(installed, listFiles(host));
-        }
+      Shell.Output hung = makeArchives(host, HANGING_JAVA, "--timeout 2");
+      assertFailed(hung, "make-archives: not finished");
+      lab.await(
+          "its processes have ended",
+          () -> host.run("pgrep", "-f", "^sleep (4242|infinity)$").exit() == 1);
+      assertEquals(installed, listFiles(host));
     }
+  }
 
-    private static Shell.Output makeArchives(LabHost host, String java, String options) {
-        host.write("lib/java/bin/java", "rwxr-xr-x", java);
-        return run(host, "copy/lib/make-archives " + options);
-    }
+  private static Shell.Output makeArchives(LabHost host, String java, String options) {
+    host.write("lib/java/bin/java", "rwxr-xr-x", java);
+    return run(host, "copy/lib/make-archives " + options);
+  }
 
-    /** Lists the caches with their inodes, and the temporary files. */
-    private static String listFiles(LabHost host) {
-        return run(host, "ls tmp; ls -di copy/lib/*.aot*").mustSucceed().text();
-    }
+  /** Lists the caches with their inodes, and the temporary files. */
+  private static String listFiles(LabHost host) {
+    return run(host, "ls tmp; ls -di copy/lib/*.aot*").mustSucceed().text();
+  }
 
-    private static void assertFailed(Shell.Output output, String message) {
-        assertEquals(1, output.exit(), output::text);
-        assertTrue(output.text().contains(message), output::text);
-    }
+  private static void assertFailed(Shell.Output output, String message) {
+    assertEquals(1, output.exit(), output::text);
+    assertTrue(output.text().contains(message), output::text);
+  }
 
-    private static Shell.Output run(LabHost host, String command) {
-        String setup = "cd /var/lib/heartbeat; export JAVA_HOME=$PWD/java TMPDIR=$PWD/tmp; ";
-        return host.run("sh", "-ec", setup + command);
-    }
+  private static Shell.Output run(LabHost host, String command) {
+    String setup = "cd /var/lib/heartbeat; export JAVA_HOME=$PWD/java TMPDIR=$PWD/tmp; ";
+    return host.run("sh", "-ec", setup + command);
+  }
 }

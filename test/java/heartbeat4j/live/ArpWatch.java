@@ -5,7 +5,6 @@ import heartbeat4j.linux.netlink.InterfaceState;
 import heartbeat4j.linux.netlink.MacAddress;
 import heartbeat4j.linux.netlink.Netlink;
 import heartbeat4j.linux.packet.NeighbourQuerier;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -21,185 +20,181 @@ import java.util.function.Function;
  * when two hosts answer or none does.
  */
 final class ArpWatch implements AutoCloseable {
-    private static final Duration INTERVAL = Duration.ofMillis(10);
+  private static final Duration INTERVAL = Duration.ofMillis(10);
 
-    /** The tolerated gap: on a busy machine, replies may arrive after the next probe. */
-    static final Duration TOLERATED_GAP = INTERVAL.multipliedBy(10);
+  /** The tolerated gap: on a busy machine, replies may arrive after the next probe. */
+  static final Duration TOLERATED_GAP = INTERVAL.multipliedBy(10);
 
-    /** A longer gap between two probes is reported as a pause of the watcher itself. */
-    private static final Duration PAUSE_MAX = Duration.ofMillis(100);
+  /** A longer gap between two probes is reported as a pause of the watcher itself. */
+  private static final Duration PAUSE_MAX = Duration.ofMillis(100);
 
-    /** Source addresses of the probes; no lab host uses them. */
-    private static final InetAddress FROM_V4 = Ip.of("198.51.100.253");
+  /** Source addresses of the probes; no lab host uses them. */
+  private static final InetAddress FROM_V4 = Ip.of("198.51.100.253");
 
-    private static final InetAddress FROM_V6 = Ip.of("fe80::fe");
+  private static final InetAddress FROM_V6 = Ip.of("fe80::fe");
 
-    /** More than any test needs; further announcements are dropped. */
-    private static final int ANNOUNCEMENTS_MAX = 10_000;
+  /** More than any test needs; further announcements are dropped. */
+  private static final int ANNOUNCEMENTS_MAX = 10_000;
 
-    private final AnswerTimeline timeline = new AnswerTimeline(PAUSE_MAX);
-    private final List<Announcement> announcements = new ArrayList<>();
-    private final Function<MacAddress, String> names;
-    private final Thread thread;
-    private volatile boolean closing;
-    private volatile Throwable failure;
+  private final AnswerTimeline timeline = new AnswerTimeline(PAUSE_MAX);
+  private final List<Announcement> announcements = new ArrayList<>();
+  private final Function<MacAddress, String> names;
+  private final Thread thread;
+  private volatile boolean closing;
+  private volatile Throwable failure;
 
-    /** A gratuitous ARP or unsolicited neighbour advertisement for the address. */
-    record Announcement(long at, String owner) {}
+  /** A gratuitous ARP or unsolicited neighbour advertisement for the address. */
+  record Announcement(long at, String owner) {}
 
-    private ArpWatch(NeighbourQuerier prober, Function<MacAddress, String> names) {
-        this.names = names;
-        this.thread = Thread.ofPlatform().name("arp watch").daemon().unstarted(() -> run(prober));
+  private ArpWatch(NeighbourQuerier prober, Function<MacAddress, String> names) {
+    this.names = names;
+    this.thread = Thread.ofPlatform().name("arp watch").daemon().unstarted(() -> run(prober));
+  }
+
+  /** Watches an address on the network of eth0. Owners are identified by host name. */
+  static ArpWatch start(Lab lab, String address) {
+    String interfaceName = lab.script("seat").mustSucceed().line();
+    ArpWatch watch =
+        lab.client()
+            .inNetwork(
+                () -> new ArpWatch(openProber(interfaceName, address), mac -> name(lab, mac)));
+    watch.thread.start();
+    return watch;
+  }
+
+  private static NeighbourQuerier openProber(String interfaceName, String address)
+      throws IOException {
+    InetAddress watched = Ip.of(address);
+    try (Netlink netlink = Netlink.open()) {
+      InterfaceState on =
+          LabNetwork.requireSuccess(netlink.listInterfaces()).stream()
+              .filter(state -> state.name().equals(interfaceName))
+              .findFirst()
+              .orElseThrow();
+      return NeighbourQuerier.open(
+          on, watched.getAddress().length == 4 ? FROM_V4 : FROM_V6, watched);
     }
+  }
 
-    /** Watches an address on the network of eth0. Owners are identified by host name. */
-    static ArpWatch start(Lab lab, String address) {
-        String interfaceName = lab.script("seat").mustSucceed().line();
-        ArpWatch watch =
-                lab.client()
-                        .inNetwork(
-                                () ->
-                                        new ArpWatch(
-                                                openProber(interfaceName, address),
-                                                mac -> name(lab, mac)));
-        watch.thread.start();
-        return watch;
-    }
+  /** A lab MAC address ends with the host's number (see hosts.sh); any other is shown as is. */
+  private static String name(Lab lab, MacAddress mac) {
+    List<LabHost> hosts = lab.hosts();
+    int number = (int) (mac.value() & 0xff);
+    boolean isLabHost = mac.value() >>> 16 == 0x0200_0000L && number > 0 && number <= hosts.size();
+    return isLabHost ? hosts.get(number - 1).name() : mac.toString();
+  }
 
-    private static NeighbourQuerier openProber(String interfaceName, String address)
-            throws IOException {
-        InetAddress watched = Ip.of(address);
-        try (Netlink netlink = Netlink.open()) {
-            InterfaceState on =
-                    LabNetwork.requireSuccess(netlink.listInterfaces()).stream()
-                            .filter(state -> state.name().equals(interfaceName))
-                            .findFirst()
-                            .orElseThrow();
-            return NeighbourQuerier.open(
-                    on, watched.getAddress().length == 4 ? FROM_V4 : FROM_V6, watched);
-        }
+  private void run(NeighbourQuerier prober) {
+    try (prober) {
+      while (!closing) {
+        sample(prober);
+      }
+    } catch (IOException | RuntimeException e) {
+      failure = e;
     }
+  }
 
-    /** A lab MAC address ends with the host's number (see hosts.sh); any other is shown as is. */
-    private static String name(Lab lab, MacAddress mac) {
-        List<LabHost> hosts = lab.hosts();
-        int number = (int) (mac.value() & 0xff);
-        boolean isLabHost =
-                mac.value() >>> 16 == 0x0200_0000L && number > 0 && number <= hosts.size();
-        return isLabHost ? hosts.get(number - 1).name() : mac.toString();
+  /** Takes one sample. Replies normally arrive well within the interval. */
+  private void sample(NeighbourQuerier prober) throws IOException {
+    long begin = System.nanoTime();
+    Set<String> owners = new TreeSet<>();
+    prober.sendRequest();
+    long end = begin + INTERVAL.toNanos();
+    for (long left = INTERVAL.toNanos(); left > 0; left = end - System.nanoTime()) {
+      Optional<NeighbourQuerier.AddressClaim> packet = prober.receive(Duration.ofNanos(left));
+      packet.ifPresent(w -> recordPacket(w, owners));
     }
+    timeline.addSample(begin, owners);
+  }
 
-    private void run(NeighbourQuerier prober) {
-        try (prober) {
-            while (!closing) {
-                sample(prober);
-            }
-        } catch (IOException | RuntimeException e) {
-            failure = e;
-        }
+  private void recordPacket(NeighbourQuerier.AddressClaim packet, Set<String> owners) {
+    String owner = names.apply(packet.mac());
+    switch (packet) {
+      case NeighbourQuerier.AddressClaim.Answer _ -> owners.add(owner);
+      case NeighbourQuerier.AddressClaim.Announcement _ -> recordAnnouncement(owner);
     }
+  }
 
-    /** Takes one sample. Replies normally arrive well within the interval. */
-    private void sample(NeighbourQuerier prober) throws IOException {
-        long begin = System.nanoTime();
-        Set<String> owners = new TreeSet<>();
-        prober.sendRequest();
-        long end = begin + INTERVAL.toNanos();
-        for (long left = INTERVAL.toNanos(); left > 0; left = end - System.nanoTime()) {
-            Optional<NeighbourQuerier.AddressClaim> packet = prober.receive(Duration.ofNanos(left));
-            packet.ifPresent(w -> recordPacket(w, owners));
-        }
-        timeline.addSample(begin, owners);
+  private void recordAnnouncement(String owner) {
+    synchronized (announcements) {
+      if (announcements.size() < ANNOUNCEMENTS_MAX) {
+        announcements.add(new Announcement(System.nanoTime(), owner));
+      }
     }
+  }
 
-    private void recordPacket(NeighbourQuerier.AddressClaim packet, Set<String> owners) {
-        String owner = names.apply(packet.mac());
-        switch (packet) {
-            case NeighbourQuerier.AddressClaim.Answer _ -> owners.add(owner);
-            case NeighbourQuerier.AddressClaim.Announcement _ -> recordAnnouncement(owner);
-        }
-    }
+  /** A mark for {@link #since}. */
+  static long mark() {
+    return System.nanoTime();
+  }
 
-    private void recordAnnouncement(String owner) {
-        synchronized (announcements) {
-            if (announcements.size() < ANNOUNCEMENTS_MAX) {
-                announcements.add(new Announcement(System.nanoTime(), owner));
-            }
-        }
-    }
+  /** Everything since the watch began. */
+  AnswerTimeline.Part all() {
+    assertNotFailed();
+    return timeline.all();
+  }
 
-    /** A mark for {@link #since}. */
-    static long mark() {
-        return System.nanoTime();
-    }
+  /** A safety assertion: two hosts have never answered at the same time. */
+  void assertNeverOnTwoHosts() {
+    Safety.assertNoOverlap(Safety.Subject.ADDRESS, overlaps());
+    assertNotFailed();
+  }
 
-    /** Everything since the watch began. */
-    AnswerTimeline.Part all() {
-        assertNotFailed();
-        return timeline.all();
-    }
+  private List<String> overlaps() {
+    AnswerTimeline.Part all = timeline.all();
+    return all.overlapTime().isZero() ? List.of() : List.of("two hosts answered:\n" + all);
+  }
 
-    /** A safety assertion: two hosts have never answered at the same time. */
-    void assertNeverOnTwoHosts() {
-        Safety.assertNoOverlap(Safety.Subject.ADDRESS, overlaps());
-        assertNotFailed();
-    }
+  AnswerTimeline.Part since(long mark) {
+    return between(mark, System.nanoTime());
+  }
 
-    private List<String> overlaps() {
-        AnswerTimeline.Part all = timeline.all();
-        return all.overlapTime().isZero() ? List.of() : List.of("two hosts answered:\n" + all);
-    }
+  AnswerTimeline.Part between(long mark, long end) {
+    assertNotFailed();
+    return timeline.between(mark, end);
+  }
 
-    AnswerTimeline.Part since(long mark) {
-        return between(mark, System.nanoTime());
-    }
+  /** The host, if any, that was the only one to answer during the last {@code time}. */
+  Optional<String> soleOwner(Duration time) {
+    long now = System.nanoTime();
+    AnswerTimeline.Part part = between(now - time.toNanos(), now);
+    return timeline.currentOwners().stream().findFirst().filter(part::isAnsweredOnlyBy);
+  }
 
-    AnswerTimeline.Part between(long mark, long end) {
-        assertNotFailed();
-        return timeline.between(mark, end);
+  /** The announcements of all hosts since the watch began. */
+  List<Announcement> announcements() {
+    assertNotFailed();
+    synchronized (announcements) {
+      return List.copyOf(announcements);
     }
+  }
 
-    /** The host, if any, that was the only one to answer during the last {@code time}. */
-    Optional<String> soleOwner(Duration time) {
-        long now = System.nanoTime();
-        AnswerTimeline.Part part = between(now - time.toNanos(), now);
-        return timeline.currentOwners().stream().findFirst().filter(part::isAnsweredOnlyBy);
-    }
+  /** Waits until these hosts, and no others, answer. */
+  void awaitOwners(String... owners) {
+    Await.until(
+        "the address is answered by " + List.of(owners),
+        () -> all().toString(),
+        () -> {
+          assertNotFailed();
+          return timeline.currentOwners().equals(Set.of(owners));
+        });
+  }
 
-    /** The announcements of all hosts since the watch began. */
-    List<Announcement> announcements() {
-        assertNotFailed();
-        synchronized (announcements) {
-            return List.copyOf(announcements);
-        }
+  /** A watch that has failed must not be mistaken for one that saw no violation. */
+  private void assertNotFailed() {
+    if (failure != null) {
+      throw new AssertionError("the watch has failed", failure);
     }
+  }
 
-    /** Waits until these hosts, and no others, answer. */
-    void awaitOwners(String... owners) {
-        Await.until(
-                "the address is answered by " + List.of(owners),
-                () -> all().toString(),
-                () -> {
-                    assertNotFailed();
-                    return timeline.currentOwners().equals(Set.of(owners));
-                });
+  @Override
+  public void close() {
+    closing = true;
+    Safety.recordOverlaps(Safety.Subject.ADDRESS, overlaps());
+    try {
+      thread.join(Await.GENEROUS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
-
-    /** A watch that has failed must not be mistaken for one that saw no violation. */
-    private void assertNotFailed() {
-        if (failure != null) {
-            throw new AssertionError("the watch has failed", failure);
-        }
-    }
-
-    @Override
-    public void close() {
-        closing = true;
-        Safety.recordOverlaps(Safety.Subject.ADDRESS, overlaps());
-        try {
-            thread.join(Await.GENEROUS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
+  }
 }

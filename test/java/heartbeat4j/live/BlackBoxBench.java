@@ -1,7 +1,6 @@
 package heartbeat4j.live;
 
 import heartbeat4j.live.BlackBox.Setup;
-
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -18,117 +17,112 @@ import java.util.concurrent.Future;
 
 /** The long black-box run of the fault report: one series per lab, all labs in parallel. */
 final class BlackBoxBench {
-    /** A member is replaced between two rounds, each of which has every kind of fault. */
-    private static final int ROUND = DiskFault.Kind.values().length;
+  /** A member is replaced between two rounds, each of which has every kind of fault. */
+  private static final int ROUND = DiskFault.Kind.values().length;
 
-    private final Setup setup;
-    private final long seed;
-    private final Random changes;
-    private int faults;
-    private int shortages;
-    private int shortagesWithRefusal;
-    private int memberChanges;
-    private long records;
-    private int handovers;
-    private int violations;
-    private int otherFailures;
+  private final Setup setup;
+  private final long seed;
+  private final Random changes;
+  private int faults;
+  private int shortages;
+  private int shortagesWithRefusal;
+  private int memberChanges;
+  private long records;
+  private int handovers;
+  private int violations;
+  private int otherFailures;
 
-    private BlackBoxBench(Setup setup, long seed) {
-        this.setup = setup;
-        this.seed = seed;
-        this.changes = new Random(seed);
+  private BlackBoxBench(Setup setup, long seed) {
+    this.setup = setup;
+    this.seed = seed;
+    this.changes = new Random(seed);
+  }
+
+  /** Arguments: the directory for the journals, faults in total, first seed, one setup per lab. */
+  public static void main(String[] arguments) throws InterruptedException, ExecutionException {
+    Path directory = Path.of(arguments[0]);
+    int total = Integer.parseInt(arguments[1]);
+    int labs = arguments.length - 3;
+    List<Callable<BlackBoxBench>> runs = new ArrayList<>();
+    for (int i = 0; i < labs; i++) {
+      var bench =
+          new BlackBoxBench(Setup.valueOf(arguments[3 + i]), Long.parseLong(arguments[2]) + i);
+      int count = (total + i) / labs;
+      runs.add(() -> bench.run(count, directory));
     }
+    boolean failed = false;
+    try (ExecutorService threads = Executors.newFixedThreadPool(labs)) {
+      List<Future<BlackBoxBench>> results = threads.invokeAll(runs);
+      System.out.println(
+          "| Setup | Seed | Faults | Member changes | Shortages | With a refusal |"
+              + " Records | Handovers | Two writers | Other failures |");
+      System.out.println("| --- | --: | --: | --: | --: | --: | --: | --: | --: | --: |");
+      for (Future<BlackBoxBench> result : results) {
+        BlackBoxBench bench = result.get();
+        System.out.println(bench.row());
+        failed |= bench.violations + bench.otherFailures > 0;
+      }
+    }
+    System.exit(failed ? 1 : 0);
+  }
 
-    /**
-     * Arguments: the directory for the journals, faults in total, first seed, one setup per lab.
-     */
-    public static void main(String[] arguments) throws InterruptedException, ExecutionException {
-        Path directory = Path.of(arguments[0]);
-        int total = Integer.parseInt(arguments[1]);
-        int labs = arguments.length - 3;
-        List<Callable<BlackBoxBench>> runs = new ArrayList<>();
-        for (int i = 0; i < labs; i++) {
-            var bench =
-                    new BlackBoxBench(
-                            Setup.valueOf(arguments[3 + i]), Long.parseLong(arguments[2]) + i);
-            int count = (total + i) / labs;
-            runs.add(() -> bench.run(count, directory));
+  /** After a failure the series continues on a new cluster, with the next fault. */
+  private BlackBoxBench run(int count, Path directory) throws IOException {
+    Path file = directory.resolve("blackbox-" + setup + "-" + seed + ".log");
+    Iterator<DiskFault> series = DiskFault.series(seed, setup.nodes, count).iterator();
+    try (PrintStream journal = new PrintStream(file.toFile(), StandardCharsets.UTF_8)) {
+      // A cluster that fails before its first fault ends the series.
+      for (int before = -1; series.hasNext() && faults > before; ) {
+        before = faults;
+        try {
+          play(series, journal);
+        } catch (Safety.Violation | AssertionError failure) {
+          otherFailures += failure instanceof Safety.Violation ? 0 : 1;
+          failure.printStackTrace(journal);
+          System.out.printf(
+              "%s, fault %d: %s%n",
+              file.getFileName(), faults, failure.toString().lines().findFirst().orElseThrow());
         }
-        boolean failed = false;
-        try (ExecutorService threads = Executors.newFixedThreadPool(labs)) {
-            List<Future<BlackBoxBench>> results = threads.invokeAll(runs);
-            System.out.println(
-                    "| Setup | Seed | Faults | Member changes | Shortages | With a refusal |"
-                            + " Records | Handovers | Two writers | Other failures |");
-            System.out.println("| --- | --: | --: | --: | --: | --: | --: | --: | --: | --: |");
-            for (Future<BlackBoxBench> result : results) {
-                BlackBoxBench bench = result.get();
-                System.out.println(bench.row());
-                failed |= bench.violations + bench.otherFailures > 0;
-            }
-        }
-        System.exit(failed ? 1 : 0);
+      }
     }
+    return this;
+  }
 
-    /** After a failure the series continues on a new cluster, with the next fault. */
-    private BlackBoxBench run(int count, Path directory) throws IOException {
-        Path file = directory.resolve("blackbox-" + setup + "-" + seed + ".log");
-        Iterator<DiskFault> series = DiskFault.series(seed, setup.nodes, count).iterator();
-        try (PrintStream journal = new PrintStream(file.toFile(), StandardCharsets.UTF_8)) {
-            // A cluster that fails before its first fault ends the series.
-            for (int before = -1; series.hasNext() && faults > before; ) {
-                before = faults;
-                try {
-                    play(series, journal);
-                } catch (Safety.Violation | AssertionError failure) {
-                    otherFailures += failure instanceof Safety.Violation ? 0 : 1;
-                    failure.printStackTrace(journal);
-                    System.out.printf(
-                            "%s, fault %d: %s%n",
-                            file.getFileName(),
-                            faults,
-                            failure.toString().lines().findFirst().orElseThrow());
-                }
-            }
+  private void play(Iterator<DiskFault> series, PrintStream journal) {
+    BlackBox box = new BlackBox(setup, journal::println);
+    var members = new BlackBoxMembers(box, changes, journal::println);
+    WriteLog log = box.cluster.log();
+    try (box) {
+      box.cluster.start();
+      while (series.hasNext()) {
+        faults++;
+        box.play(series.next());
+        if (faults % ROUND == 0 && series.hasNext()) {
+          members.replaceOne();
         }
-        return this;
+      }
+    } finally {
+      memberChanges += members.completed();
+      shortages += box.shortages.injected();
+      shortagesWithRefusal += box.shortages.withRefusal();
+      records += log.records();
+      handovers += log.handovers();
+      violations += log.violations().isEmpty() ? 0 : 1;
     }
+  }
 
-    private void play(Iterator<DiskFault> series, PrintStream journal) {
-        BlackBox box = new BlackBox(setup, journal::println);
-        var members = new BlackBoxMembers(box, changes, journal::println);
-        WriteLog log = box.cluster.log();
-        try (box) {
-            box.cluster.start();
-            while (series.hasNext()) {
-                faults++;
-                box.play(series.next());
-                if (faults % ROUND == 0 && series.hasNext()) {
-                    members.replaceOne();
-                }
-            }
-        } finally {
-            memberChanges += members.completed();
-            shortages += box.shortages.injected();
-            shortagesWithRefusal += box.shortages.withRefusal();
-            records += log.records();
-            handovers += log.handovers();
-            violations += log.violations().isEmpty() ? 0 : 1;
-        }
-    }
-
-    private String row() {
-        return "| %s | %d | %d | %d | %d | %d | %d | %d | %d | %d |"
-                .formatted(
-                        setup,
-                        seed,
-                        faults,
-                        memberChanges,
-                        shortages,
-                        shortagesWithRefusal,
-                        records,
-                        handovers,
-                        violations,
-                        otherFailures);
-    }
+  private String row() {
+    return "| %s | %d | %d | %d | %d | %d | %d | %d | %d | %d |"
+        .formatted(
+            setup,
+            seed,
+            faults,
+            memberChanges,
+            shortages,
+            shortagesWithRefusal,
+            records,
+            handovers,
+            violations,
+            otherFailures);
+  }
 }

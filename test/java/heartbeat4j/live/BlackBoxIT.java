@@ -8,108 +8,106 @@ import heartbeat4j.live.BlackBox.Setup;
 import heartbeat4j.live.DiskCluster.Mode;
 import heartbeat4j.live.DiskFault.Demand;
 import heartbeat4j.live.DiskFault.Kind;
-
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.Random;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
-
 /** A short series of random faults per configuration; test/bench/blackbox.sh runs long ones. */
 @LabTest
 @Order(1)
 class BlackBoxIT {
-    /** The three series together contain every kind of fault but the shortages. */
-    private static final int FAULTS = 6;
+  /** The three series together contain every kind of fault but the shortages. */
+  private static final int FAULTS = 6;
 
-    private static final long PAIR_SEED = 6;
-    private static final long FENCED_SEED = 68;
-    private static final long WATCHDOG_SEED = 71;
+  private static final long PAIR_SEED = 6;
+  private static final long FENCED_SEED = 68;
+  private static final long WATCHDOG_SEED = 71;
 
-    @BeforeEach
-    void needShortages() {
-        LabCondition.need(Pair.JJ);
-        Shell.Output check = Lab.checkShortages();
-        LabCondition.need(check.exit() == 0, check.line());
+  @BeforeEach
+  void needShortages() {
+    LabCondition.need(Pair.JJ);
+    Shell.Output check = Lab.checkShortages();
+    LabCondition.need(check.exit() == 0, check.line());
+  }
+
+  @Test
+  void theSeriesContainEveryKindThatIsNoShortage() {
+    assertEquals(
+        Stream.of(Kind.values()).filter(kind -> !kind.isShortage()).toList(),
+        Stream.of(
+                DiskFault.series(PAIR_SEED, 2, FAULTS),
+                DiskFault.series(FENCED_SEED, 3, FAULTS),
+                DiskFault.series(WATCHDOG_SEED, 3, FAULTS))
+            .flatMap(List::stream)
+            .map(DiskFault::kind)
+            .distinct()
+            .sorted()
+            .toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FENCED_THREE, " + FENCED_SEED, "WATCHDOG_THREE, " + WATCHDOG_SEED})
+  void twoHostsNeverWriteToTheDiskAtOnce(Setup setup, long seed) {
+    System.out.printf("replay: test/bench/blackbox.sh %d %d %s%n", FAULTS, seed, setup);
+    try (BlackBox box = new BlackBox(setup, journal(setup))) {
+      box.cluster.start();
+
+      DiskFault.series(seed, setup.nodes, FAULTS).forEach(box::play);
+
+      assertTrue(box.cluster.log().handovers() > 0, "no fault has moved the disk");
     }
+  }
 
-    @Test
-    void theSeriesContainEveryKindThatIsNoShortage() {
-        assertEquals(
-                Stream.of(Kind.values()).filter(kind -> !kind.isShortage()).toList(),
-                Stream.of(
-                                DiskFault.series(PAIR_SEED, 2, FAULTS),
-                                DiskFault.series(FENCED_SEED, 3, FAULTS),
-                                DiskFault.series(WATCHDOG_SEED, 3, FAULTS))
-                        .flatMap(List::stream)
-                        .map(DiskFault::kind)
-                        .distinct()
-                        .sorted()
-                        .toList());
+  /** The second half of the faults hits the pair that the two member changes have left. */
+  @Test
+  void twoHostsNeverWriteAtOnceWhileAPairGainsAndLosesAMember() {
+    Setup setup = Setup.FENCED_PAIR;
+    List<DiskFault> faults = DiskFault.series(PAIR_SEED, setup.nodes, FAULTS);
+    try (BlackBox box = new BlackBox(setup, journal(setup))) {
+      var members = new BlackBoxMembers(box, new Random(1), journal(setup));
+      box.cluster.start();
+      List<LabHost> before = box.cluster.members();
+
+      faults.subList(0, FAULTS / 2).forEach(box::play);
+      members.replaceOne();
+      faults.subList(FAULTS / 2, FAULTS).forEach(box::play);
+
+      assertEquals(2, members.completed());
+      assertNotEquals(before, box.cluster.members(), "the seed has replaced no node");
+      assertTrue(box.cluster.log().handovers() > 0, "no fault has moved the disk");
     }
+  }
 
-    @ParameterizedTest
-    @CsvSource({"FENCED_THREE, " + FENCED_SEED, "WATCHDOG_THREE, " + WATCHDOG_SEED})
-    void twoHostsNeverWriteToTheDiskAtOnce(Setup setup, long seed) {
-        System.out.printf("replay: test/bench/blackbox.sh %d %d %s%n", FAULTS, seed, setup);
-        try (BlackBox box = new BlackBox(setup, journal(setup))) {
-            box.cluster.start();
+  @Test
+  void anOwnerSurvivesShortagesHandsOverWithAFrozenDiskAndThenWorksInFull() {
+    try (BlackBox box = new BlackBox(Setup.FENCED_PAIR, journal(Setup.FENCED_PAIR))) {
+      box.cluster.start();
 
-            DiskFault.series(seed, setup.nodes, FAULTS).forEach(box::play);
+      // First, because the daemon may die of it.
+      endure(box, Kind.MEMORY_SHORTAGE, Demand.MONITOR);
+      LabHost owner = endure(box, Kind.TASK_SHORTAGE, Demand.MONITOR);
+      assertEquals(owner, endure(box, Kind.DESCRIPTOR_SHORTAGE, Demand.PEER_FAILURE));
+      assertEquals(owner, endure(box, Kind.FROZEN_DISK, Demand.MOVE));
 
-            assertTrue(box.cluster.log().handovers() > 0, "no fault has moved the disk");
-        }
+      assertEquals(4, box.shortages.withRefusal(), box.cluster.lab::diagnostics);
+      box.shortages.assertEveryPartWorks(owner);
     }
+  }
 
-    /** The second half of the faults hits the pair that the two member changes have left. */
-    @Test
-    void twoHostsNeverWriteAtOnceWhileAPairGainsAndLosesAMember() {
-        Setup setup = Setup.FENCED_PAIR;
-        List<DiskFault> faults = DiskFault.series(PAIR_SEED, setup.nodes, FAULTS);
-        try (BlackBox box = new BlackBox(setup, journal(setup))) {
-            var members = new BlackBoxMembers(box, new Random(1), journal(setup));
-            box.cluster.start();
-            List<LabHost> before = box.cluster.members();
+  /** Hits the owner for longer than deadtime, so that its peer would notice lost heartbeats. */
+  private static LabHost endure(BlackBox box, Kind kind, Demand demand) {
+    return box.shortages.endureUntilRefused(
+        new DiskFault(kind, Mode.NORMAL, 0, 0, Duration.ofSeconds(2), demand, 1));
+  }
 
-            faults.subList(0, FAULTS / 2).forEach(box::play);
-            members.replaceOne();
-            faults.subList(FAULTS / 2, FAULTS).forEach(box::play);
-
-            assertEquals(2, members.completed());
-            assertNotEquals(before, box.cluster.members(), "the seed has replaced no node");
-            assertTrue(box.cluster.log().handovers() > 0, "no fault has moved the disk");
-        }
-    }
-
-    @Test
-    void anOwnerSurvivesShortagesHandsOverWithAFrozenDiskAndThenWorksInFull() {
-        try (BlackBox box = new BlackBox(Setup.FENCED_PAIR, journal(Setup.FENCED_PAIR))) {
-            box.cluster.start();
-
-            // First, because the daemon may die of it.
-            endure(box, Kind.MEMORY_SHORTAGE, Demand.MONITOR);
-            LabHost owner = endure(box, Kind.TASK_SHORTAGE, Demand.MONITOR);
-            assertEquals(owner, endure(box, Kind.DESCRIPTOR_SHORTAGE, Demand.PEER_FAILURE));
-            assertEquals(owner, endure(box, Kind.FROZEN_DISK, Demand.MOVE));
-
-            assertEquals(4, box.shortages.withRefusal(), box.cluster.lab::diagnostics);
-            box.shortages.assertEveryPartWorks(owner);
-        }
-    }
-
-    /** Hits the owner for longer than deadtime, so that its peer would notice lost heartbeats. */
-    private static LabHost endure(BlackBox box, Kind kind, Demand demand) {
-        return box.shortages.endureUntilRefused(
-                new DiskFault(kind, Mode.NORMAL, 0, 0, Duration.ofSeconds(2), demand, 1));
-    }
-
-    private static Consumer<String> journal(Setup setup) {
-        return line -> System.out.println(setup + " " + line);
-    }
+  private static Consumer<String> journal(Setup setup) {
+    return line -> System.out.println(setup + " " + line);
+  }
 }

@@ -13,123 +13,123 @@ import java.util.List;
  * prefers primary, group s (service s) prefers secondary.
  */
 final class Cluster implements ScenarioRetry.Fixture {
-    static final String FLOATING = "198.51.100.100";
+  static final String FLOATING = "198.51.100.100";
 
-    /** The range of the virtual IPs; it contains no host's own address. */
-    static final String FLOATING_ALL = "198.51.100.96/28";
+  /** The range of the virtual IPs; it contains no host's own address. */
+  static final String FLOATING_ALL = "198.51.100.96/28";
 
-    private static final int START_RETRIES_MAX = 3;
-    static final String RESOURCES = "primary " + FLOATING + "/24/eth0 Svc::p\nsecondary Svc::s\n";
+  private static final int START_RETRIES_MAX = 3;
+  static final String RESOURCES = "primary " + FLOATING + "/24/eth0 Svc::p\nsecondary Svc::s\n";
 
-    final Lab lab;
-    final LabHost primary;
-    final LabHost secondary;
+  final Lab lab;
+  final LabHost primary;
+  final LabHost secondary;
 
-    private Cluster(Lab lab) {
-        this.lab = lab;
-        this.primary = lab.host("primary");
-        this.secondary = lab.host("secondary");
+  private Cluster(Lab lab) {
+    this.lab = lab;
+    this.primary = lab.host("primary");
+    this.secondary = lab.host("secondary");
+  }
+
+  /** Builds the hosts and writes their files; nothing runs yet. */
+  static Cluster build(String failback, int links, String... moreLines) {
+    return build(Pair.underTest(), failback, links, moreLines);
+  }
+
+  static Cluster build(Pair pair, String failback, int links, String... moreLines) {
+    return on(Lab.up(pair, links, "primary", "secondary"), failback, links, moreLines);
+  }
+
+  /** Builds hosts that run systemd; the caller starts the units that it needs. */
+  static Cluster withSystemd(String failback, String... moreLines) {
+    Lab lab = Lab.withSystemd(Pair.JJ, "primary", "secondary");
+    return on(lab, failback, 1, moreLines);
+  }
+
+  /**
+   * Builds hosts that have Debian's heartbeat package and may replace it; nothing runs yet. The
+   * commands have the same paths with either package.
+   */
+  static Cluster withPackage(String failback, String... moreLines) {
+    return on(Lab.withOwnSystem(Pair.CC, "primary", "secondary"), failback, 1, moreLines);
+  }
+
+  /** Writes the files of both hosts. */
+  private static Cluster on(Lab lab, String failback, int links, String... moreLines) {
+    Cluster cluster = new Cluster(lab);
+    String media = links == 1 ? "bcast eth0" : "bcast eth0 eth1";
+    String config = config(failback, media) + String.join("\n", moreLines) + "\n";
+    for (LabHost host : cluster.lab.hosts()) {
+      // Tests move groups more often than flap damping allows.
+      boolean moves = failback.equals("on") && host.program() == Program.JAVA;
+      boolean own = config.contains("flap_damping");
+      String damping = moves && !own ? "flap_damping off\n" : "";
+      host.write("ha.d/ha.cf", "rw-r--r--", config + damping);
+      host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret\n");
+      host.write("ha.d/haresources", "rw-r--r--", RESOURCES);
+      host.write("ha.d/resource.d/Svc", "rwxr-xr-x", serviceScript());
     }
+    return cluster;
+  }
 
-    /** Builds the hosts and writes their files; nothing runs yet. */
-    static Cluster build(String failback, int links, String... moreLines) {
-        return build(Pair.underTest(), failback, links, moreLines);
-    }
+  /** Builds the hosts, starts both daemons and waits until each holds its own group. */
+  static Cluster running(String failback, String... moreLines) {
+    return build(failback, 1, moreLines).startAndAwaitGroups();
+  }
 
-    static Cluster build(Pair pair, String failback, int links, String... moreLines) {
-        return on(Lab.up(pair, links, "primary", "secondary"), failback, links, moreLines);
-    }
+  static Cluster running(Pair pair, String failback, String... moreLines) {
+    return build(pair, failback, 1, moreLines).startAndAwaitGroups();
+  }
 
-    /** Builds hosts that run systemd; the caller starts the units that it needs. */
-    static Cluster withSystemd(String failback, String... moreLines) {
-        Lab lab = Lab.withSystemd(Pair.JJ, "primary", "secondary");
-        return on(lab, failback, 1, moreLines);
-    }
-
-    /**
-     * Builds hosts that have Debian's heartbeat package and may replace it; nothing runs yet. The
-     * commands have the same paths with either package.
-     */
-    static Cluster withPackage(String failback, String... moreLines) {
-        return on(Lab.withOwnSystem(Pair.CC, "primary", "secondary"), failback, 1, moreLines);
-    }
-
-    /** Writes the files of both hosts. */
-    private static Cluster on(Lab lab, String failback, int links, String... moreLines) {
-        Cluster cluster = new Cluster(lab);
-        String media = links == 1 ? "bcast eth0" : "bcast eth0 eth1";
-        String config = config(failback, media) + String.join("\n", moreLines) + "\n";
-        for (LabHost host : cluster.lab.hosts()) {
-            // Tests move groups more often than flap damping allows.
-            boolean moves = failback.equals("on") && host.program() == Program.JAVA;
-            boolean own = config.contains("flap_damping");
-            String damping = moves && !own ? "flap_damping off\n" : "";
-            host.write("ha.d/ha.cf", "rw-r--r--", config + damping);
-            host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret\n");
-            host.write("ha.d/haresources", "rw-r--r--", RESOURCES);
-            host.write("ha.d/resource.d/Svc", "rwxr-xr-x", serviceScript());
+  Cluster startAndAwaitGroups() {
+    try {
+      startDaemons();
+      for (int retry = 0; retry < START_RETRIES_MAX && !awaitInitialPlacement(); retry++) {
+        // Start again with rebooted hosts, empty logs and the same configuration.
+        for (LabHost host : lab.hosts()) {
+          host.powerCut();
+          host.deleteLogs();
+          host.powerOn();
         }
-        return cluster;
+        startDaemons();
+      }
+      awaitRscStatus("local", "local");
+      awaitOwner("p", primary);
+      awaitOwner("s", secondary);
+      return this;
+    } catch (Throwable e) {
+      // The caller never gets a cluster that it could close.
+      close();
+      throw e;
     }
+  }
 
-    /** Builds the hosts, starts both daemons and waits until each holds its own group. */
-    static Cluster running(String failback, String... moreLines) {
-        return build(failback, 1, moreLines).startAndAwaitGroups();
-    }
+  private void startDaemons() {
+    primary.startDaemon();
+    secondary.startDaemon();
+  }
 
-    static Cluster running(Pair pair, String failback, String... moreLines) {
-        return build(pair, failback, 1, moreLines).startAndAwaitGroups();
-    }
+  /** False if a C node corrupted a message of its own scripts before all groups were up. */
+  private boolean awaitInitialPlacement() {
+    lab.await(
+        "each holds its own group",
+        () ->
+            doesEachHoldItsOwnGroup()
+                || CLog.corruptedMessages(primary) > 0
+                || CLog.corruptedMessages(secondary) > 0);
+    return doesEachHoldItsOwnGroup();
+  }
 
-    Cluster startAndAwaitGroups() {
-        try {
-            startDaemons();
-            for (int retry = 0; retry < START_RETRIES_MAX && !awaitInitialPlacement(); retry++) {
-                // Start again with rebooted hosts, empty logs and the same configuration.
-                for (LabHost host : lab.hosts()) {
-                    host.powerCut();
-                    host.deleteLogs();
-                    host.powerOn();
-                }
-                startDaemons();
-            }
-            awaitRscStatus("local", "local");
-            awaitOwner("p", primary);
-            awaitOwner("s", secondary);
-            return this;
-        } catch (Throwable e) {
-            // The caller never gets a cluster that it could close.
-            close();
-            throw e;
-        }
-    }
+  private boolean doesEachHoldItsOwnGroup() {
+    return primary.rscStatus().equals("local")
+        && secondary.rscStatus().equals("local")
+        && owners("p").equals(List.of("primary"))
+        && owners("s").equals(List.of("secondary"));
+  }
 
-    private void startDaemons() {
-        primary.startDaemon();
-        secondary.startDaemon();
-    }
-
-    /** False if a C node corrupted a message of its own scripts before all groups were up. */
-    private boolean awaitInitialPlacement() {
-        lab.await(
-                "each holds its own group",
-                () ->
-                        doesEachHoldItsOwnGroup()
-                                || CLog.corruptedMessages(primary) > 0
-                                || CLog.corruptedMessages(secondary) > 0);
-        return doesEachHoldItsOwnGroup();
-    }
-
-    private boolean doesEachHoldItsOwnGroup() {
-        return primary.rscStatus().equals("local")
-                && secondary.rscStatus().equals("local")
-                && owners("p").equals(List.of("primary"))
-                && owners("s").equals(List.of("secondary"));
-    }
-
-    /** An ha.cf for two nodes; {@code lines} holds the links and any further directives. */
-    static String config(String failback, String lines) {
-        return """
+  /** An ha.cf for two nodes; {@code lines} holds the links and any further directives. */
+  static String config(String failback, String lines) {
+    return """
         logfile /var/log/ha-log
         debugfile /var/log/ha-debug
         keepalive 200ms
@@ -140,70 +140,67 @@ final class Cluster implements ScenarioRetry.Fixture {
         %s
         node primary secondary
         """
-                .formatted(failback, lines);
-    }
+        .formatted(failback, lines);
+  }
 
-    static String serviceScript() {
-        try {
-            return Files.readString(Lab.DIRECTORY.resolve("Svc"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+  static String serviceScript() {
+    try {
+      return Files.readString(Lab.DIRECTORY.resolve("Svc"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    boolean java() {
-        return lab.pair() == Pair.JJ;
-    }
+  boolean java() {
+    return lab.pair() == Pair.JJ;
+  }
 
-    /** Waits until both nodes have settled on these answers of cl_status rscstatus. */
-    void awaitRscStatus(String ofPrimary, String ofSecondary) {
-        lab.await(
-                "primary holds " + ofPrimary + ", secondary holds " + ofSecondary,
-                () ->
-                        primary.rscStatus().equals(ofPrimary)
-                                && secondary.rscStatus().equals(ofSecondary));
-    }
+  /** Waits until both nodes have settled on these answers of cl_status rscstatus. */
+  void awaitRscStatus(String ofPrimary, String ofSecondary) {
+    lab.await(
+        "primary holds " + ofPrimary + ", secondary holds " + ofSecondary,
+        () -> primary.rscStatus().equals(ofPrimary) && secondary.rscStatus().equals(ofSecondary));
+  }
 
-    /** Waits until that node, the only live one, has settled on holding everything. */
-    void awaitAll(LabHost host) {
-        lab.await(
-                host.name() + " holds all",
-                () -> host.rscStatus().equals("all") || CLog.corruptedMessages(host) > 0);
-        if (!host.rscStatus().equals("all")) {
-            throw new ScenarioRetry.LostScriptMessage(
-                    host.name() + " holds all", lab.diagnostics());
-        }
+  /** Waits until that node, the only live one, has settled on holding everything. */
+  void awaitAll(LabHost host) {
+    lab.await(
+        host.name() + " holds all",
+        () -> host.rscStatus().equals("all") || CLog.corruptedMessages(host) > 0);
+    if (!host.rscStatus().equals("all")) {
+      throw new ScenarioRetry.LostScriptMessage(host.name() + " holds all", lab.diagnostics());
     }
+  }
 
-    /** Waits until the service runs on that host and on no other host that is powered on. */
-    void awaitOwner(String service, LabHost owner) {
-        lab.await(
-                service + " runs on " + owner.name() + " alone",
-                () -> owners(service).equals(List.of(owner.name())));
-    }
+  /** Waits until the service runs on that host and on no other host that is powered on. */
+  void awaitOwner(String service, LabHost owner) {
+    lab.await(
+        service + " runs on " + owner.name() + " alone",
+        () -> owners(service).equals(List.of(owner.name())));
+  }
 
-    List<String> owners(String service) {
-        return lab.hosts().stream()
-                .filter(h -> h.power().equals("on") && h.serves(service))
-                .map(LabHost::name)
-                .toList();
-    }
+  List<String> owners(String service) {
+    return lab.hosts().stream()
+        .filter(h -> h.power().equals("on") && h.serves(service))
+        .map(LabHost::name)
+        .toList();
+  }
 
-    /** Asserts that this host, and no other, has the virtual IP. */
-    void assertAddressOn(LabHost owner) {
-        List<String> holders =
-                lab.hosts().stream()
-                        .filter(h -> h.power().equals("on") && h.holds(FLOATING))
-                        .map(LabHost::name)
-                        .toList();
-        // The hosts are queried one by one: an address that has just moved is no violation.
-        boolean twice = holders.size() > 1 && lab.host(holders.getFirst()).holds(FLOATING);
-        Safety.check(() -> assertFalse(twice, () -> "on " + holders + "\n" + lab.diagnostics()));
-        assertEquals(List.of(owner.name()), holders, lab::diagnostics);
-    }
+  /** Asserts that this host, and no other, has the virtual IP. */
+  void assertAddressOn(LabHost owner) {
+    List<String> holders =
+        lab.hosts().stream()
+            .filter(h -> h.power().equals("on") && h.holds(FLOATING))
+            .map(LabHost::name)
+            .toList();
+    // The hosts are queried one by one: an address that has just moved is no violation.
+    boolean twice = holders.size() > 1 && lab.host(holders.getFirst()).holds(FLOATING);
+    Safety.check(() -> assertFalse(twice, () -> "on " + holders + "\n" + lab.diagnostics()));
+    assertEquals(List.of(owner.name()), holders, lab::diagnostics);
+  }
 
-    @Override
-    public void close() {
-        lab.close();
-    }
+  @Override
+  public void close() {
+    lab.close();
+  }
 }

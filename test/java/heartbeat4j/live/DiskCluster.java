@@ -15,40 +15,39 @@ import java.util.function.BooleanSupplier;
  * wait, and closing the cluster, fails if two hosts have written at the same time.
  */
 final class DiskCluster implements AutoCloseable {
-    private static final List<String> NAMES =
-            List.of("alice", "bob", "carol", "dave", "erin", "frank");
+  private static final List<String> NAMES =
+      List.of("alice", "bob", "carol", "dave", "erin", "frank");
 
-    /** How test/lab/Writer behaves on a host. A slow action takes 6 s. */
-    enum Mode {
-        NORMAL,
-        SLOW_STOP,
-        FAILING_STOP,
-        SLOW_START,
-        FAILING_START
-    }
+  /** How test/lab/Writer behaves on a host. A slow action takes 6 s. */
+  enum Mode {
+    NORMAL,
+    SLOW_STOP,
+    FAILING_STOP,
+    SLOW_START,
+    FAILING_START
+  }
 
-    final Lab lab;
-    final PowerSwitch power;
-    private final Path disk;
-    private final WriteLog log = new WriteLog();
-    private List<LabHost> members;
-    private long bytesRead;
+  final Lab lab;
+  final PowerSwitch power;
+  private final Path disk;
+  private final WriteLog log = new WriteLog();
+  private List<LabHost> members;
+  private long bytesRead;
 
-    /** Builds the hosts; no daemon runs yet. The directives overrule the timings set here. */
-    DiskCluster(int nodes, String directives, String haresources) {
-        this(Lab.build(Pair.JJ, 1, hostNames(nodes)), nodes, directives, haresources);
-    }
+  /** Builds the hosts; no daemon runs yet. The directives overrule the timings set here. */
+  DiskCluster(int nodes, String directives, String haresources) {
+    this(Lab.build(Pair.JJ, 1, hostNames(nodes)), nodes, directives, haresources);
+  }
 
-    /** The lab's further hosts have the cluster's files, but are not in ha.cf and run no daemon. */
-    DiskCluster(Lab lab, int nodes, String directives, String haresources) {
-        List<String> names = NAMES.subList(0, nodes);
-        this.lab = lab;
-        members = lab.hosts().subList(0, nodes);
-        disk = lab.directory().resolve("shared-disk");
-        List<String> owners =
-                names.stream().filter(n -> !directives.contains("witness " + n)).toList();
-        String config =
-                """
+  /** The lab's further hosts have the cluster's files, but are not in ha.cf and run no daemon. */
+  DiskCluster(Lab lab, int nodes, String directives, String haresources) {
+    List<String> names = NAMES.subList(0, nodes);
+    this.lab = lab;
+    members = lab.hosts().subList(0, nodes);
+    disk = lab.directory().resolve("shared-disk");
+    List<String> owners = names.stream().filter(n -> !directives.contains("witness " + n)).toList();
+    String config =
+        """
                 logfile /var/log/ha-log
                 bcast eth0
                 keepalive 200ms
@@ -59,155 +58,155 @@ final class DiskCluster implements AutoCloseable {
                 node %s
                 %s
                 """
-                        .formatted(String.join(" ", owners), directives);
-        try {
-            Files.createFile(disk);
-            String writer = Files.readString(Lab.DIRECTORY.resolve("Writer"));
-            for (LabHost host : lab.hosts()) {
-                host.write("ha.d/ha.cf", "rw-r--r--", config);
-                host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret\n");
-                host.write("ha.d/haresources", "rw-r--r--", haresources);
-                host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.serviceScript());
-                host.write("ha.d/resource.d/Writer", "rwxr-xr-x", writer);
-                host.run("ln", "-s", disk.toString(), "/etc/ha.d/shared-disk").mustSucceed();
-            }
-        } catch (IOException e) {
-            lab.close();
-            throw new UncheckedIOException(e);
-        }
-        PowerSwitch.install(lab);
-        power = PowerSwitch.of(lab);
-    }
-
-    static String[] hostNames(int count) {
-        return NAMES.subList(0, count).toArray(String[]::new);
-    }
-
-    /** Boots and starts whatever is down, until all nodes are members and one of them writes. */
-    void start() {
-        await(
-                "all nodes are members and the disk is active",
-                () -> {
-                    reviveMembers();
-                    return members.stream().anyMatch(host -> host.serves("disk"))
-                            && members.stream().allMatch(this::seesAll)
-                            && isWritten();
-                });
-    }
-
-    /** The hosts that should run a daemon. */
-    List<LabHost> members() {
-        return members;
-    }
-
-    /** Changes no file. */
-    void setMembers(List<LabHost> hosts) {
-        members = List.copyOf(hosts);
-    }
-
-    void reviveMembers() {
-        members.forEach(this::revive);
-    }
-
-    /** Boots the host and starts its daemon, as far as they are down. */
-    void revive(LabHost host) {
-        power.exclusively(
-                () -> {
-                    if (host.power().equals("off")) {
-                        host.powerOn();
-                    }
-                    if (!daemonRuns(host)) {
-                        // Fails if the host has just rebooted itself; the next round repeats it.
-                        // A JVM that crashes writes its report to the working directory.
-                        String daemon = Program.JAVA.daemon();
-                        lab.script("start", host.name(), "env", "-C", "/var/log", daemon, "-f");
-                    }
-                });
-    }
-
-    /** Starts no process, unlike {@link LabHost#daemonRuns}: every recovery polls it. */
-    boolean daemonRuns(LabHost host) {
-        return daemonPid(host).isPresent();
-    }
-
-    /** The pid inside the host; also that of a daemon that {@code ha restart} has started. */
-    Optional<String> daemonPid(LabHost host) {
-        return host.namespaces().daemon();
-    }
-
-    private boolean seesAll(LabHost host) {
-        return others(host).stream().allMatch(other -> host.statusOf(other).equals("active"));
-    }
-
-    /** Whether records have arrived since the file was last read. */
-    private boolean isWritten() {
-        long before = log.records();
-        return log().records() > before;
-    }
-
-    List<LabHost> others(LabHost host) {
-        return members.stream().filter(other -> other != host).toList();
-    }
-
-    /** The host that wrote last. */
-    LabHost writer() {
-        return lab.host(log().writer().orElseThrow());
-    }
-
-    /** Waits until another host has written enough records for an overlap to show. */
-    void awaitTakeoverFrom(LabHost owner) {
-        await("the disk leaves " + owner.name(), () -> writer() != owner);
-        awaitRecords(10);
-    }
-
-    void awaitRecords(int more) {
-        long end = log().records() + more;
-        await(more + " more records are written", () -> log().records() >= end);
-    }
-
-    static void setMode(LabHost host, Mode mode) {
-        host.write("ha.d/writer-mode", "rw-r--r--", mode + "\n");
-    }
-
-    static Shell.Output reload(LabHost host, String haresources) {
+            .formatted(String.join(" ", owners), directives);
+    try {
+      Files.createFile(disk);
+      String writer = Files.readString(Lab.DIRECTORY.resolve("Writer"));
+      for (LabHost host : lab.hosts()) {
+        host.write("ha.d/ha.cf", "rw-r--r--", config);
+        host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret\n");
         host.write("ha.d/haresources", "rw-r--r--", haresources);
-        return host.command("heartbeat", "-r");
+        host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.serviceScript());
+        host.write("ha.d/resource.d/Writer", "rwxr-xr-x", writer);
+        host.run("ln", "-s", disk.toString(), "/etc/ha.d/shared-disk").mustSucceed();
+      }
+    } catch (IOException e) {
+      lab.close();
+      throw new UncheckedIOException(e);
     }
+    PowerSwitch.install(lab);
+    power = PowerSwitch.of(lab);
+  }
 
-    void await(String fact, BooleanSupplier holds) {
-        lab.await(
-                fact,
-                () -> {
-                    assertOneWriterAtATime();
-                    return holds.getAsBoolean();
-                });
-    }
+  static String[] hostNames(int count) {
+    return NAMES.subList(0, count).toArray(String[]::new);
+  }
 
-    private void assertOneWriterAtATime() {
-        List<String> violations = log().violations();
-        if (!violations.isEmpty()) {
-            throw Safety.violation(violations.getFirst() + "\n" + lab.diagnostics());
-        }
-    }
+  /** Boots and starts whatever is down, until all nodes are members and one of them writes. */
+  void start() {
+    await(
+        "all nodes are members and the disk is active",
+        () -> {
+          reviveMembers();
+          return members.stream().anyMatch(host -> host.serves("disk"))
+              && members.stream().allMatch(this::seesAll)
+              && isWritten();
+        });
+  }
 
-    /** All records so far. */
-    WriteLog log() {
-        try (InputStream in = Files.newInputStream(disk)) {
-            in.skipNBytes(bytesRead);
-            byte[] bytes = in.readAllBytes();
-            bytesRead += bytes.length;
-            log.append(new String(bytes, StandardCharsets.US_ASCII));
-            return log;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+  /** The hosts that should run a daemon. */
+  List<LabHost> members() {
+    return members;
+  }
 
-    @Override
-    public void close() {
-        try (lab) {
-            power.close();
-            assertOneWriterAtATime();
-        }
+  /** Changes no file. */
+  void setMembers(List<LabHost> hosts) {
+    members = List.copyOf(hosts);
+  }
+
+  void reviveMembers() {
+    members.forEach(this::revive);
+  }
+
+  /** Boots the host and starts its daemon, as far as they are down. */
+  void revive(LabHost host) {
+    power.exclusively(
+        () -> {
+          if (host.power().equals("off")) {
+            host.powerOn();
+          }
+          if (!daemonRuns(host)) {
+            // Fails if the host has just rebooted itself; the next round repeats it.
+            // A JVM that crashes writes its report to the working directory.
+            String daemon = Program.JAVA.daemon();
+            lab.script("start", host.name(), "env", "-C", "/var/log", daemon, "-f");
+          }
+        });
+  }
+
+  /** Starts no process, unlike {@link LabHost#daemonRuns}: every recovery polls it. */
+  boolean daemonRuns(LabHost host) {
+    return daemonPid(host).isPresent();
+  }
+
+  /** The pid inside the host; also that of a daemon that {@code ha restart} has started. */
+  Optional<String> daemonPid(LabHost host) {
+    return host.namespaces().daemon();
+  }
+
+  private boolean seesAll(LabHost host) {
+    return others(host).stream().allMatch(other -> host.statusOf(other).equals("active"));
+  }
+
+  /** Whether records have arrived since the file was last read. */
+  private boolean isWritten() {
+    long before = log.records();
+    return log().records() > before;
+  }
+
+  List<LabHost> others(LabHost host) {
+    return members.stream().filter(other -> other != host).toList();
+  }
+
+  /** The host that wrote last. */
+  LabHost writer() {
+    return lab.host(log().writer().orElseThrow());
+  }
+
+  /** Waits until another host has written enough records for an overlap to show. */
+  void awaitTakeoverFrom(LabHost owner) {
+    await("the disk leaves " + owner.name(), () -> writer() != owner);
+    awaitRecords(10);
+  }
+
+  void awaitRecords(int more) {
+    long end = log().records() + more;
+    await(more + " more records are written", () -> log().records() >= end);
+  }
+
+  static void setMode(LabHost host, Mode mode) {
+    host.write("ha.d/writer-mode", "rw-r--r--", mode + "\n");
+  }
+
+  static Shell.Output reload(LabHost host, String haresources) {
+    host.write("ha.d/haresources", "rw-r--r--", haresources);
+    return host.command("heartbeat", "-r");
+  }
+
+  void await(String fact, BooleanSupplier holds) {
+    lab.await(
+        fact,
+        () -> {
+          assertOneWriterAtATime();
+          return holds.getAsBoolean();
+        });
+  }
+
+  private void assertOneWriterAtATime() {
+    List<String> violations = log().violations();
+    if (!violations.isEmpty()) {
+      throw Safety.violation(violations.getFirst() + "\n" + lab.diagnostics());
     }
+  }
+
+  /** All records so far. */
+  WriteLog log() {
+    try (InputStream in = Files.newInputStream(disk)) {
+      in.skipNBytes(bytesRead);
+      byte[] bytes = in.readAllBytes();
+      bytesRead += bytes.length;
+      log.append(new String(bytes, StandardCharsets.US_ASCII));
+      return log;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    try (lab) {
+      power.close();
+      assertOneWriterAtATime();
+    }
+  }
 }

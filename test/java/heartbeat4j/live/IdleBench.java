@@ -14,26 +14,26 @@ import java.util.Set;
  * and the response time of status commands. Started by test/bench/run.
  */
 final class IdleBench {
-    private static final Product.Settings SETTINGS =
-            new Product.Settings(
-                    "keepalive 200ms\ndeadtime 3600ms\nwarntime 1800ms\ninitdead 10",
-                    "version 3\n    advert_int 0.2",
-                    List.of(Cluster.FLOATING));
+  private static final Product.Settings SETTINGS =
+      new Product.Settings(
+          "keepalive 200ms\ndeadtime 3600ms\nwarntime 1800ms\ninitdead 10",
+          "version 3\n    advert_int 0.2",
+          List.of(Cluster.FLOATING));
 
-    /** Startup is complete after the last gratuitous ARP, which takes less than this. */
-    private static final Duration REST = Duration.ofSeconds(15);
+  /** Startup is complete after the last gratuitous ARP, which takes less than this. */
+  private static final Duration REST = Duration.ofSeconds(15);
 
-    private static final int ROUNDS = 5;
+  private static final int ROUNDS = 5;
 
-    /** Calls of one command in a row, so that the shell's startup time does not count. */
-    private static final int CALLS = 20;
+  /** Calls of one command in a row, so that the shell's startup time does not count. */
+  private static final int CALLS = 20;
 
-    /**
-     * Sums up all processes of the daemon's executable, which nothing else runs on an idle host.
-     * RSS counts a shared page in each process, PSS divides it among them.
-     */
-    private static final String COUNT =
-            """
+  /**
+   * Sums up all processes of the daemon's executable, which nothing else runs on an idle host. RSS
+   * counts a shared page in each process, PSS divides it among them.
+   */
+  private static final String COUNT =
+      """
             for file in /run/heartbeat.pid /run/lab-daemon.pid; do
                 [ -r $file ] && read -r pid <$file && exe=$(readlink /proc/$pid/exe) && break
             done
@@ -55,154 +55,152 @@ final class IdleBench {
             echo $processes $rss $pss $((ticks * 1000 / $(getconf CLK_TCK)))
             """;
 
-    /** Prints how many microseconds one call takes. */
-    private static final String CALL =
-            """
+  /** Prints how many microseconds one call takes. */
+  private static final String CALL =
+      """
             calls=$1; shift
             begin=${EPOCHREALTIME/[.,]/}
             for ((i = 0; i < calls; i++)); do "$@" >/dev/null || exit 1; done
             echo $(((${EPOCHREALTIME/[.,]/} - begin) / calls))
             """;
 
-    private static final Map<String, List<String>> STATUS_COMMANDS = statusCommands();
+  private static final Map<String, List<String>> STATUS_COMMANDS = statusCommands();
 
-    private final Map<Product, Lab> labs = new EnumMap<>(Product.class);
+  private final Map<Product, Lab> labs = new EnumMap<>(Product.class);
 
-    /** Totals of the daemon's processes: memory in kilobytes, CPU time in milliseconds. */
-    record Cost(int processes, long rss, long pss, long busy) {
-        static Cost of(LabHost host) {
-            String[] words = host.run("bash", "-c", COUNT).mustSucceed().line().split(" ");
-            return new Cost(
-                    Integer.parseInt(words[0]),
-                    Long.parseLong(words[1]),
-                    Long.parseLong(words[2]),
-                    Long.parseLong(words[3]));
-        }
+  /** Totals of the daemon's processes: memory in kilobytes, CPU time in milliseconds. */
+  record Cost(int processes, long rss, long pss, long busy) {
+    static Cost of(LabHost host) {
+      String[] words = host.run("bash", "-c", COUNT).mustSucceed().line().split(" ");
+      return new Cost(
+          Integer.parseInt(words[0]),
+          Long.parseLong(words[1]),
+          Long.parseLong(words[2]),
+          Long.parseLong(words[3]));
     }
+  }
 
-    private IdleBench() {}
+  private IdleBench() {}
 
-    /** Argument: the number of seconds over which CPU time is measured. */
-    public static void main(String[] arguments) throws Exception {
-        new IdleBench().run(Duration.ofSeconds(Integer.parseInt(arguments[0])));
+  /** Argument: the number of seconds over which CPU time is measured. */
+  public static void main(String[] arguments) throws Exception {
+    new IdleBench().run(Duration.ofSeconds(Integer.parseInt(arguments[0])));
+  }
+
+  private static Map<String, List<String>> statusCommands() {
+    Map<String, List<String>> commands = new LinkedHashMap<>();
+    commands.put("cl_status hbstatus", List.of("cl_status", "hbstatus"));
+    commands.put("cl_status nodestatus", List.of("cl_status", "nodestatus", "secondary"));
+    commands.put("cl_status rscstatus", List.of("cl_status", "rscstatus"));
+    commands.put("ha status", List.of("ha", "status"));
+    return commands;
+  }
+
+  private void run(Duration time) throws InterruptedException {
+    try {
+      for (Product product : Product.values()) {
+        Lab lab = product.build(SETTINGS);
+        labs.put(product, lab);
+        lab.hosts().forEach(LabHost::startDaemon);
+      }
+      labs.forEach(
+          (product, lab) ->
+              Await.until(
+                  product + " has the address",
+                  lab::diagnostics,
+                  () -> owner(lab).holds(Cluster.FLOATING)));
+      Thread.sleep(REST);
+      printCosts(time);
+      printResponseTimes();
+    } finally {
+      labs.values().forEach(Lab::close);
     }
+  }
 
-    private static Map<String, List<String>> statusCommands() {
-        Map<String, List<String>> commands = new LinkedHashMap<>();
-        commands.put("cl_status hbstatus", List.of("cl_status", "hbstatus"));
-        commands.put("cl_status nodestatus", List.of("cl_status", "nodestatus", "secondary"));
-        commands.put("cl_status rscstatus", List.of("cl_status", "rscstatus"));
-        commands.put("ha status", List.of("ha", "status"));
-        return commands;
-    }
+  private static LabHost owner(Lab lab) {
+    return lab.hosts().getFirst();
+  }
 
-    private void run(Duration time) throws InterruptedException {
-        try {
-            for (Product product : Product.values()) {
-                Lab lab = product.build(SETTINGS);
-                labs.put(product, lab);
-                lab.hosts().forEach(LabHost::startDaemon);
+  private void printCosts(Duration time) throws InterruptedException {
+    Map<Product, Cost> before = costs();
+    Thread.sleep(time);
+    System.out.println("| an idle owner | processes | RSS MB | PSS MB | processor time, percent |");
+    System.out.println("| --- | ---: | ---: | ---: | ---: |");
+    costs()
+        .forEach(
+            (product, cost) -> {
+              long busy = cost.busy() - before.get(product).busy();
+              print(
+                  "| %s | %d | %.1f | %.1f | %.2f |",
+                  product,
+                  cost.processes(),
+                  cost.rss() / 1024.0,
+                  cost.pss() / 1024.0,
+                  busy * 100.0 / time.toMillis());
+            });
+  }
+
+  private Map<Product, Cost> costs() {
+    Map<Product, Cost> costs = new EnumMap<>(Product.class);
+    labs.forEach((product, lab) -> costs.put(product, Cost.of(owner(lab))));
+    return costs;
+  }
+
+  /** Times the products in turn, subtracting an empty command timed in the same round. */
+  private void printResponseTimes() {
+    System.out.println();
+    System.out.println("| ms more than an empty command: least, median, most | | |");
+    System.out.println("| --- | ---: | ---: |");
+    Set<Product> asked = Set.of(Product.HEARTBEAT4J, Product.HEARTBEAT);
+    print("| | %s | %s |", Product.HEARTBEAT4J, Product.HEARTBEAT);
+    STATUS_COMMANDS.forEach(
+        (name, words) -> {
+          Map<Product, List<Double>> all = new EnumMap<>(Product.class);
+          for (int i = 0; i < ROUNDS; i++) {
+            for (Product product : asked) {
+              LabHost host = owner(labs.get(product));
+              if (host.run("test", "-x", command(host, words)).exit() == 0) {
+                all.computeIfAbsent(product, _ -> new ArrayList<>())
+                    .add(responseMillis(host, words));
+              }
             }
-            labs.forEach(
-                    (product, lab) ->
-                            Await.until(
-                                    product + " has the address",
-                                    lab::diagnostics,
-                                    () -> owner(lab).holds(Cluster.FLOATING)));
-            Thread.sleep(REST);
-            printCosts(time);
-            printResponseTimes();
-        } finally {
-            labs.values().forEach(Lab::close);
-        }
-    }
+          }
+          print(
+              "| %s | %s | %s |",
+              name, summary(all.get(Product.HEARTBEAT4J)), summary(all.get(Product.HEARTBEAT)));
+        });
+  }
 
-    private static LabHost owner(Lab lab) {
-        return lab.hosts().getFirst();
+  private static String summary(List<Double> values) {
+    if (values == null) {
+      return "-";
     }
+    List<Double> sorted = values.stream().sorted().toList();
+    return String.format(
+        Locale.ROOT,
+        "%.1f, %.1f, %.1f",
+        sorted.getFirst(),
+        sorted.get(sorted.size() / 2),
+        sorted.getLast());
+  }
 
-    private void printCosts(Duration time) throws InterruptedException {
-        Map<Product, Cost> before = costs();
-        Thread.sleep(time);
-        System.out.println(
-                "| an idle owner | processes | RSS MB | PSS MB | processor time, percent |");
-        System.out.println("| --- | ---: | ---: | ---: | ---: |");
-        costs().forEach(
-                        (product, cost) -> {
-                            long busy = cost.busy() - before.get(product).busy();
-                            print(
-                                    "| %s | %d | %.1f | %.1f | %.2f |",
-                                    product,
-                                    cost.processes(),
-                                    cost.rss() / 1024.0,
-                                    cost.pss() / 1024.0,
-                                    busy * 100.0 / time.toMillis());
-                        });
-    }
+  private static double responseMillis(LabHost host, List<String> statusCommand) {
+    List<String> words = new ArrayList<>(statusCommand);
+    words.set(0, command(host, statusCommand));
+    return (micros(host, words) - micros(host, List.of("/bin/true"))) / 1000.0;
+  }
 
-    private Map<Product, Cost> costs() {
-        Map<Product, Cost> costs = new EnumMap<>(Product.class);
-        labs.forEach((product, lab) -> costs.put(product, Cost.of(owner(lab))));
-        return costs;
-    }
+  private static String command(LabHost host, List<String> statusCommand) {
+    return host.program().command(statusCommand.getFirst());
+  }
 
-    /** Times the products in turn, subtracting an empty command timed in the same round. */
-    private void printResponseTimes() {
-        System.out.println();
-        System.out.println("| ms more than an empty command: least, median, most | | |");
-        System.out.println("| --- | ---: | ---: |");
-        Set<Product> asked = Set.of(Product.HEARTBEAT4J, Product.HEARTBEAT);
-        print("| | %s | %s |", Product.HEARTBEAT4J, Product.HEARTBEAT);
-        STATUS_COMMANDS.forEach(
-                (name, words) -> {
-                    Map<Product, List<Double>> all = new EnumMap<>(Product.class);
-                    for (int i = 0; i < ROUNDS; i++) {
-                        for (Product product : asked) {
-                            LabHost host = owner(labs.get(product));
-                            if (host.run("test", "-x", command(host, words)).exit() == 0) {
-                                all.computeIfAbsent(product, _ -> new ArrayList<>())
-                                        .add(responseMillis(host, words));
-                            }
-                        }
-                    }
-                    print(
-                            "| %s | %s | %s |",
-                            name,
-                            summary(all.get(Product.HEARTBEAT4J)),
-                            summary(all.get(Product.HEARTBEAT)));
-                });
-    }
+  private static long micros(LabHost host, List<String> command) {
+    List<String> words = new ArrayList<>(List.of("bash", "-c", CALL, "bash", "" + CALLS));
+    words.addAll(command);
+    return Long.parseLong(host.run(words.toArray(String[]::new)).mustSucceed().line());
+  }
 
-    private static String summary(List<Double> values) {
-        if (values == null) {
-            return "-";
-        }
-        List<Double> sorted = values.stream().sorted().toList();
-        return String.format(
-                Locale.ROOT,
-                "%.1f, %.1f, %.1f",
-                sorted.getFirst(),
-                sorted.get(sorted.size() / 2),
-                sorted.getLast());
-    }
-
-    private static double responseMillis(LabHost host, List<String> statusCommand) {
-        List<String> words = new ArrayList<>(statusCommand);
-        words.set(0, command(host, statusCommand));
-        return (micros(host, words) - micros(host, List.of("/bin/true"))) / 1000.0;
-    }
-
-    private static String command(LabHost host, List<String> statusCommand) {
-        return host.program().command(statusCommand.getFirst());
-    }
-
-    private static long micros(LabHost host, List<String> command) {
-        List<String> words = new ArrayList<>(List.of("bash", "-c", CALL, "bash", "" + CALLS));
-        words.addAll(command);
-        return Long.parseLong(host.run(words.toArray(String[]::new)).mustSucceed().line());
-    }
-
-    private static void print(String format, Object... values) {
-        System.out.println(String.format(Locale.ROOT, format, values));
-    }
+  private static void print(String format, Object... values) {
+    System.out.println(String.format(Locale.ROOT, format, values));
+  }
 }

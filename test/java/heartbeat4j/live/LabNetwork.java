@@ -9,7 +9,6 @@ import heartbeat4j.linux.netlink.InterfaceState;
 import heartbeat4j.linux.netlink.MacAddress;
 import heartbeat4j.linux.netlink.Netlink;
 import heartbeat4j.linux.netlink.NetlinkAnswer;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,75 +17,74 @@ import java.util.stream.Collectors;
 
 /** Reads and changes the network configuration of one lab host through netlink. */
 final class LabNetwork {
-    private final LabHost host;
+  private final LabHost host;
 
-    LabNetwork(LabHost host) {
-        this.host = host;
-    }
+  LabNetwork(LabHost host) {
+    this.host = host;
+  }
 
-    <T> T withNetlink(Function<Netlink, T> operation) {
-        return host.inNetwork(
-                () -> {
-                    try (Netlink netlink = Netlink.open()) {
-                        return operation.apply(netlink);
-                    }
-                });
-    }
+  <T> T withNetlink(Function<Netlink, T> operation) {
+    return host.inNetwork(
+        () -> {
+          try (Netlink netlink = Netlink.open()) {
+            return operation.apply(netlink);
+          }
+        });
+  }
 
-    static <T> T requireSuccess(NetlinkAnswer<T> answer) {
-        return switch (answer) {
-            case NetlinkAnswer.Success<T>(T value) -> value;
-            case NetlinkAnswer.Refused<T>(int _, String reason) -> throw new AssertionError(reason);
-        };
-    }
+  static <T> T requireSuccess(NetlinkAnswer<T> answer) {
+    return switch (answer) {
+      case NetlinkAnswer.Success<T>(T value) -> value;
+      case NetlinkAnswer.Refused<T>(int _, String reason) -> throw new AssertionError(reason);
+    };
+  }
 
-    InterfaceState eth0() {
-        return withNetlink(netlink -> requireSuccess(netlink.listInterfaces())).stream()
-                .filter(state -> state.name().equals("eth0"))
-                .findFirst()
-                .orElseThrow();
-    }
+  InterfaceState eth0() {
+    return withNetlink(netlink -> requireSuccess(netlink.listInterfaces())).stream()
+        .filter(state -> state.name().equals("eth0"))
+        .findFirst()
+        .orElseThrow();
+  }
 
-    MacAddress mac() {
-        return eth0().mac().orElseThrow();
-    }
+  MacAddress mac() {
+    return eth0().mac().orElseThrow();
+  }
 
-    Set<MacAddress> macs() {
-        return withNetlink(netlink -> requireSuccess(netlink.listInterfaces())).stream()
-                .flatMap(state -> state.mac().stream())
-                .collect(Collectors.toSet());
-    }
+  Set<MacAddress> macs() {
+    return withNetlink(netlink -> requireSuccess(netlink.listInterfaces())).stream()
+        .flatMap(state -> state.mac().stream())
+        .collect(Collectors.toSet());
+  }
 
-    Optional<InterfaceAddress> find(String address) {
-        List<InterfaceAddress> all =
-                withNetlink(netlink -> requireSuccess(netlink.listAddresses()));
-        return all.stream().filter(a -> a.address().equals(Ip.of(address))).findFirst();
-    }
+  Optional<InterfaceAddress> find(String address) {
+    List<InterfaceAddress> all = withNetlink(netlink -> requireSuccess(netlink.listAddresses()));
+    return all.stream().filter(a -> a.address().equals(Ip.of(address))).findFirst();
+  }
 
-    boolean has(String address) {
-        return find(address).isPresent();
-    }
+  boolean has(String address) {
+    return find(address).isPresent();
+  }
 
-    /** Announces the address on eth0, like a node that has just acquired it. */
-    Outcome announce(String address) {
-        InterfaceState eth0 = eth0();
-        return host.inNetwork(
-                () -> {
-                    try (Announcer announcer = new Announcer()) {
-                        return announcer.announce(eth0, Ip.of(address));
-                    }
-                });
-    }
+  /** Announces the address on eth0, like a node that has just acquired it. */
+  Outcome announce(String address) {
+    InterfaceState eth0 = eth0();
+    return host.inNetwork(
+        () -> {
+          try (Announcer announcer = new Announcer()) {
+            return announcer.announce(eth0, Ip.of(address));
+          }
+        });
+  }
 
-    AddressChange add(InterfaceAddress address) {
-        return withNetlink(netlink -> netlink.addAddress(address));
-    }
+  AddressChange add(InterfaceAddress address) {
+    return withNetlink(netlink -> netlink.addAddress(address));
+  }
 
-    AddressChange refresh(InterfaceAddress address) {
-        return withNetlink(netlink -> netlink.refreshAddressLifetime(address));
-    }
+  AddressChange refresh(InterfaceAddress address) {
+    return withNetlink(netlink -> netlink.refreshAddressLifetime(address));
+  }
 
-    AddressChange delete(InterfaceAddress address) {
-        return withNetlink(netlink -> netlink.deleteAddress(address));
-    }
+  AddressChange delete(InterfaceAddress address) {
+    return withNetlink(netlink -> netlink.deleteAddress(address));
+  }
 }

@@ -7,12 +7,12 @@ import java.util.Optional;
  * records which real servers ldirectord has enabled.
  */
 final class LdirectordRunner {
-    /** The command that runs ldirectord; LDIRECTORD overrides it where it is not installed. */
-    private static final String COMMAND =
-            Optional.ofNullable(System.getenv("LDIRECTORD")).orElse("ldirectord");
+  /** The command that runs ldirectord; LDIRECTORD overrides it where it is not installed. */
+  private static final String COMMAND =
+      Optional.ofNullable(System.getenv("LDIRECTORD")).orElse("ldirectord");
 
-    private static final String IPVSADM =
-            """
+  private static final String IPVSADM =
+      """
             #!/bin/sh
             cd /etc/ha.d/rival || exit
             server=$(expr "$*" : '.*-r \\([^ ]*\\)')
@@ -29,37 +29,37 @@ final class LdirectordRunner {
             esac
             """;
 
-    private final LabHost host;
+  private final LabHost host;
 
-    private LdirectordRunner(LabHost host) {
-        this.host = host;
-    }
+  private LdirectordRunner(LabHost host) {
+    this.host = host;
+  }
 
-    static boolean isInstalled(LabHost host) {
-        return host.run("sh", "-c", COMMAND + " --version").text().contains("ldirectord");
-    }
+  static boolean isInstalled(LabHost host) {
+    return host.run("sh", "-c", COMMAND + " --version").text().contains("ldirectord");
+  }
 
-    /** Starts ldirectord with a configuration that heartbeat4j accepts too. */
-    static LdirectordRunner start(LabHost host, String services) {
-        host.write("ha.d/rival/ldirectord.cf", BalancerLab.READABLE, services);
-        host.write("ha.d/rival/ipvsadm", "rwxr-xr-x", IPVSADM);
-        host.write("ha.d/rival/servers", BalancerLab.READABLE, "");
-        // In debug mode, ldirectord uses the ipvsadm in its working directory.
-        host.runInBackground(
-                "rival",
-                "sh",
-                "-c",
-                "cd /etc/ha.d/rival && echo $$ >pid && exec "
-                        + COMMAND
-                        + " -d /etc/ha.d/rival/ldirectord.cf start");
-        return new LdirectordRunner(host);
-    }
+  /** Starts ldirectord with a configuration that heartbeat4j accepts too. */
+  static LdirectordRunner start(LabHost host, String services) {
+    host.write("ha.d/rival/ldirectord.cf", BalancerLab.READABLE, services);
+    host.write("ha.d/rival/ipvsadm", "rwxr-xr-x", IPVSADM);
+    host.write("ha.d/rival/servers", BalancerLab.READABLE, "");
+    // In debug mode, ldirectord uses the ipvsadm in its working directory.
+    host.runInBackground(
+        "rival",
+        "sh",
+        "-c",
+        "cd /etc/ha.d/rival && echo $$ >pid && exec "
+            + COMMAND
+            + " -d /etc/ha.d/rival/ldirectord.cf start");
+    return new LdirectordRunner(host);
+  }
 
-    boolean has(String server) {
-        return host.read("ha.d/rival/servers").contains(server + "\n");
-    }
+  boolean has(String server) {
+    return host.read("ha.d/rival/servers").contains(server + "\n");
+  }
 
-    void end() {
-        host.run("sh", "-c", "kill $(cat /etc/ha.d/rival/pid)").mustSucceed();
-    }
+  void end() {
+    host.run("sh", "-c", "kill $(cat /etc/ha.d/rival/pid)").mustSucceed();
+  }
 }

@@ -10,42 +10,42 @@ import org.junit.jupiter.params.ParameterizedTest;
  */
 @LabTest
 class LegacyFailbackIT {
-    @ParameterizedTest
-    @Pairs
-    void groupFailsOverAndFailsBack(Pair pair) {
-        RowCluster.run(
-                () -> RowCluster.build(pair, "legacy"),
-                rows -> {
-                    rows.mark();
-                    rows.start();
-                    rows.awaitMoves("p", "primary p1 start", "primary p2 start");
-                    rows.awaitMoves("s", "secondary s1 start");
-                    dieAndReturn(rows, rows.primary, "p1", "p2");
-                    dieAndReturn(rows, rows.secondary, "s1");
-                    CLog.assertClean(rows.lab);
-                    rows.lab.hosts().forEach(LegacyFailbackIT::assertDeprecationLogged);
-                });
-    }
+  @ParameterizedTest
+  @Pairs
+  void groupFailsOverAndFailsBack(Pair pair) {
+    RowCluster.run(
+        () -> RowCluster.build(pair, "legacy"),
+        rows -> {
+          rows.mark();
+          rows.start();
+          rows.awaitMoves("p", "primary p1 start", "primary p2 start");
+          rows.awaitMoves("s", "secondary s1 start");
+          dieAndReturn(rows, rows.primary, "p1", "p2");
+          dieAndReturn(rows, rows.secondary, "s1");
+          CLog.assertClean(rows.lab);
+          rows.lab.hosts().forEach(LegacyFailbackIT::assertDeprecationLogged);
+        });
+  }
 
-    private static void assertDeprecationLogged(LabHost host) {
-        String log = host.log("ha-log");
-        assertTrue(
-                log.contains("WARN: Deprecated 'legacy' auto_failback option selected."),
-                () -> host.name() + ": " + log);
-    }
+  private static void assertDeprecationLogged(LabHost host) {
+    String log = host.log("ha-log");
+    assertTrue(
+        log.contains("WARN: Deprecated 'legacy' auto_failback option selected."),
+        () -> host.name() + ": " + log);
+  }
 
-    private static void dieAndReturn(RowCluster rows, LabHost host, String... services) {
-        LabHost other = rows.other(host);
-        host.powerCut();
-        rows.awaitRuns(other, services);
-        host.powerOn();
-        rows.recordPowerCut(host);
-        rows.mark();
-        host.startDaemon();
-        rows.awaitRuns(host, services);
-        rows.await("home", () -> rows.runsOnce("p1") && rows.runsOnce("p2") && rows.runsOnce("s1"));
-        rows.assertMoved(2 * services.length);
-        rows.assertStopsBeforeStarts();
-        rows.record(7, rows.elapsedRemark());
-    }
+  private static void dieAndReturn(RowCluster rows, LabHost host, String... services) {
+    LabHost other = rows.other(host);
+    host.powerCut();
+    rows.awaitRuns(other, services);
+    host.powerOn();
+    rows.recordPowerCut(host);
+    rows.mark();
+    host.startDaemon();
+    rows.awaitRuns(host, services);
+    rows.await("home", () -> rows.runsOnce("p1") && rows.runsOnce("p2") && rows.runsOnce("s1"));
+    rows.assertMoved(2 * services.length);
+    rows.assertStopsBeforeStarts();
+    rows.record(7, rows.elapsedRemark());
+  }
 }

@@ -9,21 +9,21 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * as a service, so no test class can omit it.
  */
 public final class LiveTestPolicy implements BeforeEachCallback, AfterEachCallback {
-    @Override
-    public void beforeEach(ExtensionContext context) {
-        if (isLive(context.getRequiredTestClass())) {
-            new Safety().beginAttempt();
-        }
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    if (isLive(context.getRequiredTestClass())) {
+      new Safety().beginAttempt();
     }
+  }
 
-    @Override
-    public void afterEach(ExtensionContext context) {
-        if (isLive(context.getRequiredTestClass())) {
-            Safety.current().endAttempt();
-        }
+  @Override
+  public void afterEach(ExtensionContext context) {
+    if (isLive(context.getRequiredTestClass())) {
+      Safety.current().endAttempt();
     }
+  }
 
-    static boolean isLive(Class<?> test) {
-        return test.getNestHost().getName().endsWith("IT");
-    }
+  static boolean isLive(Class<?> test) {
+    return test.getNestHost().getName().endsWith("IT");
+  }
 }

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 /** An unprivileged user holds as many connections to the daemon as possible. */
 @LabTest
 class LockOutIT {
-    private static final String HOLD =
-            """
+  private static final String HOLD =
+      """
             import socket, sys, time
             held = []
             while True:
@@ -21,29 +21,28 @@ class LockOutIT {
                     time.sleep(600)
             """;
 
-    @Test
-    void rootCanStillQueryAndControlTheDaemon() {
-        try (Cluster cluster = Cluster.running(Pair.JJ, "off")) {
-            LabHost host = cluster.primary;
-            host.runInBackground(
-                    "holder",
-                    "setpriv",
-                    "--reuid=65534",
-                    "--regid=65534",
-                    "--clear-groups",
-                    "python3",
-                    "-c",
-                    HOLD,
-                    "/run/heartbeat/control",
-                    "/run/heartbeat/register");
-            cluster.lab.await(
-                    "the connections are open", () -> host.log("holder").contains("held"));
+  @Test
+  void rootCanStillQueryAndControlTheDaemon() {
+    try (Cluster cluster = Cluster.running(Pair.JJ, "off")) {
+      LabHost host = cluster.primary;
+      host.runInBackground(
+          "holder",
+          "setpriv",
+          "--reuid=65534",
+          "--regid=65534",
+          "--clear-groups",
+          "python3",
+          "-c",
+          HOLD,
+          "/run/heartbeat/control",
+          "/run/heartbeat/register");
+      cluster.lab.await("the connections are open", () -> host.log("holder").contains("held"));
 
-            host.command("ha", "status").mustSucceed();
-            host.command("heartbeat", "-r").mustSucceed();
-            assertEquals("active", host.command("cl_status", "nodestatus", "primary").line());
-            host.command("hb_standby").mustSucceed();
-            cluster.awaitRscStatus("none", "all");
-        }
+      host.command("ha", "status").mustSucceed();
+      host.command("heartbeat", "-r").mustSucceed();
+      assertEquals("active", host.command("cl_status", "nodestatus", "primary").line());
+      host.command("hb_standby").mustSucceed();
+      cluster.awaitRscStatus("none", "all");
     }
+  }
 }

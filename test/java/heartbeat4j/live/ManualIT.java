@@ -2,14 +2,13 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Follows the README's numbered steps, and then the manual's procedures, on three hosts that are
@@ -19,15 +18,13 @@ import java.util.List;
 @Tag("smoke")
 @Isolated("a daemon without an AOT cache must restart within the 17 s that the example allows")
 class ManualIT {
-    private static final Path PAGES = Path.of("src/site/markdown");
-    private static final String UNITS = "/usr/lib/systemd/system/";
-    private static final String WITNESS = "carol";
+  private static final Path PAGES = Path.of("src/site/markdown");
+  private static final String UNITS = "/usr/lib/systemd/system/";
+  private static final String WITNESS = "carol";
 
-    /**
-     * As on a host that never had the package heartbeat, and with a mail program that only notes.
-     */
-    private static final String NEW_HOST =
-            """
+  /** As on a host that never had the package heartbeat, and with a mail program that only notes. */
+  private static final String NEW_HOST =
+      """
             dpkg --purge heartbeat
             rm -rf /var/lib/systemd/deb-systemd-helper-enabled
             # Start-up archives take half a minute each time.
@@ -38,63 +35,59 @@ class ManualIT {
             mv /var/log/heartbeat4j_test.deb /root
             """;
 
-    private static final String WITH_NGINX =
-            """
+  private static final String WITH_NGINX =
+      """
             mv /var/log/nginx.service %s
             mkdir -p /var/log/nginx
             systemctl daemon-reload
             systemctl enable --now nginx
             """
-                    .formatted(UNITS);
+          .formatted(UNITS);
 
-    private static final String WITHOUT_NGINX = "rm /etc/init.d/nginx; systemctl daemon-reload";
+  private static final String WITHOUT_NGINX = "rm /etc/init.d/nginx; systemctl daemon-reload";
 
-    @Test
-    void everyCommandAndFileOfTheFirstPagesWorks() throws IOException {
-        Path built = PackageIT.builtPackage();
-        LabCondition.need("nginx", "nginx");
-        LabSsh.need();
-        try (Lab lab = Lab.withProductionJvm(Pair.CC, "alice", "bob", WITNESS)) {
-            for (LabHost host : lab.hosts()) {
-                prepare(lab, host, built);
-            }
+  @Test
+  void everyCommandAndFileOfTheFirstPagesWorks() throws IOException {
+    Path built = PackageIT.builtPackage();
+    LabCondition.need("nginx", "nginx");
+    LabSsh.need();
+    try (Lab lab = Lab.withProductionJvm(Pair.CC, "alice", "bob", WITNESS)) {
+      for (LabHost host : lab.hosts()) {
+        prepare(lab, host, built);
+      }
 
-            LabSsh.installForPackage(lab);
-            Guide.of(Path.of("README.md"), lab).follow();
-            // The last one removes the package from alice.
-            for (String page :
-                    List.of(
-                            "configuration-management",
-                            "commands",
-                            "compatibility-with-heartbeat-3",
-                            "write-a-resource-script",
-                            "operations-and-maintenance",
-                            "back-up-and-undo",
-                            "stop-and-start-the-cluster",
-                            "troubleshooting",
-                            "install")) {
-                Guide.of(PAGES.resolve(page + ".md"), lab).follow();
-            }
+      LabSsh.installForPackage(lab);
+      Guide.of(Path.of("README.md"), lab).follow();
+      // The last one removes the package from alice.
+      for (String page :
+          List.of(
+              "configuration-management",
+              "commands",
+              "compatibility-with-heartbeat-3",
+              "write-a-resource-script",
+              "operations-and-maintenance",
+              "back-up-and-undo",
+              "stop-and-start-the-cluster",
+              "troubleshooting",
+              "install")) {
+        Guide.of(PAGES.resolve(page + ".md"), lab).follow();
+      }
 
-            lab.await(
-                    "alice has left",
-                    () ->
-                            lab.host("bob")
-                                    .run("cl_status", "nodestatus", "alice")
-                                    .line()
-                                    .equals("dead"));
+      lab.await(
+          "alice has left",
+          () -> lab.host("bob").run("cl_status", "nodestatus", "alice").line().equals("dead"));
 
-            for (String name : List.of("alice", "bob")) {
-                assertTrue(lab.host(name).log("mails").contains("Subject: "), "mail from " + name);
-            }
-        }
+      for (String name : List.of("alice", "bob")) {
+        assertTrue(lab.host(name).log("mails").contains("Subject: "), "mail from " + name);
+      }
     }
+  }
 
-    private static void prepare(Lab lab, LabHost host, Path built) throws IOException {
-        Path logs = Files.createDirectories(lab.directory().resolve(host.name()).resolve("log"));
-        Files.copy(built, logs.resolve("heartbeat4j_test.deb"));
-        Files.copy(Path.of(UNITS, "nginx.service"), logs.resolve("nginx.service"));
-        String nginx = host.name().equals(WITNESS) ? WITHOUT_NGINX : WITH_NGINX;
-        host.run("sh", "-c", NEW_HOST + nginx).mustSucceed();
-    }
+  private static void prepare(Lab lab, LabHost host, Path built) throws IOException {
+    Path logs = Files.createDirectories(lab.directory().resolve(host.name()).resolve("log"));
+    Files.copy(built, logs.resolve("heartbeat4j_test.deb"));
+    Files.copy(Path.of(UNITS, "nginx.service"), logs.resolve("nginx.service"));
+    String nginx = host.name().equals(WITNESS) ? WITHOUT_NGINX : WITH_NGINX;
+    host.run("sh", "-c", NEW_HOST + nginx).mustSucceed();
+  }
 }

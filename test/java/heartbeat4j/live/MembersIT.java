@@ -4,121 +4,118 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 
 /** Follows the manual's procedures for changing the members and an address, with real daemons. */
 @LabTest
 class MembersIT {
-    private static final String PAIR = "node alpha beta\n";
-    private static final String ADDRESS = "198.51.100.100";
-    private static final String NEW_HOST_ADDRESS = "198.51.100.50";
-    private static final Pattern SILENCE = Pattern.compile("\"silentMillis\": ?(\\d+)");
+  private static final String PAIR = "node alpha beta\n";
+  private static final String ADDRESS = "198.51.100.100";
+  private static final String NEW_HOST_ADDRESS = "198.51.100.50";
+  private static final Pattern SILENCE = Pattern.compile("\"silentMillis\": ?(\\d+)");
 
-    @Test
-    void pairChangesAnAddressGainsAWitnessAndDropsItWhenItIsDead() {
-        try (Lab lab =
-                ThreeNodesIT.build(
-                        "node alpha beta", "off", "alpha " + ADDRESS + "/24/eth0 Svc::a\n")) {
-            LabHost alpha = lab.host("alpha");
-            LabHost beta = lab.host("beta");
-            LabHost gamma = lab.host("gamma");
-            for (LabHost host : lab.hosts()) {
-                edit(host, "bcast eth0\n", ucast(alpha.address()) + ucast(beta.address()));
-            }
-            alpha.startDaemon();
-            beta.startDaemon();
-            ThreeNodesIT.awaitOwner(lab, "a", "alpha");
-            awaitStatus(lab, beta, "OK: 2 of 2 nodes online, 1 of 1 group started");
+  @Test
+  void pairChangesAnAddressGainsAWitnessAndDropsItWhenItIsDead() {
+    try (Lab lab =
+        ThreeNodesIT.build("node alpha beta", "off", "alpha " + ADDRESS + "/24/eth0 Svc::a\n")) {
+      LabHost alpha = lab.host("alpha");
+      LabHost beta = lab.host("beta");
+      LabHost gamma = lab.host("gamma");
+      for (LabHost host : lab.hosts()) {
+        edit(host, "bcast eth0\n", ucast(alpha.address()) + ucast(beta.address()));
+      }
+      alpha.startDaemon();
+      beta.startDaemon();
+      ThreeNodesIT.awaitOwner(lab, "a", "alpha");
+      awaitStatus(lab, beta, "OK: 2 of 2 nodes online, 1 of 1 group started");
 
-            changeAddress(lab, alpha, beta);
+      changeAddress(lab, alpha, beta);
 
-            String withWitness = PAIR + "witness gamma\n" + ucast(gamma.address());
-            gamma.write("ha.d/ha.cf", "rw-r--r--", beta.read("ha.d/ha.cf"));
-            edit(gamma, PAIR, withWitness);
-            gamma.startDaemon();
-            edit(beta, PAIR, withWitness);
-            reload(lab, beta);
-            awaitStatus(lab, beta, "alpha has \"node alpha beta\"");
-            awaitStatus(lab, beta, "1 of 1 group started");
-            edit(alpha, PAIR, withWitness);
-            reload(lab, alpha);
-            awaitStatus(lab, alpha, "OK: 3 of 3 nodes online, 1 of 1 group started");
+      String withWitness = PAIR + "witness gamma\n" + ucast(gamma.address());
+      gamma.write("ha.d/ha.cf", "rw-r--r--", beta.read("ha.d/ha.cf"));
+      edit(gamma, PAIR, withWitness);
+      gamma.startDaemon();
+      edit(beta, PAIR, withWitness);
+      reload(lab, beta);
+      awaitStatus(lab, beta, "alpha has \"node alpha beta\"");
+      awaitStatus(lab, beta, "1 of 1 group started");
+      edit(alpha, PAIR, withWitness);
+      reload(lab, alpha);
+      awaitStatus(lab, alpha, "OK: 3 of 3 nodes online, 1 of 1 group started");
 
-            gamma.powerCut();
-            for (LabHost host : new LabHost[] {beta, alpha}) {
-                edit(host, withWitness, PAIR);
-                reload(lab, host);
-            }
-            awaitStatus(lab, beta, "OK: 2 of 2 nodes online, 1 of 1 group started");
+      gamma.powerCut();
+      for (LabHost host : new LabHost[] {beta, alpha}) {
+        edit(host, withWitness, PAIR);
+        reload(lab, host);
+      }
+      awaitStatus(lab, beta, "OK: 2 of 2 nodes online, 1 of 1 group started");
 
-            assertTrue(alpha.serves("a") && alpha.holds(ADDRESS));
-            assertEquals(-1, alpha.log("ha-log").indexOf(ProductText.GROUP_RELEASING.text()));
-            SvcLog.of(lab).assertNotStarted("beta", "a");
-            assertTrue(beta.command("ha", "accept-members").text().contains("remembers no other"));
-            alpha.powerCut();
-            ThreeNodesIT.awaitOwner(lab, "a", "beta");
-        }
+      assertTrue(alpha.serves("a") && alpha.holds(ADDRESS));
+      assertEquals(-1, alpha.log("ha-log").indexOf(ProductText.GROUP_RELEASING.text()));
+      SvcLog.of(lab).assertNotStarted("beta", "a");
+      assertTrue(beta.command("ha", "accept-members").text().contains("remembers no other"));
+      alpha.powerCut();
+      ThreeNodesIT.awaitOwner(lab, "a", "beta");
+    }
+  }
+
+  /** The owner's address is the primary one in the subnet of its virtual IP. */
+  private static void changeAddress(Lab lab, LabHost owner, LabHost peer) {
+    String oldLine = ucast(owner.address());
+    for (LabHost host : List.of(peer, owner)) {
+      edit(host, oldLine, oldLine + ucast(NEW_HOST_ADDRESS));
+      reload(lab, host);
     }
 
-    /** The owner's address is the primary one in the subnet of its virtual IP. */
-    private static void changeAddress(Lab lab, LabHost owner, LabHost peer) {
-        String oldLine = ucast(owner.address());
-        for (LabHost host : List.of(peer, owner)) {
-            edit(host, oldLine, oldLine + ucast(NEW_HOST_ADDRESS));
-            reload(lab, host);
-        }
+    owner.run("ip", "addr", "add", NEW_HOST_ADDRESS + "/24", "dev", "eth0").mustSucceed();
+    owner.run("ip", "addr", "del", owner.address() + "/24", "dev", "eth0").mustSucceed();
+    awaitHeartbeats(lab, owner, peer);
 
-        owner.run("ip", "addr", "add", NEW_HOST_ADDRESS + "/24", "dev", "eth0").mustSucceed();
-        owner.run("ip", "addr", "del", owner.address() + "/24", "dev", "eth0").mustSucceed();
-        awaitHeartbeats(lab, owner, peer);
-
-        for (LabHost host : List.of(owner, peer)) {
-            edit(host, oldLine, "");
-            reload(lab, host);
-        }
-        awaitHeartbeats(lab, owner, peer);
-        assertTrue(owner.holds(ADDRESS));
+    for (LabHost host : List.of(owner, peer)) {
+      edit(host, oldLine, "");
+      reload(lab, host);
     }
+    awaitHeartbeats(lab, owner, peer);
+    assertTrue(owner.holds(ADDRESS));
+  }
 
-    /** Waits until each host has received a heartbeat after this call began. */
-    private static void awaitHeartbeats(Lab lab, LabHost... pair) {
-        long start = System.nanoTime();
-        for (LabHost host : pair) {
-            lab.await(
-                    host.name() + " receives a heartbeat",
-                    () -> {
-                        long waitedMillis = (System.nanoTime() - start) / 1_000_000;
-                        return SILENCE.matcher(host.command("ha", "status", "--json").text())
-                                        .results()
-                                        .mapToLong(it -> Long.parseLong(it.group(1)))
-                                        .max()
-                                        .orElse(Long.MAX_VALUE)
-                                < waitedMillis;
-                    });
-        }
+  /** Waits until each host has received a heartbeat after this call began. */
+  private static void awaitHeartbeats(Lab lab, LabHost... pair) {
+    long start = System.nanoTime();
+    for (LabHost host : pair) {
+      lab.await(
+          host.name() + " receives a heartbeat",
+          () -> {
+            long waitedMillis = (System.nanoTime() - start) / 1_000_000;
+            return SILENCE
+                    .matcher(host.command("ha", "status", "--json").text())
+                    .results()
+                    .mapToLong(it -> Long.parseLong(it.group(1)))
+                    .max()
+                    .orElse(Long.MAX_VALUE)
+                < waitedMillis;
+          });
     }
+  }
 
-    private static String ucast(String address) {
-        return "ucast eth0 " + address + "\n";
-    }
+  private static String ucast(String address) {
+    return "ucast eth0 " + address + "\n";
+  }
 
-    private static void edit(LabHost host, String before, String after) {
-        assertTrue(host.read("ha.d/ha.cf").contains(before), before);
-        host.write("ha.d/ha.cf", "rw-r--r--", host.read("ha.d/ha.cf").replace(before, after));
-    }
+  private static void edit(LabHost host, String before, String after) {
+    assertTrue(host.read("ha.d/ha.cf").contains(before), before);
+    host.write("ha.d/ha.cf", "rw-r--r--", host.read("ha.d/ha.cf").replace(before, after));
+  }
 
-    /** A reload of the nodes is refused while a group is being probed. */
-    private static void reload(Lab lab, LabHost host) {
-        lab.await(host.name() + " reloads", () -> host.command("ha", "reload").exit() == 0);
-    }
+  /** A reload of the nodes is refused while a group is being probed. */
+  private static void reload(Lab lab, LabHost host) {
+    lab.await(host.name() + " reloads", () -> host.command("ha", "reload").exit() == 0);
+  }
 
-    private static void awaitStatus(Lab lab, LabHost host, String text) {
-        lab.await(
-                host.name() + " reports " + text,
-                () -> host.command("ha", "status").text().contains(text));
-    }
+  private static void awaitStatus(Lab lab, LabHost host, String text) {
+    lab.await(
+        host.name() + " reports " + text, () -> host.command("ha", "status").text().contains(text));
+  }
 }

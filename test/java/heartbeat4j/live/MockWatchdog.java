@@ -15,104 +15,103 @@ import java.util.function.Consumer;
  * without the magic character restart the timer. It stops while the host is off.
  */
 final class MockWatchdog implements AutoCloseable {
-    static final String DEVICE = "/etc/ha.d/watchdog";
+  static final String DEVICE = "/etc/ha.d/watchdog";
 
-    /** For ha.cf. */
-    static final String LINES = "watchdog " + DEVICE + "\nself_fence watchdog";
+  /** For ha.cf. */
+  static final String LINES = "watchdog " + DEVICE + "\nself_fence watchdog";
 
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final LabHost host;
-    private final Consumer<LabHost> reset;
-    private final StringBuilder digits = new StringBuilder();
-    private volatile boolean closed;
-    private int timeoutSeconds = 60;
-    private int lastByte = -1;
-    private boolean running;
-    private long fedAt;
+  private final LabHost host;
+  private final Consumer<LabHost> reset;
+  private final StringBuilder digits = new StringBuilder();
+  private volatile boolean closed;
+  private int timeoutSeconds = 60;
+  private int lastByte = -1;
+  private boolean running;
+  private long fedAt;
 
-    private MockWatchdog(LabHost host, Consumer<LabHost> reset) {
-        this.host = host;
-        this.reset = reset;
+  private MockWatchdog(LabHost host, Consumer<LabHost> reset) {
+    this.host = host;
+    this.reset = reset;
+  }
+
+  /** Creates the device on a running host; {@code reset} runs on the timer's thread. */
+  static MockWatchdog install(Lab lab, LabHost host, Consumer<LabHost> reset) {
+    host.run("mkfifo", "-m", "666", DEVICE).mustSucceed();
+    InputStream pipe = open(lab.directory().resolve(host.name()).resolve("ha.d/watchdog"));
+    MockWatchdog watchdog = new MockWatchdog(host, reset);
+    Thread.ofPlatform().daemon().start(() -> watchdog.read(pipe));
+    Thread.ofPlatform().daemon().start(watchdog::runTimer);
+    return watchdog;
+  }
+
+  private static InputStream open(Path pipe) {
+    // Opening a pipe for reading blocks unless it has a writer.
+    try (var _ = new RandomAccessFile(pipe.toFile(), "rw")) {
+      return new FileInputStream(pipe.toFile());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    /** Creates the device on a running host; {@code reset} runs on the timer's thread. */
-    static MockWatchdog install(Lab lab, LabHost host, Consumer<LabHost> reset) {
-        host.run("mkfifo", "-m", "666", DEVICE).mustSucceed();
-        InputStream pipe = open(lab.directory().resolve(host.name()).resolve("ha.d/watchdog"));
-        MockWatchdog watchdog = new MockWatchdog(host, reset);
-        Thread.ofPlatform().daemon().start(() -> watchdog.read(pipe));
-        Thread.ofPlatform().daemon().start(watchdog::runTimer);
-        return watchdog;
-    }
-
-    private static InputStream open(Path pipe) {
-        // Opening a pipe for reading blocks unless it has a writer.
-        try (var _ = new RandomAccessFile(pipe.toFile(), "rw")) {
-            return new FileInputStream(pipe.toFile());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+  private void read(InputStream pipe) {
+    try (pipe) {
+      while (!closed) {
+        int next = pipe.read();
+        onByte(next);
+        if (next < 0) {
+          LockSupport.parkNanos(POLL_NANOS);
         }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    private void read(InputStream pipe) {
-        try (pipe) {
-            while (!closed) {
-                int next = pipe.read();
-                onByte(next);
-                if (next < 0) {
-                    LockSupport.parkNanos(POLL_NANOS);
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+  /** Takes a byte, or -1 while no daemon has the device open. */
+  private synchronized void onByte(int next) {
+    if (Character.isDigit(next)) {
+      digits.append((char) next);
+    } else if (next == '\n') {
+      timeoutSeconds = Integer.parseInt(digits.toString());
+      digits.setLength(0);
     }
+    if (next >= 0 || lastByte >= 0) {
+      running = next >= 0 || (running && lastByte != 'V');
+      fedAt = System.nanoTime();
+    }
+    lastByte = next;
+  }
 
-    /** Takes a byte, or -1 while no daemon has the device open. */
-    private synchronized void onByte(int next) {
-        if (Character.isDigit(next)) {
-            digits.append((char) next);
-        } else if (next == '\n') {
-            timeoutSeconds = Integer.parseInt(digits.toString());
-            digits.setLength(0);
-        }
-        if (next >= 0 || lastByte >= 0) {
-            running = next >= 0 || (running && lastByte != 'V');
-            fedAt = System.nanoTime();
-        }
-        lastByte = next;
+  private void runTimer() {
+    while (!closed) {
+      if (host.power().equals("off")) {
+        powerCut();
+      } else if (consumeExpiry()) {
+        reset.accept(host);
+      }
+      LockSupport.parkNanos(POLL_NANOS);
     }
+  }
 
-    private void runTimer() {
-        while (!closed) {
-            if (host.power().equals("off")) {
-                powerCut();
-            } else if (consumeExpiry()) {
-                reset.accept(host);
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-    }
+  private synchronized boolean consumeExpiry() {
+    boolean due = running && System.nanoTime() - fedAt >= TimeUnit.SECONDS.toNanos(timeoutSeconds);
+    running &= !due;
+    return due;
+  }
 
-    private synchronized boolean consumeExpiry() {
-        boolean due =
-                running && System.nanoTime() - fedAt >= TimeUnit.SECONDS.toNanos(timeoutSeconds);
-        running &= !due;
-        return due;
-    }
+  /** Stops the timer. Needed only when the host is switched on again at once. */
+  synchronized void powerCut() {
+    running = false;
+  }
 
-    /** Stops the timer. Needed only when the host is switched on again at once. */
-    synchronized void powerCut() {
-        running = false;
-    }
+  synchronized boolean isRunning() {
+    return running;
+  }
 
-    synchronized boolean isRunning() {
-        return running;
-    }
-
-    @Override
-    public void close() {
-        closed = true;
-    }
+  @Override
+  public void close() {
+    closed = true;
+  }
 }

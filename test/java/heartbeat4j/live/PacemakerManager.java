@@ -7,11 +7,11 @@ package heartbeat4j.live;
  * best case: the loss of the owner needs no election.
  */
 final class PacemakerManager implements ClusterManager {
-    private static final String GROUP = "site";
+  private static final String GROUP = "site";
 
-    /** Unicast on eth1. The settings in "system" and "resources" protect the machine. */
-    private static final String COROSYNC_CONF =
-            """
+  /** Unicast on eth1. The settings in "system" and "resources" protect the machine. */
+  private static final String COROSYNC_CONF =
+      """
             totem {
                 version: 2
                 cluster_name: bench
@@ -47,9 +47,9 @@ final class PacemakerManager implements ClusterManager {
             }
             """;
 
-    /** Stickiness corresponds to "auto_failback off". */
-    private static final String CONFIGURATION =
-            """
+  /** Stickiness corresponds to "auto_failback off". */
+  private static final String CONFIGURATION =
+      """
             <configuration>
               <crm_config>
                 <cluster_property_set id="options">
@@ -87,9 +87,9 @@ final class PacemakerManager implements ClusterManager {
             </configuration>
             """;
 
-    /** Lab hosts share /dev/shm and most of /var/lib with the machine, so each mounts its own. */
-    private static final String BOOT =
-            """
+  /** Lab hosts share /dev/shm and most of /var/lib with the machine, so each mounts its own. */
+  private static final String BOOT =
+      """
             set -e
             mount -t tmpfs tmpfs /dev/shm
             for name in corosync pacemaker; do
@@ -102,92 +102,89 @@ final class PacemakerManager implements ClusterManager {
             exec pacemakerd
             """;
 
-    private static final int KEY_BYTES = 256;
+  private static final int KEY_BYTES = 256;
 
-    @Override
-    public LabHost startCluster(WebGroup group) {
-        Lab lab = group.lab();
-        for (LabHost host : lab.hosts()) {
-            host.write("etc/corosync/corosync.conf", "rw-r--r--", COROSYNC_CONF);
-            host.write("etc/corosync/authkey", "r--------", "k".repeat(KEY_BYTES));
-            startNode(host);
-        }
-        lab.await("Pacemaker has elected a DC", () -> isIdle(lab));
-        LabHost controller = lab.host(controllerName(lab));
-        LabHost owner = lab.host(controller.name().equals("alice") ? "bob" : "alice");
-        String configuration =
-                CONFIGURATION.formatted(
-                        GROUP, WebGroup.ADDRESS, group.device(), WebGroup.MOUNT, WebGroup.SERVICE);
-        controller
-                .run("cibadmin", "--modify", "--scope=configuration", "--xml-text", configuration)
-                .mustSucceed();
-        controller.run("crm_resource", "--wait").mustSucceed();
-        if (!owner.holds(WebGroup.ADDRESS)) {
-            move(controller, owner);
-            finishMove(owner);
-        }
-        return owner;
+  @Override
+  public LabHost startCluster(WebGroup group) {
+    Lab lab = group.lab();
+    for (LabHost host : lab.hosts()) {
+      host.write("etc/corosync/corosync.conf", "rw-r--r--", COROSYNC_CONF);
+      host.write("etc/corosync/authkey", "r--------", "k".repeat(KEY_BYTES));
+      startNode(host);
     }
+    lab.await("Pacemaker has elected a DC", () -> isIdle(lab));
+    LabHost controller = lab.host(controllerName(lab));
+    LabHost owner = lab.host(controller.name().equals("alice") ? "bob" : "alice");
+    String configuration =
+        CONFIGURATION.formatted(
+            GROUP, WebGroup.ADDRESS, group.device(), WebGroup.MOUNT, WebGroup.SERVICE);
+    controller
+        .run("cibadmin", "--modify", "--scope=configuration", "--xml-text", configuration)
+        .mustSucceed();
+    controller.run("crm_resource", "--wait").mustSucceed();
+    if (!owner.holds(WebGroup.ADDRESS)) {
+      move(controller, owner);
+      finishMove(owner);
+    }
+    return owner;
+  }
 
-    @Override
-    public void startNode(LabHost host) {
-        host.runInBackground("console", "bash", "-c", BOOT);
-    }
+  @Override
+  public void startNode(LabHost host) {
+    host.runInBackground("console", "bash", "-c", BOOT);
+  }
 
-    @Override
-    public boolean isIdle(Lab lab) {
-        String controller = controllerName(lab);
-        return lab.hosts().stream()
-                .allMatch(
-                        host ->
-                                controllerState(host)
-                                        .equals(
-                                                host.name().equals(controller)
-                                                        ? "S_IDLE"
-                                                        : "S_NOT_DC"));
-    }
+  @Override
+  public boolean isIdle(Lab lab) {
+    String controller = controllerName(lab);
+    return lab.hosts().stream()
+        .allMatch(
+            host ->
+                controllerState(host)
+                    .equals(host.name().equals(controller) ? "S_IDLE" : "S_NOT_DC"));
+  }
 
-    private static String controllerName(Lab lab) {
-        return query(lab.hosts().getFirst(), "--dc_lookup");
-    }
+  private static String controllerName(Lab lab) {
+    return query(lab.hosts().getFirst(), "--dc_lookup");
+  }
 
-    private static String controllerState(LabHost host) {
-        return query(host, "--status=" + host.name());
-    }
+  private static String controllerState(LabHost host) {
+    return query(host, "--status=" + host.name());
+  }
 
-    private static String query(LabHost host, String option) {
-        return host.run("crmadmin", "--quiet", "--timeout=1s", option).line();
-    }
+  private static String query(LabHost host, String option) {
+    return host.run("crmadmin", "--quiet", "--timeout=1s", option).line();
+  }
 
-    @Override
-    public void move(LabHost from, LabHost to) {
-        from.run("crm_resource", "--move", "--resource", GROUP, "--node", to.name()).mustSucceed();
-    }
+  @Override
+  public void move(LabHost from, LabHost to) {
+    from.run("crm_resource", "--move", "--resource", GROUP, "--node", to.name()).mustSucceed();
+  }
 
-    @Override
-    public void finishMove(LabHost owner) {
-        owner.run("crm_resource", "--wait").mustSucceed();
-        owner.run("crm_resource", "--clear", "--resource", GROUP).mustSucceed();
-    }
+  @Override
+  public void finishMove(LabHost owner) {
+    owner.run("crm_resource", "--wait").mustSucceed();
+    owner.run("crm_resource", "--clear", "--resource", GROUP).mustSucceed();
+  }
 
-    @Override
-    public String logFile() {
-        return "corosync.log";
-    }
+  @Override
+  public String logFile() {
+    return "corosync.log";
+  }
 
-    /** Logged when the consensus timeout has expired, after the token timeout. */
-    @Override
-    public String peerLostMessage(LabHost peer) {
-        return "was formed. Members left: ";
-    }
+  /** Logged when the consensus timeout has expired, after the token timeout. */
+  @Override
+  public String peerLostMessage(LabHost peer) {
+    return "was formed. Members left: ";
+  }
 
-    @Override
-    public String processPattern() {
-        return ".*/(corosync|pacemakerd|pacemaker-[a-z]+)";
-    }
+  @Override
+  public String processPattern() {
+    return ".*/(corosync|pacemakerd|pacemaker-[a-z]+)";
+  }
 
-    @Override
-    public String toString() {
-        return "Pacemaker and Corosync";
-    }
+  @Override
+  public String toString() {
+    return "Pacemaker and Corosync";
+  }
 }

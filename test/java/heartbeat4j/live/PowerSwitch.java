@@ -13,13 +13,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * cuts the target's power and deletes the file as confirmation.
  */
 final class PowerSwitch implements AutoCloseable {
-    static final String PATH = "/etc/ha.d/fence";
+  static final String PATH = "/etc/ha.d/fence";
 
-    /** The {@code ha.cf} directive that configures this fence device. */
-    static final String LINE = "fence_command timeout=30s " + PATH;
+  /** The {@code ha.cf} directive that configures this fence device. */
+  static final String LINE = "fence_command timeout=30s " + PATH;
 
-    private static final String SCRIPT =
-            """
+  private static final String SCRIPT =
+      """
             #!/bin/sh
             echo "$1: $2" >>/var/log/fence
             if [ -e /etc/ha.d/fence-fails ]; then echo "the switch is broken" >&2; exit 1; fi
@@ -27,71 +27,71 @@ final class PowerSwitch implements AutoCloseable {
             while [ -e "$request" ]; do sleep 0.1; done
             """;
 
-    private final Lab lab;
-    private final List<String> fencedHosts = new CopyOnWriteArrayList<>();
-    private final Thread thread = new Thread(this::serve, "power switch");
+  private final Lab lab;
+  private final List<String> fencedHosts = new CopyOnWriteArrayList<>();
+  private final Thread thread = new Thread(this::serve, "power switch");
 
-    private PowerSwitch(Lab lab) {
-        this.lab = lab;
-    }
+  private PowerSwitch(Lab lab) {
+    this.lab = lab;
+  }
 
-    /** Installs the script; call it before any daemon starts. */
-    static void install(Lab lab) {
-        lab.hosts().forEach(host -> host.write("ha.d/fence", "rwxr-xr-x", SCRIPT));
-    }
+  /** Installs the script; call it before any daemon starts. */
+  static void install(Lab lab) {
+    lab.hosts().forEach(host -> host.write("ha.d/fence", "rwxr-xr-x", SCRIPT));
+  }
 
-    static PowerSwitch of(Lab lab) {
-        PowerSwitch power = new PowerSwitch(lab);
-        power.thread.setDaemon(true);
-        power.thread.start();
-        return power;
-    }
+  static PowerSwitch of(Lab lab) {
+    PowerSwitch power = new PowerSwitch(lab);
+    power.thread.setDaemon(true);
+    power.thread.start();
+    return power;
+  }
 
-    private void serve() {
-        try {
-            while (!Thread.interrupted()) {
-                for (LabHost host : lab.hosts()) {
-                    serve(host);
-                }
-                Thread.sleep(50);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+  private void serve() {
+    try {
+      while (!Thread.interrupted()) {
+        for (LabHost host : lab.hosts()) {
+          serve(host);
         }
+        Thread.sleep(50);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
+  }
 
-    /** Each call has its own file, so an aborted call leaves no confirmation for the next one. */
-    private synchronized void serve(LabHost host) {
-        Path logs = lab.directory().resolve(host.name()).resolve("log");
-        try (DirectoryStream<Path> requests = Files.newDirectoryStream(logs, "fence.request.*")) {
-            for (Path request : requests) {
-                String victim = request.getFileName().toString().split("\\.")[2];
-                fencedHosts.add(victim);
-                lab.host(victim).powerCut();
-                Files.delete(request);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+  /** Each call has its own file, so an aborted call leaves no confirmation for the next one. */
+  private synchronized void serve(LabHost host) {
+    Path logs = lab.directory().resolve(host.name()).resolve("log");
+    try (DirectoryStream<Path> requests = Files.newDirectoryStream(logs, "fence.request.*")) {
+      for (Path request : requests) {
+        String victim = request.getFileName().toString().split("\\.")[2];
+        fencedHosts.add(victim);
+        lab.host(victim).powerCut();
+        Files.delete(request);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    /** Delays fencing during the action: the lab cannot cut the power of a host while it boots. */
-    synchronized void exclusively(Runnable action) {
-        action.run();
-    }
+  /** Delays fencing during the action: the lab cannot cut the power of a host while it boots. */
+  synchronized void exclusively(Runnable action) {
+    action.run();
+  }
 
-    /** The names of the fenced hosts, in order. */
-    List<String> fencedHosts() {
-        return List.copyOf(fencedHosts);
-    }
+  /** The names of the fenced hosts, in order. */
+  List<String> fencedHosts() {
+    return List.copyOf(fencedHosts);
+  }
 
-    @Override
-    public void close() {
-        thread.interrupt();
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+  @Override
+  public void close() {
+    thread.interrupt();
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
+  }
 }

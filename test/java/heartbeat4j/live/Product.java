@@ -13,57 +13,57 @@ import java.util.stream.Collectors;
  * uses eth1, the virtual IPs are on eth0, and primary is the preferred node.
  */
 enum Product {
-    HEARTBEAT4J("heartbeat4j", Pair.JJ),
-    HEARTBEAT("Heartbeat 3.0.6", Pair.CC),
-    KEEPALIVED("keepalived", Pair.JJ);
+  HEARTBEAT4J("heartbeat4j", Pair.JJ),
+  HEARTBEAT("Heartbeat 3.0.6", Pair.CC),
+  KEEPALIVED("keepalived", Pair.JJ);
 
-    private static final String KEEPALIVED_PROGRAM = "/usr/sbin/keepalived";
-    private static final String KEEPALIVED_FILE = "/etc/ha.d/keepalived.conf";
-    private static final Path SCRIPTS = Path.of("resources.d");
-    private static final String READABLE = "rw-r--r--";
-    private static final Set<String> UNSETTLED_STATES = Set.of("transition", "");
+  private static final String KEEPALIVED_PROGRAM = "/usr/sbin/keepalived";
+  private static final String KEEPALIVED_FILE = "/etc/ha.d/keepalived.conf";
+  private static final Path SCRIPTS = Path.of("resources.d");
+  private static final String READABLE = "rw-r--r--";
+  private static final Set<String> UNSETTLED_STATES = Set.of("transition", "");
 
-    private final String title;
-    private final Pair pair;
+  private final String title;
+  private final Pair pair;
 
-    Product(String title, Pair pair) {
-        this.title = title;
-        this.pair = pair;
-    }
+  Product(String title, Pair pair) {
+    this.title = title;
+    this.pair = pair;
+  }
 
-    /**
-     * The configuration of both hosts.
-     *
-     * @param heartbeat the timing directives of ha.cf
-     * @param keepalived the timing directives of keepalived.conf
-     * @param addresses the virtual IPs, each of which can move independently
-     */
-    record Settings(String heartbeat, String keepalived, List<String> addresses) {}
+  /**
+   * The configuration of both hosts.
+   *
+   * @param heartbeat the timing directives of ha.cf
+   * @param keepalived the timing directives of keepalived.conf
+   * @param addresses the virtual IPs, each of which can move independently
+   */
+  record Settings(String heartbeat, String keepalived, List<String> addresses) {}
 
-    /** Two hosts with their files; nothing runs yet. */
-    Lab build(Settings settings) {
-        Lab lab = Lab.build(pair, 2, "primary", "secondary");
-        for (LabHost host : lab.hosts()) {
-            switch (this) {
-                case HEARTBEAT4J -> writeHeartbeat(host, settings);
-                case HEARTBEAT -> {
-                    writeHeartbeat(host, settings);
-                    writeScripts(host);
-                }
-                case KEEPALIVED -> {
-                    writeKeepalived(host, settings);
-                    host.setDaemon(List.of(KEEPALIVED_PROGRAM, "-n", "-l", "-f", KEEPALIVED_FILE));
-                }
-            }
+  /** Two hosts with their files; nothing runs yet. */
+  Lab build(Settings settings) {
+    Lab lab = Lab.build(pair, 2, "primary", "secondary");
+    for (LabHost host : lab.hosts()) {
+      switch (this) {
+        case HEARTBEAT4J -> writeHeartbeat(host, settings);
+        case HEARTBEAT -> {
+          writeHeartbeat(host, settings);
+          writeScripts(host);
         }
-        return lab;
+        case KEEPALIVED -> {
+          writeKeepalived(host, settings);
+          host.setDaemon(List.of(KEEPALIVED_PROGRAM, "-n", "-l", "-f", KEEPALIVED_FILE));
+        }
+      }
     }
+    return lab;
+  }
 
-    private static void writeHeartbeat(LabHost host, Settings settings) {
-        host.write(
-                "ha.d/ha.cf",
-                READABLE,
-                """
+  private static void writeHeartbeat(LabHost host, Settings settings) {
+    host.write(
+        "ha.d/ha.cf",
+        READABLE,
+        """
                 logfile /var/log/ha-log
                 %s
                 auto_failback on
@@ -71,40 +71,40 @@ enum Product {
                 node primary secondary
                 %s
                 """
-                        .formatted(
-                                settings.heartbeat(),
-                                // Benchmarks move groups more often than flap damping allows.
-                                host.program() == Program.JAVA ? "flap_damping off" : ""));
-        host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-benchmark\n");
-        host.write(
-                "ha.d/haresources",
-                READABLE,
-                settings.addresses().stream()
-                        .map("primary %s/24/eth0%n"::formatted)
-                        .collect(Collectors.joining()));
-    }
+            .formatted(
+                settings.heartbeat(),
+                // Benchmarks move groups more often than flap damping allows.
+                host.program() == Program.JAVA ? "flap_damping off" : ""));
+    host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-benchmark\n");
+    host.write(
+        "ha.d/haresources",
+        READABLE,
+        settings.addresses().stream()
+            .map("primary %s/24/eth0%n"::formatted)
+            .collect(Collectors.joining()));
+  }
 
-    /** Installs heartbeat4j's address scripts; Debian's need packages that may be missing. */
-    private static void writeScripts(LabHost host) {
-        for (String script : List.of("IPaddr", "IPaddr2", "address-functions.sh")) {
-            host.write("ha.d/resource.d/" + script, "rwxr-xr-x", script(script));
-        }
+  /** Installs heartbeat4j's address scripts; Debian's need packages that may be missing. */
+  private static void writeScripts(LabHost host) {
+    for (String script : List.of("IPaddr", "IPaddr2", "address-functions.sh")) {
+      host.write("ha.d/resource.d/" + script, "rwxr-xr-x", script(script));
     }
+  }
 
-    private static String script(String name) {
-        try {
-            return Files.readString(SCRIPTS.resolve(name));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+  private static String script(String name) {
+    try {
+      return Files.readString(SCRIPTS.resolve(name));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    private static void writeKeepalived(LabHost host, Settings settings) {
-        boolean first = host.name().equals("primary");
-        StringBuilder text = new StringBuilder();
-        for (int i = 0; i < settings.addresses().size(); i++) {
-            text.append(
-                    """
+  private static void writeKeepalived(LabHost host, Settings settings) {
+    boolean first = host.name().equals("primary");
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < settings.addresses().size(); i++) {
+      text.append(
+          """
                     vrrp_instance address%d {
                         state %s
                         interface eth1
@@ -116,53 +116,50 @@ enum Product {
                         }
                     }
                     """
-                            .formatted(
-                                    i,
-                                    first ? "MASTER" : "BACKUP",
-                                    i + 1,
-                                    first ? 150 : 100,
-                                    settings.keepalived(),
-                                    settings.addresses().get(i)));
-        }
-        host.write("ha.d/keepalived.conf", READABLE, text.toString());
+              .formatted(
+                  i,
+                  first ? "MASTER" : "BACKUP",
+                  i + 1,
+                  first ? 150 : 100,
+                  settings.keepalived(),
+                  settings.addresses().get(i)));
     }
+    host.write("ha.d/keepalived.conf", READABLE, text.toString());
+  }
 
-    /** Makes the owner hand over the virtual IPs, as an operator would. */
-    void handOver(LabHost owner) {
-        switch (this) {
-            case HEARTBEAT4J, HEARTBEAT -> owner.command("hb_standby").mustSucceed();
-            case KEEPALIVED -> owner.endDaemon();
-        }
+  /** Makes the owner hand over the virtual IPs, as an operator would. */
+  void handOver(LabHost owner) {
+    switch (this) {
+      case HEARTBEAT4J, HEARTBEAT -> owner.command("hb_standby").mustSucceed();
+      case KEEPALIVED -> owner.endDaemon();
     }
+  }
 
-    /** Undoes {@link #handOver}, so that the host takes the virtual IPs back. */
-    void takeBack(LabHost owner) {
-        switch (this) {
-            case HEARTBEAT4J, HEARTBEAT -> owner.command("hb_takeover").mustSucceed();
-            case KEEPALIVED -> {
-                Await.until(
-                        "keepalived has ended",
-                        () -> owner.log("console"),
-                        () -> !owner.daemonRuns());
-                owner.startDaemon();
-            }
-        }
+  /** Undoes {@link #handOver}, so that the host takes the virtual IPs back. */
+  void takeBack(LabHost owner) {
+    switch (this) {
+      case HEARTBEAT4J, HEARTBEAT -> owner.command("hb_takeover").mustSucceed();
+      case KEEPALIVED -> {
+        Await.until("keepalived has ended", () -> owner.log("console"), () -> !owner.daemonRuns());
+        owner.startDaemon();
+      }
     }
+  }
 
-    /** Whether both daemons run and neither reports a transition. */
-    boolean isStable(Lab lab) {
-        return lab.hosts().stream().allMatch(host -> host.daemonRuns() && isStable(host));
-    }
+  /** Whether both daemons run and neither reports a transition. */
+  boolean isStable(Lab lab) {
+    return lab.hosts().stream().allMatch(host -> host.daemonRuns() && isStable(host));
+  }
 
-    private boolean isStable(LabHost host) {
-        return switch (this) {
-            case HEARTBEAT4J, HEARTBEAT -> !UNSETTLED_STATES.contains(host.rscStatus());
-            case KEEPALIVED -> true;
-        };
-    }
+  private boolean isStable(LabHost host) {
+    return switch (this) {
+      case HEARTBEAT4J, HEARTBEAT -> !UNSETTLED_STATES.contains(host.rscStatus());
+      case KEEPALIVED -> true;
+    };
+  }
 
-    @Override
-    public String toString() {
-        return title;
-    }
+  @Override
+  public String toString() {
+    return title;
+  }
 }

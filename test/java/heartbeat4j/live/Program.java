@@ -6,61 +6,61 @@ import java.util.List;
 
 /** The implementation under test: heartbeat4j as built, or Debian's Heartbeat 3 as the control. */
 enum Program {
-    JAVA,
-    C;
+  JAVA,
+  C;
 
-    static final Path HOME = Path.of(System.getProperty("heartbeat.home", "target/heartbeat"));
+  static final Path HOME = Path.of(System.getProperty("heartbeat.home", "target/heartbeat"));
 
-    static Program underTest() {
-        return valueOf(System.getProperty("lab.program", "JAVA"));
-    }
+  static Program underTest() {
+    return valueOf(System.getProperty("lab.program", "JAVA"));
+  }
 
-    String daemon() {
-        return command("heartbeat");
-    }
+  String daemon() {
+    return command("heartbeat");
+  }
 
-    /** The full path of one of the commands that both programs have. */
-    String command(String name) {
-        return switch (this) {
-            case JAVA -> HOME.toAbsolutePath().resolve("bin").resolve(name).toString();
-            case C ->
-                    switch (name) {
-                        case "heartbeat" -> "/usr/libexec/heartbeat/heartbeat";
-                        case "cl_status" -> "/usr/bin/cl_status";
-                        default -> "/usr/share/heartbeat/" + name;
-                    };
-        };
-    }
+  /** The full path of one of the commands that both programs have. */
+  String command(String name) {
+    return switch (this) {
+      case JAVA -> HOME.toAbsolutePath().resolve("bin").resolve(name).toString();
+      case C ->
+          switch (name) {
+            case "heartbeat" -> "/usr/libexec/heartbeat/heartbeat";
+            case "cl_status" -> "/usr/bin/cl_status";
+            default -> "/usr/share/heartbeat/" + name;
+          };
+    };
+  }
 
-    /** What a fresh installation puts into /etc/ha.d. */
-    Path etc() {
-        return switch (this) {
-            case JAVA -> HOME.toAbsolutePath().resolve("etc/ha.d");
-            case C -> Path.of("/etc/ha.d");
-        };
-    }
+  /** What a fresh installation puts into /etc/ha.d. */
+  Path etc() {
+    return switch (this) {
+      case JAVA -> HOME.toAbsolutePath().resolve("etc/ha.d");
+      case C -> Path.of("/etc/ha.d");
+    };
+  }
 
-    /** What comes first in the hosts' PATH. */
-    Path commands() {
-        return Path.of(command("hb_standby")).getParent();
-    }
+  /** What comes first in the hosts' PATH. */
+  Path commands() {
+    return Path.of(command("hb_standby")).getParent();
+  }
 
-    /** Copies this build to where every user can run it; the checkout may be private. */
-    static Path publicCopy(Path directory) {
-        Path copy = directory.resolve("heartbeat");
-        Shell.run(List.of("cp", "-a", HOME + "/.", copy.toString())).mustSucceed();
-        Shell.run(List.of("chmod", "-R", "a+rX", directory.toString())).mustSucceed();
-        return copy;
-    }
+  /** Copies this build to where every user can run it; the checkout may be private. */
+  static Path publicCopy(Path directory) {
+    Path copy = directory.resolve("heartbeat");
+    Shell.run(List.of("cp", "-a", HOME + "/.", copy.toString())).mustSucceed();
+    Shell.run(List.of("chmod", "-R", "a+rX", directory.toString())).mustSucceed();
+    return copy;
+  }
 
-    boolean isInstalled() {
-        return Files.isExecutable(Path.of(daemon()));
-    }
+  boolean isInstalled() {
+    return Files.isExecutable(Path.of(daemon()));
+  }
 
-    String remedy() {
-        return switch (this) {
-            case JAVA -> "no " + daemon() + "; build it with: mvn package";
-            case C -> "no " + daemon() + "; install the Debian package heartbeat";
-        };
-    }
+  String remedy() {
+    return switch (this) {
+      case JAVA -> "no " + daemon() + "; build it with: mvn package";
+      case C -> "no " + daemon() + "; install the Debian package heartbeat";
+    };
+  }
 }

@@ -11,95 +11,95 @@ import java.util.Optional;
  * excuse a defect of Heartbeat 3.0.6, but never a resource that was active on two hosts.
  */
 final class Safety {
-    private static final ThreadLocal<Safety> CURRENT = ThreadLocal.withInitial(Safety::new);
+  private static final ThreadLocal<Safety> CURRENT = ThreadLocal.withInitial(Safety::new);
 
-    /** Not an {@link AssertionError}, so that code which retries after one does not catch it. */
-    static final class Violation extends Error {
-        private static final long serialVersionUID = 1L;
+  /** Not an {@link AssertionError}, so that code which retries after one does not catch it. */
+  static final class Violation extends Error {
+    private static final long serialVersionUID = 1L;
 
-        private Violation(AssertionError cause) {
-            super("safety violation, not retried: " + cause.getMessage(), cause);
-        }
+    private Violation(AssertionError cause) {
+      super("safety violation, not retried: " + cause.getMessage(), cause);
     }
+  }
 
-    /** What must not be active on two hosts. */
-    enum Subject {
-        SERVICE,
-        ADDRESS
+  /** What must not be active on two hosts. */
+  enum Subject {
+    SERVICE,
+    ADDRESS
+  }
+
+  /** The overlaps of this attempt; empty for a subject whose assertion it has passed. */
+  private final Map<Subject, List<String>> unchecked = new EnumMap<>(Subject.class);
+
+  private final Map<Subject, List<String>> fromEarlierAttempts = new EnumMap<>(Subject.class);
+  private Optional<Violation> violation = Optional.empty();
+
+  /** Runs an assertion whose failure is final. */
+  static void check(Runnable assertion) {
+    try {
+      assertion.run();
+    } catch (AssertionError failure) {
+      throw current().recordViolation(failure);
     }
+  }
 
-    /** The overlaps of this attempt; empty for a subject whose assertion it has passed. */
-    private final Map<Subject, List<String>> unchecked = new EnumMap<>(Subject.class);
+  /** Records a violation, which the caller throws. */
+  static Violation violation(String message) {
+    return current().recordViolation(new AssertionError(message));
+  }
 
-    private final Map<Subject, List<String>> fromEarlierAttempts = new EnumMap<>(Subject.class);
-    private Optional<Violation> violation = Optional.empty();
-
-    /** Runs an assertion whose failure is final. */
-    static void check(Runnable assertion) {
-        try {
-            assertion.run();
-        } catch (AssertionError failure) {
-            throw current().recordViolation(failure);
-        }
+  /** Also fails on the overlaps of an earlier attempt that ended before this assertion. */
+  static void assertNoOverlap(Subject subject, List<String> overlaps) {
+    Safety safety = current();
+    List<String> all = new ArrayList<>(overlaps);
+    all.addAll(safety.fromEarlierAttempts.getOrDefault(subject, List.of()));
+    if (!all.isEmpty()) {
+      throw violation(String.join("\n", all));
     }
+    safety.unchecked.put(subject, List.of());
+  }
 
-    /** Records a violation, which the caller throws. */
-    static Violation violation(String message) {
-        return current().recordViolation(new AssertionError(message));
+  /** Keeps overlaps for the next attempt. They fail only a test that asserts their absence. */
+  static void recordOverlaps(Subject subject, List<String> overlaps) {
+    if (!overlaps.isEmpty()) {
+      current().unchecked.putIfAbsent(subject, overlaps);
     }
+  }
 
-    /** Also fails on the overlaps of an earlier attempt that ended before this assertion. */
-    static void assertNoOverlap(Subject subject, List<String> overlaps) {
-        Safety safety = current();
-        List<String> all = new ArrayList<>(overlaps);
-        all.addAll(safety.fromEarlierAttempts.getOrDefault(subject, List.of()));
-        if (!all.isEmpty()) {
-            throw violation(String.join("\n", all));
-        }
-        safety.unchecked.put(subject, List.of());
-    }
+  static Safety current() {
+    return CURRENT.get();
+  }
 
-    /** Keeps overlaps for the next attempt. They fail only a test that asserts their absence. */
-    static void recordOverlaps(Subject subject, List<String> overlaps) {
-        if (!overlaps.isEmpty()) {
-            current().unchecked.putIfAbsent(subject, overlaps);
-        }
-    }
+  /** Starts the next attempt of the test on this thread, unless one has violated safety. */
+  void beginAttempt() {
+    assertNotViolated();
+    CURRENT.set(this);
+    unchecked.forEach(
+        (subject, overlaps) -> {
+          for (String overlap : overlaps) {
+            fromEarlierAttempts
+                .computeIfAbsent(subject, _ -> new ArrayList<>())
+                .add("in an earlier attempt: " + overlap);
+          }
+        });
+    unchecked.clear();
+  }
 
-    static Safety current() {
-        return CURRENT.get();
-    }
+  /** Fails the attempt even if the test has caught the violation. */
+  void endAttempt() {
+    CURRENT.remove();
+    assertNotViolated();
+  }
 
-    /** Starts the next attempt of the test on this thread, unless one has violated safety. */
-    void beginAttempt() {
-        assertNotViolated();
-        CURRENT.set(this);
-        unchecked.forEach(
-                (subject, overlaps) -> {
-                    for (String overlap : overlaps) {
-                        fromEarlierAttempts
-                                .computeIfAbsent(subject, _ -> new ArrayList<>())
-                                .add("in an earlier attempt: " + overlap);
-                    }
-                });
-        unchecked.clear();
+  private void assertNotViolated() {
+    if (violation.isPresent()) {
+      throw violation.get();
     }
+  }
 
-    /** Fails the attempt even if the test has caught the violation. */
-    void endAttempt() {
-        CURRENT.remove();
-        assertNotViolated();
-    }
-
-    private void assertNotViolated() {
-        if (violation.isPresent()) {
-            throw violation.get();
-        }
-    }
-
-    private Violation recordViolation(AssertionError failure) {
-        Violation found = new Violation(failure);
-        violation = Optional.of(found);
-        return found;
-    }
+  private Violation recordViolation(AssertionError failure) {
+    Violation found = new Violation(failure);
+    violation = Optional.of(found);
+    return found;
+  }
 }

@@ -2,10 +2,9 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
 
 /**
  * Heartbeat's own check of a fresh installation, BasicSanityCheck of Debian's package, against our
@@ -13,15 +12,15 @@ import java.util.function.BooleanSupplier;
  */
 @LabTest
 class SanityCheckIT {
-    private static final String CHECK = "/usr/share/heartbeat/BasicSanityCheck";
+  private static final String CHECK = "/usr/share/heartbeat/BasicSanityCheck";
 
-    /**
-     * Puts files and programs where the script expects them, masks the kernel setting that it
-     * changes, and removes its tests of other components. Raises its keepalive of 10 ms, at which a
-     * busy machine would always be late and so declare no node dead.
-     */
-    private static final String PREPARE =
-            """
+  /**
+   * Puts files and programs where the script expects them, masks the kernel setting that it
+   * changes, and removes its tests of other components. Raises its keepalive of 10 ms, at which a
+   * busy machine would always be late and so declare no node dead.
+   */
+  private static final String PREPARE =
+      """
             cp -r /usr/lib/heartbeat /run/lib && ln -s /usr/libexec/heartbeat/* /run/lib
             mount --bind /run/lib /usr/lib/heartbeat
             touch /run/setting && mount --bind /run/setting /proc/sys/kernel/core_uses_pid
@@ -37,49 +36,48 @@ class SanityCheckIT {
             done >>/run/others
             sed -f /run/others %s >/run/check
             """
-                    .formatted(CHECK);
+          .formatted(CHECK);
 
-    /** Debian's IPaddr has no monitor action, so the script prints this for Heartbeat 3 too. */
-    private static final String EXPECTED_PROBLEM = "Looks like monitor operation failed";
+  /** Debian's IPaddr has no monitor action, so the script prints this for Heartbeat 3 too. */
+  private static final String EXPECTED_PROBLEM = "Looks like monitor operation failed";
 
-    @Test
-    void heartbeatsOwnCheckFindsNothingWrong() {
-        // Our daemon with the files of Heartbeat's package.
-        try (Lab lab = Lab.up(Pair.JC, 1, "alice")) {
-            LabHost host = lab.host("alice");
-            String home = Program.HOME.toAbsolutePath().toString();
-            host.run("sh", "-e", "-c", PREPARE, "sh", home).mustSucceed();
-            host.runInBackground(
-                    "check",
-                    "sh",
-                    "-c",
-                    "sh /run/check; cp /run/tmp/linux-ha.testlog /var/log/found");
-            // It sleeps a lot, and each of its steps takes longer on a busy machine.
-            for (String step : List.of("Reloading heartbeat", "Stopping heartbeat")) {
-                await(host, step, () -> host.log("check").contains(step));
-            }
-            await(host, "it is through", () -> !host.log("found").isEmpty());
+  @Test
+  void heartbeatsOwnCheckFindsNothingWrong() {
+    // Our daemon with the files of Heartbeat's package.
+    try (Lab lab = Lab.up(Pair.JC, 1, "alice")) {
+      LabHost host = lab.host("alice");
+      String home = Program.HOME.toAbsolutePath().toString();
+      host.run("sh", "-e", "-c", PREPARE, "sh", home).mustSucceed();
+      host.runInBackground(
+          "check", "sh", "-c", "sh /run/check; cp /run/tmp/linux-ha.testlog /var/log/found");
+      // It sleeps a lot, and each of its steps takes longer on a busy machine.
+      for (String step : List.of("Reloading heartbeat", "Stopping heartbeat")) {
+        await(host, step, () -> host.log("check").contains(step));
+      }
+      await(host, "it is through", () -> !host.log("found").isEmpty());
 
-            String found = host.log("found");
-            List<String> complaints =
-                    found.lines()
-                            .filter(line -> line.matches(".*(ERROR|CRIT|[Ll]ost connection).*"))
-                            .toList();
-            assertEquals(List.of(), complaints, () -> found);
-            assertEquals(List.of(), reportedProblems(host.log("check")), () -> found);
-        }
+      String found = host.log("found");
+      List<String> complaints =
+          found
+              .lines()
+              .filter(line -> line.matches(".*(ERROR|CRIT|[Ll]ost connection).*"))
+              .toList();
+      assertEquals(List.of(), complaints, () -> found);
+      assertEquals(List.of(), reportedProblems(host.log("check")), () -> found);
     }
+  }
 
-    private static void await(LabHost host, String fact, BooleanSupplier holds) {
-        String log = "tail -n 200 /run/tmp/*/log /var/log/check";
-        Await.until(fact, () -> host.run("sh", "-c", log).text(), holds);
-    }
+  private static void await(LabHost host, String fact, BooleanSupplier holds) {
+    String log = "tail -n 200 /run/tmp/*/log /var/log/check";
+    Await.until(fact, () -> host.run("sh", "-c", log).text(), holds);
+  }
 
-    /** The lines of the script's output that report an unexpected problem. */
-    private static List<String> reportedProblems(String output) {
-        return output.lines()
-                .filter(line -> line.matches("(Does not|Looks like|Heartbeat |ERROR|OOPS|/usr).*"))
-                .filter(line -> !line.equals(EXPECTED_PROBLEM))
-                .toList();
-    }
+  /** The lines of the script's output that report an unexpected problem. */
+  private static List<String> reportedProblems(String output) {
+    return output
+        .lines()
+        .filter(line -> line.matches("(Does not|Looks like|Heartbeat |ERROR|OOPS|/usr).*"))
+        .filter(line -> !line.equals(EXPECTED_PROBLEM))
+        .toList();
+  }
 }

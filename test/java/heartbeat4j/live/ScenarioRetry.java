@@ -10,35 +10,35 @@ import java.util.function.Supplier;
  * retried.
  */
 final class ScenarioRetry {
-    private static final int ATTEMPTS_MAX = 4;
+  private static final int ATTEMPTS_MAX = 4;
 
-    private ScenarioRetry() {}
+  private ScenarioRetry() {}
 
-    interface Fixture extends AutoCloseable {
-        @Override
-        void close();
+  interface Fixture extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /** An expected state was not reached after C lost a message of its own scripts. */
+  static final class LostScriptMessage extends AssertionError {
+    private static final long serialVersionUID = 1L;
+
+    LostScriptMessage(String fact, String diagnostics) {
+      super("C lost a message of its own scripts; never came: " + fact + "\n" + diagnostics);
     }
+  }
 
-    /** An expected state was not reached after C lost a message of its own scripts. */
-    static final class LostScriptMessage extends AssertionError {
-        private static final long serialVersionUID = 1L;
-
-        LostScriptMessage(String fact, String diagnostics) {
-            super("C lost a message of its own scripts; never came: " + fact + "\n" + diagnostics);
+  static <L extends Fixture> void run(Supplier<L> factory, Consumer<L> scenario) {
+    for (int attempt = 1; ; attempt++) {
+      try (L fixture = factory.get()) {
+        scenario.accept(fixture);
+        return;
+      } catch (LostScriptMessage lost) {
+        if (attempt == ATTEMPTS_MAX) {
+          throw lost;
         }
+        Safety.current().beginAttempt();
+      }
     }
-
-    static <L extends Fixture> void run(Supplier<L> factory, Consumer<L> scenario) {
-        for (int attempt = 1; ; attempt++) {
-            try (L fixture = factory.get()) {
-                scenario.accept(fixture);
-                return;
-            } catch (LostScriptMessage lost) {
-                if (attempt == ATTEMPTS_MAX) {
-                    throw lost;
-                }
-                Safety.current().beginAttempt();
-            }
-        }
-    }
+  }
 }

@@ -9,78 +9,78 @@ import java.util.TreeSet;
 
 /** The logs that test/lab/Svc has written on all hosts, merged by time. */
 record SvcLog(List<Line> lines) {
-    SvcLog {
-        lines = List.copyOf(lines);
+  SvcLog {
+    lines = List.copyOf(lines);
+  }
+
+  /** One line; {@code exit} is empty where an action begins. */
+  record Line(double at, String host, String service, String action, String exit) {
+    boolean isBegin() {
+      return exit.isEmpty();
     }
 
-    /** One line; {@code exit} is empty where an action begins. */
-    record Line(double at, String host, String service, String action, String exit) {
-        boolean isBegin() {
-            return exit.isEmpty();
-        }
-
-        String call() {
-            return host + " " + service + " " + action;
-        }
+    String call() {
+      return host + " " + service + " " + action;
     }
+  }
 
-    static SvcLog of(Lab lab) {
-        List<Line> lines = new ArrayList<>();
-        lab.hosts().forEach(h -> h.log("svc.log").lines().map(SvcLog::parse).forEach(lines::add));
-        lines.sort(Comparator.comparingDouble(Line::at));
-        return new SvcLog(lines);
-    }
+  static SvcLog of(Lab lab) {
+    List<Line> lines = new ArrayList<>();
+    lab.hosts().forEach(h -> h.log("svc.log").lines().map(SvcLog::parse).forEach(lines::add));
+    lines.sort(Comparator.comparingDouble(Line::at));
+    return new SvcLog(lines);
+  }
 
-    private static Line parse(String text) {
-        String[] words = text.split(" ");
-        return new Line(
-                Double.parseDouble(words[0]),
-                words[1],
-                words[2],
-                words[3],
-                words[4].equals("end") ? words[5] : "");
-    }
+  private static Line parse(String text) {
+    String[] words = text.split(" ");
+    return new Line(
+        Double.parseDouble(words[0]),
+        words[1],
+        words[2],
+        words[3],
+        words[4].equals("end") ? words[5] : "");
+  }
 
-    /** The successful starts and stops in order of their end, such as "primary p start". */
-    List<String> completedCalls() {
-        return lines.stream()
-                .filter(l -> l.exit().equals("0") && !l.action().equals("status"))
-                .map(Line::call)
-                .toList();
-    }
+  /** The successful starts and stops in order of their end, such as "primary p start". */
+  List<String> completedCalls() {
+    return lines.stream()
+        .filter(l -> l.exit().equals("0") && !l.action().equals("status"))
+        .map(Line::call)
+        .toList();
+  }
 
-    long count(String host, String service, String action) {
-        String what = host + " " + service + " " + action;
-        return lines.stream().filter(l -> l.isBegin() && l.call().equals(what)).count();
-    }
+  long count(String host, String service, String action) {
+    String what = host + " " + service + " " + action;
+    return lines.stream().filter(l -> l.isBegin() && l.call().equals(what)).count();
+  }
 
-    /**
-     * Fails when a service began to start on a host before another host had finished stopping it.
-     * Only for scenarios in which every host stays alive.
-     */
-    void assertNeverOnTwoHosts() {
-        Safety.assertNoOverlap(Safety.Subject.SERVICE, overlaps());
-    }
+  /**
+   * Fails when a service began to start on a host before another host had finished stopping it.
+   * Only for scenarios in which every host stays alive.
+   */
+  void assertNeverOnTwoHosts() {
+    Safety.assertNoOverlap(Safety.Subject.SERVICE, overlaps());
+  }
 
-    /** A safety assertion, for a host that must wait for fencing or may own nothing. */
-    void assertNotStarted(String host, String service) {
-        Safety.check(() -> assertEquals(0, count(host, service, "start"), lines::toString));
-    }
+  /** A safety assertion, for a host that must wait for fencing or may own nothing. */
+  void assertNotStarted(String host, String service) {
+    Safety.check(() -> assertEquals(0, count(host, service, "start"), lines::toString));
+  }
 
-    List<String> overlaps() {
-        TreeSet<String> running = new TreeSet<>();
-        List<String> wrong = new ArrayList<>();
-        for (Line line : lines) {
-            if (line.action().equals("start") && line.isBegin()) {
-                running.stream()
-                        .filter(r -> r.endsWith(" " + line.service()))
-                        .filter(r -> !r.startsWith(line.host() + " "))
-                        .forEach(r -> wrong.add(line + " while it ran as " + r));
-                running.add(line.host() + " " + line.service());
-            } else if (line.action().equals("stop") && line.exit().equals("0")) {
-                running.remove(line.host() + " " + line.service());
-            }
-        }
-        return wrong;
+  List<String> overlaps() {
+    TreeSet<String> running = new TreeSet<>();
+    List<String> wrong = new ArrayList<>();
+    for (Line line : lines) {
+      if (line.action().equals("start") && line.isBegin()) {
+        running.stream()
+            .filter(r -> r.endsWith(" " + line.service()))
+            .filter(r -> !r.startsWith(line.host() + " "))
+            .forEach(r -> wrong.add(line + " while it ran as " + r));
+        running.add(line.host() + " " + line.service());
+      } else if (line.action().equals("stop") && line.exit().equals("0")) {
+        running.remove(line.host() + " " + line.service());
+      }
     }
+    return wrong;
+  }
 }

@@ -14,80 +14,75 @@ import java.util.stream.IntStream;
  * @param idled the daemons have done nothing for {@link #IDLE_TIME} before the first round
  */
 record Trial(Course what, Duration beat, int addresses, boolean idled) {
-    static final Duration IDLE_TIME = Duration.ofMinutes(10);
+  static final Duration IDLE_TIME = Duration.ofMinutes(10);
 
-    /** keepalived's backup takes over after this many intervals without an advertisement. */
-    private static final double SILENT_BEATS = 3.6;
+  /** keepalived's backup takes over after this many intervals without an advertisement. */
+  private static final double SILENT_BEATS = 3.6;
 
-    /** Heartbeat 3 does not come up with a shorter interval. */
-    private static final Duration HEARTBEATS_MIN = Duration.ofMillis(100);
+  /** Heartbeat 3 does not come up with a shorter interval. */
+  private static final Duration HEARTBEATS_MIN = Duration.ofMillis(100);
 
-    private static final int PER_NETWORK = 100;
+  private static final int PER_NETWORK = 100;
 
-    /** The event whose outage is measured. */
-    enum Course {
-        POWER_CUT("power cut of the owner"),
-        SWITCH("planned switch"),
-        CABLE("service cable of the owner pulled"),
-        COLD_START("both hosts start");
+  /** The event whose outage is measured. */
+  enum Course {
+    POWER_CUT("power cut of the owner"),
+    SWITCH("planned switch"),
+    CABLE("service cable of the owner pulled"),
+    COLD_START("both hosts start");
 
-        private final String text;
+    private final String text;
 
-        Course(String text) {
-            this.text = text;
-        }
+    Course(String text) {
+      this.text = text;
     }
+  }
 
-    static Trial of(Course what, long beatMillis, int addresses) {
-        return new Trial(what, Duration.ofMillis(beatMillis), addresses, /* idled= */ false);
-    }
+  static Trial of(Course what, long beatMillis, int addresses) {
+    return new Trial(what, Duration.ofMillis(beatMillis), addresses, /* idled= */ false);
+  }
 
-    Trial afterIdling() {
-        return new Trial(what, beat, addresses, /* idled= */ true);
-    }
+  Trial afterIdling() {
+    return new Trial(what, beat, addresses, /* idled= */ true);
+  }
 
-    /** The products that support this interval; Heartbeat 3 is measured only while young. */
-    Set<Product> products() {
-        return !idled && (beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0)
-                ? Set.of(Product.values())
-                : Set.of(Product.HEARTBEAT4J, Product.KEEPALIVED);
-    }
+  /** The products that support this interval; Heartbeat 3 is measured only while young. */
+  Set<Product> products() {
+    return !idled && (beat.isZero() || beat.compareTo(HEARTBEATS_MIN) >= 0)
+        ? Set.of(Product.values())
+        : Set.of(Product.HEARTBEAT4J, Product.KEEPALIVED);
+  }
 
-    Product.Settings settings() {
-        long death = deadtimeMillis();
-        String heartbeat =
-                beat.isZero()
-                        ? ""
-                        : "keepalive %dms\ndeadtime %dms\nwarntime %dms\ninitdead 10"
-                                .formatted(beat.toMillis(), death, death);
-        String keepalived =
-                beat.isZero()
-                        ? ""
-                        : "version 3\n    advert_int %s".formatted(beat.toMillis() / 1000.0);
-        return new Product.Settings(heartbeat, keepalived, virtualIps());
-    }
+  Product.Settings settings() {
+    long death = deadtimeMillis();
+    String heartbeat =
+        beat.isZero()
+            ? ""
+            : "keepalive %dms\ndeadtime %dms\nwarntime %dms\ninitdead 10"
+                .formatted(beat.toMillis(), death, death);
+    String keepalived =
+        beat.isZero() ? "" : "version 3\n    advert_int %s".formatted(beat.toMillis() / 1000.0);
+    return new Product.Settings(heartbeat, keepalived, virtualIps());
+  }
 
-    List<String> virtualIps() {
-        // The hosts' own addresses end with 5 and 6, the switch's with 254.
-        return IntStream.range(0, addresses)
-                .mapToObj(i -> "198.51.100." + (PER_NETWORK + i))
-                .toList();
-    }
+  List<String> virtualIps() {
+    // The hosts' own addresses end with 5 and 6, the switch's with 254.
+    return IntStream.range(0, addresses).mapToObj(i -> "198.51.100." + (PER_NETWORK + i)).toList();
+  }
 
-    /** The failure detection time, which is the same for all three products. */
-    private long deadtimeMillis() {
-        return Math.round(SILENT_BEATS * beat.toMillis());
-    }
+  /** The failure detection time, which is the same for all three products. */
+  private long deadtimeMillis() {
+    return Math.round(SILENT_BEATS * beat.toMillis());
+  }
 
-    @Override
-    public String toString() {
-        String times =
-                beat.isZero()
-                        ? "no word about time in the files"
-                        : "a beat each %d ms, death after %d ms"
-                                .formatted(beat.toMillis(), deadtimeMillis());
-        String count = addresses == 1 ? "1 address" : addresses + " addresses, the last one";
-        String age = idled ? "; after %d idle minutes".formatted(IDLE_TIME.toMinutes()) : "";
-        return "%s; %s; %s%s".formatted(what.text, count, times, age);
-    }
+  @Override
+  public String toString() {
+    String times =
+        beat.isZero()
+            ? "no word about time in the files"
+            : "a beat each %d ms, death after %d ms".formatted(beat.toMillis(), deadtimeMillis());
+    String count = addresses == 1 ? "1 address" : addresses + " addresses, the last one";
+    String age = idled ? "; after %d idle minutes".formatted(IDLE_TIME.toMinutes()) : "";
+    return "%s; %s; %s%s".formatted(what.text, count, times, age);
+  }
 }

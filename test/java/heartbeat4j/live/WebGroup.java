@@ -13,13 +13,13 @@ import java.util.List;
  * @param deviceHandle keeps the device attached; the kernel detaches it after the last close
  */
 record WebGroup(Lab lab, String device, FileChannel deviceHandle) implements AutoCloseable {
-    static final String ADDRESS = "198.51.100.101";
-    static final String MOUNT = "/run/www";
-    static final String SERVICE = "web";
+  static final String ADDRESS = "198.51.100.101";
+  static final String MOUNT = "/run/www";
+  static final String SERVICE = "web";
 
-    /** The image is in memory, so that other I/O on the machine does not delay a mount. */
-    private static final String CREATE_DISK =
-            """
+  /** The image is in memory, so that other I/O on the machine does not delay a mount. */
+  private static final String CREATE_DISK =
+      """
             set -e
             directory=$(mktemp -d -p /dev/shm)
             trap 'rm -r "$directory"' EXIT
@@ -29,8 +29,8 @@ record WebGroup(Lab lab, String device, FileChannel deviceHandle) implements Aut
             losetup --find --show "$directory/image"
             """;
 
-    private static final String INIT_SCRIPT =
-            """
+  private static final String INIT_SCRIPT =
+      """
             #!/bin/sh
             running() { [ -s /run/nginx.pid ] && read -r pid </run/nginx.pid && kill -0 "$pid"; }
             case $1 in
@@ -44,9 +44,9 @@ record WebGroup(Lab lab, String device, FileChannel deviceHandle) implements Aut
             esac
             """;
 
-    /** Prints the microseconds for starting and for stopping the file system and the service. */
-    private static final String TIME_SCRIPTS =
-            """
+  /** Prints the microseconds for starting and for stopping the file system and the service. */
+  private static final String TIME_SCRIPTS =
+      """
             set -e
             export OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=files
             export OCF_RESKEY_device=$1 OCF_RESKEY_directory=$2 OCF_RESKEY_fstype=ext4
@@ -66,43 +66,43 @@ record WebGroup(Lab lab, String device, FileChannel deviceHandle) implements Aut
             echo $((started - begin)) $((stopped - stopping))
             """;
 
-    /** The run time of the scripts that both cluster managers call. */
-    record ScriptTimes(double startMillis, double stopMillis) {}
+  /** The run time of the scripts that both cluster managers call. */
+  record ScriptTimes(double startMillis, double stopMillis) {}
 
-    static WebGroup build() throws IOException {
-        // If a later step fails, the lab's shutdown hook removes the hosts.
-        Lab lab = Lab.build(Pair.JJ, 2, "alice", "bob");
-        for (LabHost host : lab.hosts()) {
-            WebServer.configure(
-                    host,
-                    "listen 80; root %s; add_header %s %s;"
-                            .formatted(MOUNT, PageWatch.HOST_HEADER, host.name()));
-            host.write("init.d/" + SERVICE, "rwxr-xr-x", INIT_SCRIPT);
-        }
-        String device = Shell.run(List.of("sh", "-c", CREATE_DISK)).mustSucceed().line();
-        try {
-            return new WebGroup(lab, device, FileChannel.open(Path.of(device)));
-        } finally {
-            // Deferred while the device is open, so even a killed JVM leaves none behind.
-            Shell.run(List.of("losetup", "--detach", device)).mustSucceed();
-        }
+  static WebGroup build() throws IOException {
+    // If a later step fails, the lab's shutdown hook removes the hosts.
+    Lab lab = Lab.build(Pair.JJ, 2, "alice", "bob");
+    for (LabHost host : lab.hosts()) {
+      WebServer.configure(
+          host,
+          "listen 80; root %s; add_header %s %s;"
+              .formatted(MOUNT, PageWatch.HOST_HEADER, host.name()));
+      host.write("init.d/" + SERVICE, "rwxr-xr-x", INIT_SCRIPT);
     }
+    String device = Shell.run(List.of("sh", "-c", CREATE_DISK)).mustSucceed().line();
+    try {
+      return new WebGroup(lab, device, FileChannel.open(Path.of(device)));
+    } finally {
+      // Deferred while the device is open, so even a killed JVM leaves none behind.
+      Shell.run(List.of("losetup", "--detach", device)).mustSucceed();
+    }
+  }
 
-    /** Starts and stops the file system and the service; no cluster manager may be running. */
-    ScriptTimes timeScripts() {
-        String[] micros =
-                lab.host("alice")
-                        .run("bash", "-c", TIME_SCRIPTS, "bash", device, MOUNT, SERVICE)
-                        .mustSucceed()
-                        .line()
-                        .split(" ", -1);
-        return new ScriptTimes(Long.parseLong(micros[0]) / 1e3, Long.parseLong(micros[1]) / 1e3);
-    }
+  /** Starts and stops the file system and the service; no cluster manager may be running. */
+  ScriptTimes timeScripts() {
+    String[] micros =
+        lab.host("alice")
+            .run("bash", "-c", TIME_SCRIPTS, "bash", device, MOUNT, SERVICE)
+            .mustSucceed()
+            .line()
+            .split(" ", -1);
+    return new ScriptTimes(Long.parseLong(micros[0]) / 1e3, Long.parseLong(micros[1]) / 1e3);
+  }
 
-    @Override
-    public void close() throws IOException {
-        try (deviceHandle) {
-            lab.close();
-        }
+  @Override
+  public void close() throws IOException {
+    try (deviceHandle) {
+      lab.close();
     }
+  }
 }

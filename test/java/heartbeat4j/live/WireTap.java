@@ -13,7 +13,6 @@ import heartbeat4j.protocol.wire.Envelope;
 import heartbeat4j.protocol.wire.MessageCodec;
 import heartbeat4j.protocol.wire.Packet;
 import heartbeat4j.protocol.wire.PacketCodec;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -31,207 +30,204 @@ import java.util.stream.Collectors;
 
 /** Captures and decodes the hosts' cluster packets on eth0, including those dropped later. */
 final class WireTap {
-    private static final int FILE_HEADER = 24;
-    private static final int RECORD_HEADER = 16;
-    private static final int ETHERNET_HEADER = 14;
-    private static final int IPV6_HEADER = 40;
-    private static final int UDP_HEADER = 8;
+  private static final int FILE_HEADER = 24;
+  private static final int RECORD_HEADER = 16;
+  private static final int ETHERNET_HEADER = 14;
+  private static final int IPV6_HEADER = 40;
+  private static final int UDP_HEADER = 8;
 
-    private final Path file;
+  private final Path file;
 
-    /** A packet as it left its host. */
-    @SuppressWarnings("ArrayRecordComponent") // compared by its content, where that matters
-    record Heard(double at, Message message, Optional<Compression> compression, byte[] packet) {
-        boolean isFrom(LabHost host) {
-            return message.header().source().text().equals(host.name());
-        }
-
-        private Life life() {
-            return new Life(message.header().source(), message.header().generation());
-        }
+  /** A packet as it left its host. */
+  @SuppressWarnings("ArrayRecordComponent") // compared by its content, where that matters
+  record Heard(double at, Message message, Optional<Compression> compression, byte[] packet) {
+    boolean isFrom(LabHost host) {
+      return message.header().source().text().equals(host.name());
     }
 
-    private record Life(NodeName source, Generation generation) {}
-
-    private record Numbered(Life life, long sequence) {}
-
-    private WireTap(Path file) {
-        this.file = file;
+    private Life life() {
+      return new Life(message.header().source(), message.header().generation());
     }
+  }
 
-    /** Starts the capture, which ends with the lab. */
-    static WireTap open(Lab lab) {
-        WireTap tap = new WireTap(lab.directory().resolve("switch/log/tap.pcap"));
-        lab.client()
-                .runInBackground(
-                        "tap.log",
-                        "tcpdump",
-                        "-ni",
-                        "br0",
-                        "-Z",
-                        "root",
-                        "-Uw",
-                        tap.file.toString(),
-                        "udp",
-                        "port",
-                        "694");
-        lab.await("the wire is tapped", () -> tap.bytes().length >= FILE_HEADER);
-        return tap;
-    }
+  private record Life(NodeName source, Generation generation) {}
 
-    private byte[] bytes() {
-        try {
-            return Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+  private record Numbered(Life life, long sequence) {}
 
-    /** All packets captured so far, except fragmented ones. */
-    List<Heard> captured() {
-        byte[] bytes = bytes();
-        ByteBuffer records = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-        List<Heard> captured = new ArrayList<>();
-        int at = FILE_HEADER;
-        while (at + RECORD_HEADER <= bytes.length) {
-            int length = records.getInt(at + 8);
-            double seconds = records.getInt(at) + records.getInt(at + 4) / 1e6;
-            at += RECORD_HEADER;
-            if (at + length > bytes.length) {
-                break;
-            }
-            payload(Arrays.copyOfRange(bytes, at, at + length))
-                    .flatMap(packet -> read(seconds, packet))
-                    .ifPresent(captured::add);
-            at += length;
-        }
-        return captured;
-    }
+  private WireTap(Path file) {
+    this.file = file;
+  }
 
-    private static Optional<byte[]> payload(byte[] frame) {
-        int start = payloadAt(frame);
-        return start == 0
-                ? Optional.empty()
-                : Optional.of(Arrays.copyOfRange(frame, start, frame.length));
-    }
+  /** Starts the capture, which ends with the lab. */
+  static WireTap open(Lab lab) {
+    WireTap tap = new WireTap(lab.directory().resolve("switch/log/tap.pcap"));
+    lab.client()
+        .runInBackground(
+            "tap.log",
+            "tcpdump",
+            "-ni",
+            "br0",
+            "-Z",
+            "root",
+            "-Uw",
+            tap.file.toString(),
+            "udp",
+            "port",
+            "694");
+    lab.await("the wire is tapped", () -> tap.bytes().length >= FILE_HEADER);
+    return tap;
+  }
 
-    /** The offset of the UDP payload; 0 if the frame has none or is a fragment. */
-    private static int payloadAt(byte[] frame) {
-        if (frame.length < ETHERNET_HEADER + IPV6_HEADER) {
-            return 0;
-        }
-        boolean ipv6 = frame[12] == (byte) 0x86 && frame[13] == (byte) 0xdd;
-        if (ipv6) {
-            boolean udp = frame[ETHERNET_HEADER + 6] == 17;
-            return udp ? ETHERNET_HEADER + IPV6_HEADER + UDP_HEADER : 0;
-        }
-        boolean unfragmented = frame[12] == 8 && (frame[20] & 0x3f) == 0 && frame[21] == 0;
-        return unfragmented ? ETHERNET_HEADER + (frame[14] & 0xf) * 4 + UDP_HEADER : 0;
+  private byte[] bytes() {
+    try {
+      return Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    private static Optional<Heard> read(double at, byte[] packet) {
-        if (!(Envelope.open(packet) instanceof Envelope.Opened opened)) {
-            return Optional.empty();
-        }
-        return switch (PacketCodec.decode(opened.body())) {
-            case Decoded.Accepted<Packet>(Packet fields) ->
-                    switch (MessageCodec.decode(fields.fields())) {
-                        case Decoded.Accepted<Message>(Message message) ->
-                                Optional.of(new Heard(at, message, fields.compression(), packet));
-                        case Decoded.Rejected<Message> _ -> Optional.empty();
-                    };
-            case Decoded.Rejected<Packet> _ -> Optional.empty();
-        };
+  /** All packets captured so far, except fragmented ones. */
+  List<Heard> captured() {
+    byte[] bytes = bytes();
+    ByteBuffer records = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    List<Heard> captured = new ArrayList<>();
+    int at = FILE_HEADER;
+    while (at + RECORD_HEADER <= bytes.length) {
+      int length = records.getInt(at + 8);
+      double seconds = records.getInt(at) + records.getInt(at + 4) / 1e6;
+      at += RECORD_HEADER;
+      if (at + length > bytes.length) {
+        break;
+      }
+      payload(Arrays.copyOfRange(bytes, at, at + length))
+          .flatMap(packet -> read(seconds, packet))
+          .ifPresent(captured::add);
+      at += length;
     }
+    return captured;
+  }
 
-    /** Counts that host's retransmissions, and asserts that each is identical to the original. */
-    long countIdenticalRetransmissions(LabHost host) {
-        Map<Numbered, byte[]> first = new HashMap<>();
-        long repeated = 0;
-        for (Heard captured : captured()) {
-            long sequence = captured.message().header().sequence();
-            if (sequence == 0 || !captured.isFrom(host)) {
-                continue;
-            }
-            byte[] before =
-                    first.putIfAbsent(new Numbered(captured.life(), sequence), captured.packet());
-            if (before != null) {
-                assertArrayEquals(before, captured.packet(), host.name() + " number " + sequence);
-                repeated++;
-            }
-        }
-        return repeated;
-    }
+  private static Optional<byte[]> payload(byte[] frame) {
+    int start = payloadAt(frame);
+    return start == 0
+        ? Optional.empty()
+        : Optional.of(Arrays.copyOfRange(frame, start, frame.length));
+  }
 
-    /** The compression methods that the host has used. */
-    Set<Compression> compressions(LabHost host) {
-        return captured().stream()
-                .filter(captured -> captured.isFrom(host))
-                .flatMap(captured -> captured.compression().stream())
-                .collect(Collectors.toSet());
+  /** The offset of the UDP payload; 0 if the frame has none or is a fragment. */
+  private static int payloadAt(byte[] frame) {
+    if (frame.length < ETHERNET_HEADER + IPV6_HEADER) {
+      return 0;
     }
+    boolean ipv6 = frame[12] == (byte) 0x86 && frame[13] == (byte) 0xdd;
+    if (ipv6) {
+      boolean udp = frame[ETHERNET_HEADER + 6] == 17;
+      return udp ? ETHERNET_HEADER + IPV6_HEADER + UDP_HEADER : 0;
+    }
+    boolean unfragmented = frame[12] == 8 && (frame[20] & 0x3f) == 0 && frame[21] == 0;
+    return unfragmented ? ETHERNET_HEADER + (frame[14] & 0xf) * 4 + UDP_HEADER : 0;
+  }
 
-    /** The headers of the messages that the host has sent. */
-    Set<Header> headers(LabHost host) {
-        return captured().stream()
-                .filter(captured -> captured.isFrom(host))
-                .map(captured -> captured.message().header())
-                .collect(Collectors.toSet());
+  private static Optional<Heard> read(double at, byte[] packet) {
+    if (!(Envelope.open(packet) instanceof Envelope.Opened opened)) {
+      return Optional.empty();
     }
+    return switch (PacketCodec.decode(opened.body())) {
+      case Decoded.Accepted<Packet>(Packet fields) ->
+          switch (MessageCodec.decode(fields.fields())) {
+            case Decoded.Accepted<Message>(Message message) ->
+                Optional.of(new Heard(at, message, fields.compression(), packet));
+            case Decoded.Rejected<Message> _ -> Optional.empty();
+          };
+      case Decoded.Rejected<Packet> _ -> Optional.empty();
+    };
+  }
 
-    long count(LabHost host, Class<? extends Body> type) {
-        return captured().stream()
-                .filter(
-                        captured ->
-                                captured.isFrom(host) && type.isInstance(captured.message().body()))
-                .count();
+  /** Counts that host's retransmissions, and asserts that each is identical to the original. */
+  long countIdenticalRetransmissions(LabHost host) {
+    Map<Numbered, byte[]> first = new HashMap<>();
+    long repeated = 0;
+    for (Heard captured : captured()) {
+      long sequence = captured.message().header().sequence();
+      if (sequence == 0 || !captured.isFrom(host)) {
+        continue;
+      }
+      byte[] before = first.putIfAbsent(new Numbered(captured.life(), sequence), captured.packet());
+      if (before != null) {
+        assertArrayEquals(before, captured.packet(), host.name() + " number " + sequence);
+        repeated++;
+      }
     }
+    return repeated;
+  }
 
-    /** The most messages of that host that the other had not acknowledged at any time. */
-    long longestUnacknowledged(LabHost host, LabHost other) {
-        long sent = 0;
-        long acknowledged = 0;
-        long longest = 0;
-        for (Heard captured : captured()) {
-            if (captured.isFrom(host)) {
-                sent = Math.max(sent, captured.message().header().sequence());
-            } else if (captured.isFrom(other)
-                    && captured.message().body() instanceof Body.Ack(long upTo)) {
-                acknowledged = Math.max(acknowledged, upTo);
-            }
-            longest = Math.max(longest, sent - acknowledged);
-        }
-        return longest;
-    }
+  /** The compression methods that the host has used. */
+  Set<Compression> compressions(LabHost host) {
+    return captured().stream()
+        .filter(captured -> captured.isFrom(host))
+        .flatMap(captured -> captured.compression().stream())
+        .collect(Collectors.toSet());
+  }
 
-    /** The number of heartbeats that the host has sent since its last message of that type. */
-    long beatsSinceLast(LabHost host, Class<? extends Body> type) {
-        long beats = 0;
-        for (Heard captured : captured()) {
-            if (captured.isFrom(host)) {
-                beats = type.isInstance(captured.message().body()) ? 0 : beats + beat(captured);
-            }
-        }
-        return beats;
-    }
+  /** The headers of the messages that the host has sent. */
+  Set<Header> headers(LabHost host) {
+    return captured().stream()
+        .filter(captured -> captured.isFrom(host))
+        .map(captured -> captured.message().header())
+        .collect(Collectors.toSet());
+  }
 
-    private static int beat(Heard captured) {
-        return captured.message().body() instanceof Body.Status ? 1 : 0;
-    }
+  long count(LabHost host, Class<? extends Body> type) {
+    return captured().stream()
+        .filter(captured -> captured.isFrom(host) && type.isInstance(captured.message().body()))
+        .count();
+  }
 
-    /** Seconds from the last packet of one host to the other's report that it was fenced. */
-    double fromLastBeatToFenceReport(LabHost silent, LabHost survivor) {
-        double lastBeat = 0;
-        for (Heard captured : captured()) {
-            if (captured.isFrom(silent)) {
-                lastBeat = captured.at();
-            } else if (captured.isFrom(survivor)
-                    && captured.message().body() instanceof Body.FenceReport(String node, _)
-                    && node.equals(silent.name())) {
-                return captured.at() - lastBeat;
-            }
-        }
-        throw new AssertionError(
-                survivor.name() + " has not said how " + silent.name() + " was fenced");
+  /** The most messages of that host that the other had not acknowledged at any time. */
+  long longestUnacknowledged(LabHost host, LabHost other) {
+    long sent = 0;
+    long acknowledged = 0;
+    long longest = 0;
+    for (Heard captured : captured()) {
+      if (captured.isFrom(host)) {
+        sent = Math.max(sent, captured.message().header().sequence());
+      } else if (captured.isFrom(other)
+          && captured.message().body() instanceof Body.Ack(long upTo)) {
+        acknowledged = Math.max(acknowledged, upTo);
+      }
+      longest = Math.max(longest, sent - acknowledged);
     }
+    return longest;
+  }
+
+  /** The number of heartbeats that the host has sent since its last message of that type. */
+  long beatsSinceLast(LabHost host, Class<? extends Body> type) {
+    long beats = 0;
+    for (Heard captured : captured()) {
+      if (captured.isFrom(host)) {
+        beats = type.isInstance(captured.message().body()) ? 0 : beats + beat(captured);
+      }
+    }
+    return beats;
+  }
+
+  private static int beat(Heard captured) {
+    return captured.message().body() instanceof Body.Status ? 1 : 0;
+  }
+
+  /** Seconds from the last packet of one host to the other's report that it was fenced. */
+  double fromLastBeatToFenceReport(LabHost silent, LabHost survivor) {
+    double lastBeat = 0;
+    for (Heard captured : captured()) {
+      if (captured.isFrom(silent)) {
+        lastBeat = captured.at();
+      } else if (captured.isFrom(survivor)
+          && captured.message().body() instanceof Body.FenceReport(String node, _)
+          && node.equals(silent.name())) {
+        return captured.at() - lastBeat;
+      }
+    }
+    throw new AssertionError(
+        survivor.name() + " has not said how " + silent.name() + " was fenced");
+  }
 }

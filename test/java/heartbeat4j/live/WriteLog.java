@@ -11,66 +11,66 @@ import java.util.Optional;
  * the file: no clock, no daemon log, and no knowledge of the cluster's rules.
  */
 final class WriteLog {
-    /** One activation of the resource on one host. */
-    private record Session(String host, String id) {}
+  /** One activation of the resource on one host. */
+  private record Session(String host, String id) {}
 
-    /** A session's latest record, and how often the writing host had changed by then. */
-    private record Position(long number, int handovers) {}
+  /** A session's latest record, and how often the writing host had changed by then. */
+  private record Position(long number, int handovers) {}
 
-    private final Map<Session, Position> sessions = new HashMap<>();
-    private final List<String> violations = new ArrayList<>();
-    private Optional<String> writer = Optional.empty();
-    private String incomplete = "";
-    private int handovers;
-    private long records;
+  private final Map<Session, Position> sessions = new HashMap<>();
+  private final List<String> violations = new ArrayList<>();
+  private Optional<String> writer = Optional.empty();
+  private String incomplete = "";
+  private int handovers;
+  private long records;
 
-    /** Reads the next part of the file, which may end within a record. */
-    void append(String text) {
-        String all = incomplete + text;
-        int end = all.lastIndexOf('\n') + 1;
-        incomplete = all.substring(end);
-        all.substring(0, end).lines().forEach(this::check);
+  /** Reads the next part of the file, which may end within a record. */
+  void append(String text) {
+    String all = incomplete + text;
+    int end = all.lastIndexOf('\n') + 1;
+    incomplete = all.substring(end);
+    all.substring(0, end).lines().forEach(this::check);
+  }
+
+  private void check(String line) {
+    records++;
+    if (!line.matches("\\S+ \\S+ \\d{1,9} \\S+")) {
+      report(line, "is malformed");
+      return;
     }
-
-    private void check(String line) {
-        records++;
-        if (!line.matches("\\S+ \\S+ \\d{1,9} \\S+")) {
-            report(line, "is malformed");
-            return;
-        }
-        String[] fields = line.split(" ");
-        Session session = new Session(fields[0], fields[1]);
-        long number = Long.parseLong(fields[2]);
-        if (writer.isPresent() && !writer.get().equals(session.host())) {
-            handovers++;
-        }
-        writer = Optional.of(session.host());
-        Position previous = sessions.put(session, new Position(number, handovers));
-        if (number != (previous == null ? 0 : previous.number() + 1)) {
-            report(line, "is out of sequence");
-        } else if (previous != null && previous.handovers() != handovers) {
-            report(line, "continues a session after another host has written");
-        }
+    String[] fields = line.split(" ");
+    Session session = new Session(fields[0], fields[1]);
+    long number = Long.parseLong(fields[2]);
+    if (writer.isPresent() && !writer.get().equals(session.host())) {
+      handovers++;
     }
-
-    private void report(String line, String problem) {
-        violations.add("record %d \"%s\" %s".formatted(records, line, problem));
+    writer = Optional.of(session.host());
+    Position previous = sessions.put(session, new Position(number, handovers));
+    if (number != (previous == null ? 0 : previous.number() + 1)) {
+      report(line, "is out of sequence");
+    } else if (previous != null && previous.handovers() != handovers) {
+      report(line, "continues a session after another host has written");
     }
+  }
 
-    List<String> violations() {
-        return List.copyOf(violations);
-    }
+  private void report(String line, String problem) {
+    violations.add("record %d \"%s\" %s".formatted(records, line, problem));
+  }
 
-    /** The host of the latest record. */
-    Optional<String> writer() {
-        return writer;
-    }
+  List<String> violations() {
+    return List.copyOf(violations);
+  }
 
-    int handovers() {
-        return handovers;
-    }
+  /** The host of the latest record. */
+  Optional<String> writer() {
+    return writer;
+  }
 
-    long records() {
-        return records;
-    }
+  int handovers() {
+    return handovers;
+  }
+
+  long records() {
+    return records;
+  }
 }

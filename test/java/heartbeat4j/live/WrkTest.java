@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Test;
 
 /** A benchmark must not report zero errors because it failed to read them. */
 class WrkTest {
-    @Test
-    void socketErrorsAndErrorResponsesAreAddedUp() {
-        String report =
-                """
+  @Test
+  void socketErrorsAndErrorResponsesAreAddedUp() {
+    String report =
+        """
                 Running 3s test @ http://198.51.100.100/
                   2 threads and 64 connections
                   9000 requests in 3.00s, 1.30MB read
@@ -19,6 +19,6 @@ class WrkTest {
                 Transfer/sec:    443.73KB
                 """;
 
-        assertEquals(new Wrk.Result(9000, 2999.5, 4326), Wrk.Result.parse(report));
-    }
+    assertEquals(new Wrk.Result(9000, 2999.5, 4326), Wrk.Result.parse(report));
+  }
 }

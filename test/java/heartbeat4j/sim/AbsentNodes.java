@@ -13,60 +13,58 @@ import java.util.function.Consumer;
  * may be more, but are always powered off: behind a partition they would run every group too.
  */
 final class AbsentNodes {
-    private final World world;
-    private final List<Machine> absentMachines;
-    private final boolean dead;
-    private boolean absent;
+  private final World world;
+  private final List<Machine> absentMachines;
+  private final boolean dead;
+  private boolean absent;
 
-    private AbsentNodes(World world, List<Machine> absentMachines, boolean dead) {
-        this.world = world;
-        this.absentMachines = List.copyOf(absentMachines);
-        this.dead = dead;
-    }
+  private AbsentNodes(World world, List<Machine> absentMachines, boolean dead) {
+    this.world = world;
+    this.absentMachines = List.copyOf(absentMachines);
+    this.dead = dead;
+  }
 
-    /** Chooses such a set in one run out of three. */
-    static Optional<AbsentNodes> draw(World world, Random random) {
-        List<Machine> machines = new ArrayList<>(world.machines());
-        Collections.shuffle(machines, random);
-        boolean quorum = world.clusterSetup().isMultiNode() && world.clusterSetup().quorum();
-        int most = quorum ? (machines.size() - 1) / 2 : machines.size() - 1;
-        List<Machine> absentMachines = machines.subList(0, 1 + random.nextInt(most));
-        boolean dead = random.nextBoolean() || !quorum;
-        return random.nextInt(3) == 0
-                ? Optional.of(new AbsentNodes(world, absentMachines, dead))
-                : Optional.empty();
-    }
+  /** Chooses such a set in one run out of three. */
+  static Optional<AbsentNodes> draw(World world, Random random) {
+    List<Machine> machines = new ArrayList<>(world.machines());
+    Collections.shuffle(machines, random);
+    boolean quorum = world.clusterSetup().isMultiNode() && world.clusterSetup().quorum();
+    int most = quorum ? (machines.size() - 1) / 2 : machines.size() - 1;
+    List<Machine> absentMachines = machines.subList(0, 1 + random.nextInt(most));
+    boolean dead = random.nextBoolean() || !quorum;
+    return random.nextInt(3) == 0
+        ? Optional.of(new AbsentNodes(world, absentMachines, dead))
+        : Optional.empty();
+  }
 
-    List<Machine> present() {
-        return world.machines().stream()
-                .filter(machine -> !absentMachines.contains(machine))
-                .toList();
-    }
+  List<Machine> present() {
+    return world.machines().stream().filter(machine -> !absentMachines.contains(machine)).toList();
+  }
 
-    /** These must not be started before they come back. */
-    List<Machine> withoutPower() {
-        return dead ? absentMachines : List.of();
-    }
+  /** These must not be started before they come back. */
+  List<Machine> withoutPower() {
+    return dead ? absentMachines : List.of();
+  }
 
-    boolean areAbsent() {
-        return absent;
-    }
+  boolean areAbsent() {
+    return absent;
+  }
 
-    void leave() {
-        absent = true;
-        String who = absentMachines.stream().map(Machine::name).toList().toString();
-        world.trace(dead ? "power" : "network", "LEFT OUT " + who);
-        if (dead) {
-            absentMachines.forEach(Machine::powerCut);
-        } else {
-            Cuts.partition(world, absentMachines, present());
-        }
+  void leave() {
+    absent = true;
+    String who = absentMachines.stream().map(Machine::name).toList().toString();
+    world.trace(dead ? "power" : "network", "LEFT OUT " + who);
+    if (dead) {
+      absentMachines.forEach(Machine::powerCut);
+    } else {
+      Cuts.partition(world, absentMachines, present());
     }
+  }
 
-    void comeBack(Consumer<Machine> start) {
-        absent = false;
-        world.trace("world", "ALL ARE BACK");
-        world.network().heal();
-        absentMachines.forEach(start);
-    }
+  void comeBack(Consumer<Machine> start) {
+    absent = false;
+    world.trace("world", "ALL ARE BACK");
+    world.network().heal();
+    absentMachines.forEach(start);
+  }
 }

@@ -10,7 +10,6 @@ import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.status.StatusProblems;
 import heartbeat4j.protocol.model.step.Event.OperatorCommand;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,112 +17,102 @@ import java.util.Random;
 
 /** The steps that tests of an {@link EditedCluster} share. */
 abstract class AbstractEditedClusterTest {
-    static final Group DISK = World.group("alice", "disk", "web");
-    static final Group MAIL = World.group("bob", "mail");
+  static final Group DISK = World.group("alice", "disk", "web");
+  static final Group MAIL = World.group("bob", "mail");
 
-    final List<Operation> operations = new ArrayList<>();
-    EditedCluster cluster;
+  final List<Operation> operations = new ArrayList<>();
+  EditedCluster cluster;
 
-    /** Reads words such as "alice bob witness:carol fence self_fence quorum_off". */
-    static ClusterFile parse(String text) {
-        List<String> words = List.of(text.split(" "));
-        List<String> names =
-                words.stream()
-                        .filter(
-                                it ->
-                                        !List.of(
-                                                        "fence",
-                                                        "self_fence",
-                                                        "quorum_off",
-                                                        "wait_for_all")
-                                                .contains(it))
-                        .toList();
-        return new ClusterFile(
-                names.stream().map(AbstractEditedClusterTest::name).toList(),
-                names.stream()
-                        .filter(it -> it.startsWith("witness:"))
-                        .map(AbstractEditedClusterTest::name)
-                        .toList(),
-                !words.contains("quorum_off"),
-                words.contains("fence"),
-                words.contains("self_fence"),
-                words.contains("wait_for_all"));
+  /** Reads words such as "alice bob witness:carol fence self_fence quorum_off". */
+  static ClusterFile parse(String text) {
+    List<String> words = List.of(text.split(" "));
+    List<String> names =
+        words.stream()
+            .filter(
+                it -> !List.of("fence", "self_fence", "quorum_off", "wait_for_all").contains(it))
+            .toList();
+    return new ClusterFile(
+        names.stream().map(AbstractEditedClusterTest::name).toList(),
+        names.stream()
+            .filter(it -> it.startsWith("witness:"))
+            .map(AbstractEditedClusterTest::name)
+            .toList(),
+        !words.contains("quorum_off"),
+        words.contains("fence"),
+        words.contains("self_fence"),
+        words.contains("wait_for_all"));
+  }
+
+  static NodeName name(String word) {
+    return NodeName.of(word.substring(word.indexOf(':') + 1));
+  }
+
+  void start(String text, Group... lines) {
+    ClusterFile file = parse(text);
+    cluster =
+        new EditedCluster(
+            new Random(1),
+            Faults.NONE,
+            file,
+            List.of(lines),
+            Sabotage.NONE,
+            Boolean.getBoolean("sim.transcript") ? System.out::println : World.NO_TRANSCRIPT);
+    cluster.machines(file).forEach(Machine::start);
+    cluster.run(30);
+    assertEquals(Optional.empty(), cluster.unmetCondition(file));
+    operations.clear();
+    cluster.world().verifier().observe(operations::add);
+  }
+
+  /** Each node gets the file and loads it, 40 s after the previous one. */
+  void load(String text, String... nodes) {
+    for (String node : nodes) {
+      reload(text, node);
+      cluster.run(40);
     }
+  }
 
-    static NodeName name(String word) {
-        return NodeName.of(word.substring(word.indexOf(':') + 1));
-    }
+  void reload(String text, String node) {
+    Machine machine = cluster.machine(node);
+    cluster.edit(machine, parse(text));
+    machine.reloadFiles();
+    machine.start();
+  }
 
-    void start(String text, Group... lines) {
-        ClusterFile file = parse(text);
-        cluster =
-                new EditedCluster(
-                        new Random(1),
-                        Faults.NONE,
-                        file,
-                        List.of(lines),
-                        Sabotage.NONE,
-                        Boolean.getBoolean("sim.transcript")
-                                ? System.out::println
-                                : World.NO_TRANSCRIPT);
-        cluster.machines(file).forEach(Machine::start);
-        cluster.run(30);
-        assertEquals(Optional.empty(), cluster.unmetCondition(file));
-        operations.clear();
-        cluster.world().verifier().observe(operations::add);
-    }
+  List<Kind> obstacles(String node) {
+    return EditedCluster.obstacles(cluster.machine(node)).stream()
+        .map(MemberObstacle::kind)
+        .toList();
+  }
 
-    /** Each node gets the file and loads it, 40 s after the previous one. */
-    void load(String text, String... nodes) {
-        for (String node : nodes) {
-            reload(text, node);
-            cluster.run(40);
-        }
-    }
+  List<Code> problems(String node) {
+    return StatusProblems.of(Verdicts.document(cluster.machine(node)).orElseThrow()).list().stream()
+        .map(StatusProblem::code)
+        .distinct()
+        .toList();
+  }
 
-    void reload(String text, String node) {
-        Machine machine = cluster.machine(node);
-        cluster.edit(machine, parse(text));
-        machine.reloadFiles();
-        machine.start();
-    }
+  List<String> hosts(Group line) {
+    return cluster.hosts(line).stream().map(it -> it.name().text()).toList();
+  }
 
-    List<Kind> obstacles(String node) {
-        return EditedCluster.obstacles(cluster.machine(node)).stream()
-                .map(MemberObstacle::kind)
-                .toList();
-    }
+  static String[] members(String text) {
+    return parse(text).nodes().stream().map(NodeName::text).toArray(String[]::new);
+  }
 
-    List<Code> problems(String node) {
-        return StatusProblems.of(Verdicts.document(cluster.machine(node)).orElseThrow())
-                .list()
-                .stream()
-                .map(StatusProblem::code)
-                .distinct()
-                .toList();
-    }
+  /** Bob is removed from the pair, and then starts with its old ha.cf. */
+  void startRemovedNodeOfAPair() {
+    start("alice bob fence", DISK);
+    cluster.machine("bob").shutdown();
+    cluster.run(10);
+    load("alice fence", "alice");
+    cluster.machine("bob").start();
+    cluster.run(10);
+  }
 
-    List<String> hosts(Group line) {
-        return cluster.hosts(line).stream().map(it -> it.name().text()).toList();
-    }
-
-    static String[] members(String text) {
-        return parse(text).nodes().stream().map(NodeName::text).toArray(String[]::new);
-    }
-
-    /** Bob is removed from the pair, and then starts with its old ha.cf. */
-    void startRemovedNodeOfAPair() {
-        start("alice bob fence", DISK);
-        cluster.machine("bob").shutdown();
-        cluster.run(10);
-        load("alice fence", "alice");
-        cluster.machine("bob").start();
-        cluster.run(10);
-    }
-
-    void confirmAliceOff(String on) {
-        cluster.machine("alice").powerCut();
-        cluster.machine(on).submitCommand(new OperatorCommand.ConfirmFence(name("alice")));
-        cluster.run(15);
-    }
+  void confirmAliceOff(String on) {
+    cluster.machine("alice").powerCut();
+    cluster.machine(on).submitCommand(new OperatorCommand.ConfirmFence(name("alice")));
+    cluster.run(15);
+  }
 }

@@ -2,42 +2,40 @@ package heartbeat4j.sim;
 
 import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.step.AdminState;
-
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** The administrative state on one machine's disk, and since when each setting has been on. */
 final class AdminDisk {
-    private final World world;
-    private final Map<AdminSetting.SettingKey, Long> onSince = new TreeMap<>();
-    private AdminState state = AdminState.NONE;
-    private long savedAt;
+  private final World world;
+  private final Map<AdminSetting.SettingKey, Long> onSince = new TreeMap<>();
+  private AdminState state = AdminState.NONE;
+  private long savedAt;
 
-    AdminDisk(World world) {
-        this.world = world;
-    }
+  AdminDisk(World world) {
+    this.world = world;
+  }
 
-    void store(AdminState changed) {
-        state = changed;
-        savedAt = world.wallSeconds();
-        List<AdminSetting.SettingKey> on = activeSettings();
-        onSince.keySet().retainAll(on);
-        on.forEach(key -> onSince.putIfAbsent(key, world.now()));
-    }
+  void store(AdminState changed) {
+    state = changed;
+    savedAt = world.wallSeconds();
+    List<AdminSetting.SettingKey> on = activeSettings();
+    onSince.keySet().retainAll(on);
+    on.forEach(key -> onSince.putIfAbsent(key, world.now()));
+  }
 
-    AdminState read() {
-        return state.afterElapsedSeconds(world.wallSeconds() - savedAt);
-    }
+  AdminState read() {
+    return state.afterElapsedSeconds(world.wallSeconds() - savedAt);
+  }
 
-    List<AdminSetting.SettingKey> activeSettings() {
-        return state.settings().stream().filter(AdminSetting::on).map(AdminSetting::key).toList();
-    }
+  List<AdminSetting.SettingKey> activeSettings() {
+    return state.settings().stream().filter(AdminSetting::on).map(AdminSetting::key).toList();
+  }
 
-    /** Whether the setting was switched on before {@code time} and is still on. */
-    boolean wasActiveBefore(AdminSetting.Kind kind, String target, long time) {
-        return !onSince.isEmpty()
-                && onSince.getOrDefault(new AdminSetting.SettingKey(kind, target), Long.MAX_VALUE)
-                        < time;
-    }
+  /** Whether the setting was switched on before {@code time} and is still on. */
+  boolean wasActiveBefore(AdminSetting.Kind kind, String target, long time) {
+    return !onSince.isEmpty()
+        && onSince.getOrDefault(new AdminSetting.SettingKey(kind, target), Long.MAX_VALUE) < time;
+  }
 }

@@ -8,7 +8,6 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.Verb;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,100 +22,97 @@ import java.util.TreeSet;
  * peer may use the Heartbeat 3 protocol.
  */
 final class AdminSafety {
-    private final World world;
-    private final Map<String, Long> lastLaunch = new TreeMap<>();
-    private final Set<String> startedByHand = new TreeSet<>();
-    private long launches;
-    private Runnable beforeLaunch = () -> {};
+  private final World world;
+  private final Map<String, Long> lastLaunch = new TreeMap<>();
+  private final Set<String> startedByHand = new TreeSet<>();
+  private long launches;
+  private Runnable beforeLaunch = () -> {};
 
-    AdminSafety(World world) {
-        this.world = world;
+  AdminSafety(World world) {
+    this.world = world;
+  }
+
+  /** How many scripts have been launched on all machines. */
+  long launches() {
+    return launches;
+  }
+
+  /** Lets a simulated operator act before any script is launched. */
+  void beforeLaunch(Runnable operator) {
+    beforeLaunch = operator;
+  }
+
+  void onStartedByHand(Machine machine, ResourceSlot slot) {
+    startedByHand.add(machine.name() + " " + slot.id());
+  }
+
+  boolean wasStartedByHand(Machine machine, ResourceSlot slot) {
+    return startedByHand.contains(machine.name() + " " + slot.id());
+  }
+
+  /** Whether an operator has started the resource, and maintenance has not ended there since. */
+  boolean isUnknownToDaemon(Machine machine, ResourceSlot slot) {
+    return wasStartedByHand(machine, slot) && !machine.admin().read().unprobed().isEmpty();
+  }
+
+  void onScriptLaunched(Machine machine, GroupName group, ResourceSlot slot, Verb verb) {
+    beforeLaunch.run();
+    launches++;
+    if (verb != Verb.STATUS) {
+      startedByHand.remove(machine.name() + " " + slot.id());
     }
-
-    /** How many scripts have been launched on all machines. */
-    long launches() {
-        return launches;
+    String key = Acquisitions.key(machine, group);
+    if (verb == Verb.STATUS) {
+      lastLaunch.put(key, world.now());
     }
-
-    /** Lets a simulated operator act before any script is launched. */
-    void beforeLaunch(Runnable operator) {
-        beforeLaunch = operator;
+    if (verb != Verb.START
+        || world.mayUseHeartbeat3Protocol()
+        || machine.admin().activeSettings().isEmpty()) {
+      return;
     }
+    long decided = lastLaunch.getOrDefault(key, 0L);
+    AdminDisk disk = machine.admin();
+    String target = target(machine, group);
+    // Maintenance keeps addresses up, and postpones the other two settings.
+    boolean postponed = isPinned(machine, slot.line());
+    boolean maintenance =
+        disk.wasActiveBefore(Kind.MAINTENANCE, AdminSetting.CLUSTER, decided)
+            || disk.wasActiveBefore(Kind.MAINTENANCE, target, decided);
+    boolean disabled = disk.wasActiveBefore(Kind.DISABLED, target, decided);
+    boolean standby = disk.wasActiveBefore(Kind.STANDBY, machine.name().text(), decided);
+    require(
+        (!(maintenance || disabled) || (slot.isAddress() && postponed)) && (!standby || postponed),
+        "%s starts %s at %s s against %s",
+        machine.name(),
+        slot.resource(),
+        Time.text(world.now()),
+        disk.activeSettings());
+  }
 
-    void onStartedByHand(Machine machine, ResourceSlot slot) {
-        startedByHand.add(machine.name() + " " + slot.id());
-    }
+  private static String target(Machine machine, GroupName group) {
+    String first = Resource.parse(group.text()).key().what();
+    long lines =
+        machine.groups().stream().filter(it -> new ResourceSlot(it, 0).id().equals(first)).count();
+    return lines > 1 ? "=" + group : first;
+  }
 
-    boolean wasStartedByHand(Machine machine, ResourceSlot slot) {
-        return startedByHand.contains(machine.name() + " " + slot.id());
-    }
-
-    /** Whether an operator has started the resource, and maintenance has not ended there since. */
-    boolean isUnknownToDaemon(Machine machine, ResourceSlot slot) {
-        return wasStartedByHand(machine, slot) && !machine.admin().read().unprobed().isEmpty();
-    }
-
-    void onScriptLaunched(Machine machine, GroupName group, ResourceSlot slot, Verb verb) {
-        beforeLaunch.run();
-        launches++;
-        if (verb != Verb.STATUS) {
-            startedByHand.remove(machine.name() + " " + slot.id());
+  /** Whether the line, or one that may move with it, is in maintenance or not yet probed. */
+  private static boolean isPinned(Machine machine, Group line) {
+    List<GroupName> unmanaged =
+        machine.status().map(status -> status.admin().unmanaged()).orElse(List.of());
+    List<Group> linked = new ArrayList<>(List.of(line));
+    for (int i = 0; i < linked.size(); i++) {
+      for (Group other : machine.groups()) {
+        if (!linked.contains(other) && mayMoveTogether(linked.get(i), other)) {
+          linked.add(other);
         }
-        String key = Acquisitions.key(machine, group);
-        if (verb == Verb.STATUS) {
-            lastLaunch.put(key, world.now());
-        }
-        if (verb != Verb.START
-                || world.mayUseHeartbeat3Protocol()
-                || machine.admin().activeSettings().isEmpty()) {
-            return;
-        }
-        long decided = lastLaunch.getOrDefault(key, 0L);
-        AdminDisk disk = machine.admin();
-        String target = target(machine, group);
-        // Maintenance keeps addresses up, and postpones the other two settings.
-        boolean postponed = isPinned(machine, slot.line());
-        boolean maintenance =
-                disk.wasActiveBefore(Kind.MAINTENANCE, AdminSetting.CLUSTER, decided)
-                        || disk.wasActiveBefore(Kind.MAINTENANCE, target, decided);
-        boolean disabled = disk.wasActiveBefore(Kind.DISABLED, target, decided);
-        boolean standby = disk.wasActiveBefore(Kind.STANDBY, machine.name().text(), decided);
-        require(
-                (!(maintenance || disabled) || (slot.isAddress() && postponed))
-                        && (!standby || postponed),
-                "%s starts %s at %s s against %s",
-                machine.name(),
-                slot.resource(),
-                Time.text(world.now()),
-                disk.activeSettings());
+      }
     }
+    return linked.stream().map(Group::name).anyMatch(unmanaged::contains);
+  }
 
-    private static String target(Machine machine, GroupName group) {
-        String first = Resource.parse(group.text()).key().what();
-        long lines =
-                machine.groups().stream()
-                        .filter(it -> new ResourceSlot(it, 0).id().equals(first))
-                        .count();
-        return lines > 1 ? "=" + group : first;
-    }
-
-    /** Whether the line, or one that may move with it, is in maintenance or not yet probed. */
-    private static boolean isPinned(Machine machine, Group line) {
-        List<GroupName> unmanaged =
-                machine.status().map(status -> status.admin().unmanaged()).orElse(List.of());
-        List<Group> linked = new ArrayList<>(List.of(line));
-        for (int i = 0; i < linked.size(); i++) {
-            for (Group other : machine.groups()) {
-                if (!linked.contains(other) && mayMoveTogether(linked.get(i), other)) {
-                    linked.add(other);
-                }
-            }
-        }
-        return linked.stream().map(Group::name).anyMatch(unmanaged::contains);
-    }
-
-    private static boolean mayMoveTogether(Group one, Group other) {
-        return one.preferredNode().equals(other.preferredNode())
-                || !Collections.disjoint(one.resources(), other.resources());
-    }
+  private static boolean mayMoveTogether(Group one, Group other) {
+    return one.preferredNode().equals(other.preferredNode())
+        || !Collections.disjoint(one.resources(), other.resources());
+  }
 }

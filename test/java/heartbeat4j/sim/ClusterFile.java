@@ -5,100 +5,99 @@ import heartbeat4j.protocol.model.policy.FenceRules;
 import heartbeat4j.protocol.model.policy.MemberList;
 import heartbeat4j.protocol.model.policy.Quorum;
 import heartbeat4j.protocol.model.resource.Group;
-
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The directives of one machine's ha.cf that decide whose votes count and how nodes are fenced. */
 record ClusterFile(
-        List<NodeName> nodes,
-        List<NodeName> witnesses,
-        boolean quorum,
-        boolean fenceDevice,
-        boolean selfFence,
-        boolean waitForAll) {
-    /** Without {@code wait_for_all}. */
-    ClusterFile(
-            List<NodeName> nodes,
-            List<NodeName> witnesses,
-            boolean quorum,
-            boolean fenceDevice,
-            boolean selfFence) {
-        this(nodes, witnesses, quorum, fenceDevice, selfFence, /* waitForAll= */ false);
-    }
+    List<NodeName> nodes,
+    List<NodeName> witnesses,
+    boolean quorum,
+    boolean fenceDevice,
+    boolean selfFence,
+    boolean waitForAll) {
+  /** Without {@code wait_for_all}. */
+  ClusterFile(
+      List<NodeName> nodes,
+      List<NodeName> witnesses,
+      boolean quorum,
+      boolean fenceDevice,
+      boolean selfFence) {
+    this(nodes, witnesses, quorum, fenceDevice, selfFence, /* waitForAll= */ false);
+  }
 
-    /** The fencing settings, given those of a node with a device. */
-    FenceRules fenceRules(FenceRules withDevice) {
-        FenceRules rules = fenceDevice ? withDevice : FenceRules.NONE;
-        return new FenceRules(rules.device(), rules.stopFailure(), waitForAll);
-    }
+  /** The fencing settings, given those of a node with a device. */
+  FenceRules fenceRules(FenceRules withDevice) {
+    FenceRules rules = fenceDevice ? withDevice : FenceRules.NONE;
+    return new FenceRules(rules.device(), rules.stopFailure(), waitForAll);
+  }
 
-    Quorum quorumRules() {
-        return new Quorum(quorum, witnesses, selfFence);
-    }
+  Quorum quorumRules() {
+    return new Quorum(quorum, witnesses, selfFence);
+  }
 
-    MemberList members() {
-        return new MemberList(
-                new TreeSet<>(nodes), new TreeSet<>(witnesses), quorum && nodes.size() > 2);
-    }
+  MemberList members() {
+    return new MemberList(
+        new TreeSet<>(nodes), new TreeSet<>(witnesses), quorum && nodes.size() > 2);
+  }
 
-    List<NodeName> owners() {
-        return nodes.stream().filter(it -> !witnesses.contains(it)).toList();
-    }
+  List<NodeName> owners() {
+    return nodes.stream().filter(it -> !witnesses.contains(it)).toList();
+  }
 
-    /** Whether the configuration parser would accept it. */
-    boolean isValid() {
-        return !nodes.isEmpty()
-                && nodes.containsAll(witnesses)
-                && (witnesses.isEmpty() || owners().size() >= 2)
-                && (!selfFence || members().quorum());
-    }
+  /** Whether the configuration parser would accept it. */
+  boolean isValid() {
+    return !nodes.isEmpty()
+        && nodes.containsAll(witnesses)
+        && (witnesses.isEmpty() || owners().size() >= 2)
+        && (!selfFence || members().quorum());
+  }
 
-    Row row() {
-        if (fenceDevice) {
-            return Row.FENCING;
-        }
-        if (selfFence) {
-            return Row.WATCHDOG;
-        }
-        return members().quorum() ? Row.QUORUM : Row.PLAIN;
+  Row row() {
+    if (fenceDevice) {
+      return Row.FENCING;
     }
+    if (selfFence) {
+      return Row.WATCHDOG;
+    }
+    return members().quorum() ? Row.QUORUM : Row.PLAIN;
+  }
 
-    /** The lines as an operator would edit them: each prefers a node that may own it. */
-    List<Group> adapt(List<Group> lines) {
-        return lines.stream()
-                .map(
-                        it ->
-                                owners().contains(it.preferredNode())
-                                        ? it
-                                        : new Group(it.name(), owners().getFirst(), it.resources()))
-                .toList();
-    }
+  /** The lines as an operator would edit them: each prefers a node that may own it. */
+  List<Group> adapt(List<Group> lines) {
+    return lines.stream()
+        .map(
+            it ->
+                owners().contains(it.preferredNode())
+                    ? it
+                    : new Group(it.name(), owners().getFirst(), it.resources()))
+        .toList();
+  }
 
-    ClusterFile withNodes(List<NodeName> changed) {
-        return new ClusterFile(
-                changed,
-                witnesses.stream().filter(changed::contains).toList(),
-                quorum,
-                fenceDevice,
-                selfFence,
-                waitForAll);
-    }
+  ClusterFile withNodes(List<NodeName> changed) {
+    return new ClusterFile(
+        changed,
+        witnesses.stream().filter(changed::contains).toList(),
+        quorum,
+        fenceDevice,
+        selfFence,
+        waitForAll);
+  }
 
-    ClusterFile withQuorum(boolean required) {
-        return new ClusterFile(nodes, witnesses, required, fenceDevice, selfFence, waitForAll);
-    }
+  ClusterFile withQuorum(boolean required) {
+    return new ClusterFile(nodes, witnesses, required, fenceDevice, selfFence, waitForAll);
+  }
 
-    ClusterFile withProtection(boolean device, boolean watchdog) {
-        return new ClusterFile(nodes, witnesses, quorum, device, watchdog, waitForAll);
-    }
+  ClusterFile withProtection(boolean device, boolean watchdog) {
+    return new ClusterFile(nodes, witnesses, quorum, device, watchdog, waitForAll);
+  }
 
-    ClusterFile withWitnessToggled(NodeName node) {
-        List<NodeName> changed =
-                witnesses.contains(node)
-                        ? witnesses.stream().filter(it -> !it.equals(node)).toList()
-                        : Stream.concat(witnesses.stream(), Stream.of(node)).toList();
-        return new ClusterFile(nodes, changed, quorum, fenceDevice, selfFence, waitForAll);
-    }
+  ClusterFile withWitnessToggled(NodeName node) {
+    List<NodeName> changed =
+        witnesses.contains(node)
+            ? witnesses.stream().filter(it -> !it.equals(node)).toList()
+            : Stream.concat(witnesses.stream(), Stream.of(node)).toList();
+    return new ClusterFile(nodes, changed, quorum, fenceDevice, selfFence, waitForAll);
+  }
 }

@@ -3,16 +3,15 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** Lines that share a resource but list different nodes, which needs more than two nodes. */
 class ColocationNodeListTest {
-    @Test
-    void ownerOfASharedDiskStartsOnlyGroupsWhoseNodeListNamesIt() {
-        String script =
-                """
+  @Test
+  void ownerOfASharedDiskStartsOnlyGroupsWhoseNodeListNamesIt() {
+    String script =
+        """
                 nodes alice bob carol
                 groups_move linked
                 group alice,bob a disk
@@ -26,12 +25,12 @@ class ColocationNodeListTest {
                 > status
                 """;
 
-        List<String> lines = Scenario.play(script.lines().toList());
+    List<String> lines = Scenario.play(script.lines().toList());
 
-        String transcript = String.join("\n", lines);
-        String acquiring = "bob: info: Acquiring resource group: alice ";
-        assertTrue(transcript.contains(acquiring + "a"), transcript);
-        assertFalse(transcript.contains(acquiring + "b"), transcript);
-        assertTrue(lines.stream().anyMatch(it -> it.matches(" +carol: .*runs \\[]")), transcript);
-    }
+    String transcript = String.join("\n", lines);
+    String acquiring = "bob: info: Acquiring resource group: alice ";
+    assertTrue(transcript.contains(acquiring + "a"), transcript);
+    assertFalse(transcript.contains(acquiring + "b"), transcript);
+    assertTrue(lines.stream().anyMatch(it -> it.matches(" +carol: .*runs \\[]")), transcript);
+  }
 }

@@ -5,7 +5,6 @@ import static heartbeat4j.sim.Verifier.require;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
-
 import java.util.function.ToLongBiFunction;
 
 /**
@@ -13,57 +12,57 @@ import java.util.function.ToLongBiFunction;
  * heartbeats. Another node will have the address by the time the link is back.
  */
 final class DeadInterfaceSafety {
-    private final World world;
-    private final ActivityHistory history;
-    private final ToLongBiFunction<Machine, Machine> silence;
+  private final World world;
+  private final ActivityHistory history;
+  private final ToLongBiFunction<Machine, Machine> silence;
 
-    /**
-     * Creates the check for one simulated cluster.
-     *
-     * @param silence how long the first machine has received no heartbeat from the second
-     */
-    DeadInterfaceSafety(
-            World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
-        this.world = world;
-        this.history = history;
-        this.silence = silence;
-    }
+  /**
+   * Creates the check for one simulated cluster.
+   *
+   * @param silence how long the first machine has received no heartbeat from the second
+   */
+  DeadInterfaceSafety(
+      World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
+    this.world = world;
+    this.history = history;
+    this.silence = silence;
+  }
 
-    /** Called once in every keepalive. */
-    void audit(Machine machine) {
-        boolean isHeartbeat4j = world.kind(machine.index()) == NodeProgram.Kind.OURS;
-        boolean legacyProtocol =
-                world.mayUseHeartbeat3Protocol()
-                        && world.clusterSetup().failbacks().contains(Failback.LEGACY);
-        if (!isHeartbeat4j || legacyProtocol || !machine.isResponsive()) {
-            return;
-        }
-        long limit = world.timing().deadtime().toNanos() + world.checks().reactionNanosMax();
-        long from = world.now() - limit;
-        boolean alone =
-                world.others(machine).stream()
-                        .allMatch(other -> silence.applyAsLong(machine, other) > limit);
-        if (!alone || history.wasUnresponsive(machine, from, world.now())) {
-            return;
-        }
-        for (Group group : world.groups()) {
-            GroupName name = group.name();
-            boolean dead = world.checks().interfaceDownNanos(machine, name) > limit;
-            // No script is aborted for a dead interface, and a group may queue behind another's.
-            boolean stops =
-                    history.isReleasing(machine, group, from)
-                            || history.sharedScriptRan(machine, group, from);
-            require(
-                    !dead
-                            || stops
-                            || world.hasUnreliableStatus(name)
-                            || !SimulatedLeases.isAddress(group, 0)
-                            || !machine.scripts().runs(name, 0),
-                    "%s keeps the address of %s at %s s, on a dead interface and alone for %s s",
-                    machine.name(),
-                    name,
-                    Time.text(world.now()),
-                    Time.text(limit));
-        }
+  /** Called once in every keepalive. */
+  void audit(Machine machine) {
+    boolean isHeartbeat4j = world.kind(machine.index()) == NodeProgram.Kind.OURS;
+    boolean legacyProtocol =
+        world.mayUseHeartbeat3Protocol()
+            && world.clusterSetup().failbacks().contains(Failback.LEGACY);
+    if (!isHeartbeat4j || legacyProtocol || !machine.isResponsive()) {
+      return;
     }
+    long limit = world.timing().deadtime().toNanos() + world.checks().reactionNanosMax();
+    long from = world.now() - limit;
+    boolean alone =
+        world.others(machine).stream()
+            .allMatch(other -> silence.applyAsLong(machine, other) > limit);
+    if (!alone || history.wasUnresponsive(machine, from, world.now())) {
+      return;
+    }
+    for (Group group : world.groups()) {
+      GroupName name = group.name();
+      boolean dead = world.checks().interfaceDownNanos(machine, name) > limit;
+      // No script is aborted for a dead interface, and a group may queue behind another's.
+      boolean stops =
+          history.isReleasing(machine, group, from)
+              || history.sharedScriptRan(machine, group, from);
+      require(
+          !dead
+              || stops
+              || world.hasUnreliableStatus(name)
+              || !SimulatedLeases.isAddress(group, 0)
+              || !machine.scripts().runs(name, 0),
+          "%s keeps the address of %s at %s s, on a dead interface and alone for %s s",
+          machine.name(),
+          name,
+          Time.text(world.now()),
+          Time.text(limit));
+    }
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.sim;
 import static heartbeat4j.sim.Verifier.require;
 
 import heartbeat4j.protocol.safety.fencing.FenceLog;
-
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongBiFunction;
@@ -15,96 +14,94 @@ import java.util.function.ToLongBiFunction;
  * begin about that delay apart.
  */
 final class FenceSafety {
-    /** Allows for clock drift. */
-    private static final double DRIFT_FACTOR = 0.998;
+  /** Allows for clock drift. */
+  private static final double DRIFT_FACTOR = 0.998;
 
-    private final World world;
-    private final ActivityHistory history;
-    private final ToLongBiFunction<Machine, Machine> silence;
-    private final Map<Integer, Long> begun = new TreeMap<>();
-    private final Map<Integer, Long> ended = new TreeMap<>();
-    private long attempts;
+  private final World world;
+  private final ActivityHistory history;
+  private final ToLongBiFunction<Machine, Machine> silence;
+  private final Map<Integer, Long> begun = new TreeMap<>();
+  private final Map<Integer, Long> ended = new TreeMap<>();
+  private long attempts;
 
-    /**
-     * Creates the check for one simulated cluster.
-     *
-     * @param silence how long the first machine has had no evidence that the second is alive
-     */
-    FenceSafety(World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
-        this.world = world;
-        this.history = history;
-        this.silence = silence;
+  /**
+   * Creates the check for one simulated cluster.
+   *
+   * @param silence how long the first machine has had no evidence that the second is alive
+   */
+  FenceSafety(World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
+    this.world = world;
+    this.history = history;
+    this.silence = silence;
+  }
+
+  void onAttemptStarted(Machine by, Machine victim, String reason) {
+    if (reason.equals(FenceLog.REASON_DEAD)) {
+      requireEvidence(by, victim);
+      requireFenceDelay(by, victim);
     }
+    begun.put(by.index(), world.now());
+    attempts++;
+  }
 
-    void onAttemptStarted(Machine by, Machine victim, String reason) {
-        if (reason.equals(FenceLog.REASON_DEAD)) {
-            requireEvidence(by, victim);
-            requireFenceDelay(by, victim);
-        }
-        begun.put(by.index(), world.now());
-        attempts++;
-    }
+  /** How many attempts have begun so far. */
+  long attempts() {
+    return attempts;
+  }
 
-    /** How many attempts have begun so far. */
-    long attempts() {
-        return attempts;
-    }
+  void onAttemptEnded(Machine by) {
+    begun.remove(by.index());
+    ended.put(by.index(), world.now());
+  }
 
-    void onAttemptEnded(Machine by) {
-        begun.remove(by.index());
-        ended.put(by.index(), world.now());
-    }
+  private void requireEvidence(Machine by, Machine victim) {
+    long deadtime = (long) (world.timing().deadtime().toNanos() * DRIFT_FACTOR);
+    require(
+        silence.applyAsLong(by, victim) >= deadtime,
+        "%s resets %s at %s s, heard %s s before",
+        by.name(),
+        victim.name(),
+        Time.text(world.now()),
+        Time.text(silence.applyAsLong(by, victim)));
+    require(
+        !history.hasStalledSince(by, world.now() - deadtime),
+        "%s resets %s at %s s, and was late itself within the last deadtime",
+        by.name(),
+        victim.name(),
+        Time.text(world.now()));
+  }
 
-    private void requireEvidence(Machine by, Machine victim) {
-        long deadtime = (long) (world.timing().deadtime().toNanos() * DRIFT_FACTOR);
-        require(
-                silence.applyAsLong(by, victim) >= deadtime,
-                "%s resets %s at %s s, heard %s s before",
-                by.name(),
-                victim.name(),
-                Time.text(world.now()),
-                Time.text(silence.applyAsLong(by, victim)));
-        require(
-                !history.hasStalledSince(by, world.now() - deadtime),
-                "%s resets %s at %s s, and was late itself within the last deadtime",
-                by.name(),
-                victim.name(),
-                Time.text(world.now()));
+  private void requireFenceDelay(Machine by, Machine victim) {
+    long delay = world.fences().orElseThrow().delay();
+    Long other = begun.get(victim.index());
+    if (delay == 0 || world.clusterSetup().isMultiNode() || other == null) {
+      return;
     }
+    long here = silence.applyAsLong(by, victim);
+    long there = silence.applyAsLong(victim, by);
+    if (!isUndisturbed(by, here) || !isUndisturbed(victim, there)) {
+      return;
+    }
+    long apart = world.now() - other;
+    long least =
+        (long) (delay * DRIFT_FACTOR)
+            - Math.abs(here - there)
+            - world.timing().keepalive().toNanos();
+    require(
+        apart >= least,
+        "%s and %s reset each other at %s s, %s s apart",
+        victim.name(),
+        by.name(),
+        Time.text(world.now()),
+        Time.text(apart));
+  }
 
-    private void requireFenceDelay(Machine by, Machine victim) {
-        long delay = world.fences().orElseThrow().delay();
-        Long other = begun.get(victim.index());
-        if (delay == 0 || world.clusterSetup().isMultiNode() || other == null) {
-            return;
-        }
-        long here = silence.applyAsLong(by, victim);
-        long there = silence.applyAsLong(victim, by);
-        if (!isUndisturbed(by, here) || !isUndisturbed(victim, there)) {
-            return;
-        }
-        long apart = world.now() - other;
-        long least =
-                (long) (delay * DRIFT_FACTOR)
-                        - Math.abs(here - there)
-                        - world.timing().keepalive().toNanos();
-        require(
-                apart >= least,
-                "%s and %s reset each other at %s s, %s s apart",
-                victim.name(),
-                by.name(),
-                Time.text(world.now()),
-                Time.text(apart));
-    }
-
-    /**
-     * Whether the daemon has had no restart, stall or finished fence attempt during the silence.
-     */
-    private boolean isUndisturbed(Machine machine, long silent) {
-        long since = world.now() - silent;
-        return machine.daemonRuns()
-                && machine.startedAt() < since
-                && ended.getOrDefault(machine.index(), Long.MIN_VALUE) < since
-                && !history.wasUnresponsive(machine, since, world.now());
-    }
+  /** Whether the daemon has had no restart, stall or finished fence attempt during the silence. */
+  private boolean isUndisturbed(Machine machine, long silent) {
+    long since = world.now() - silent;
+    return machine.daemonRuns()
+        && machine.startedAt() < since
+        && ended.getOrDefault(machine.index(), Long.MIN_VALUE) < since
+        && !history.wasUnresponsive(machine, since, world.now());
+  }
 }

@@ -5,39 +5,38 @@ import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.RequestId;
-
 import java.time.Duration;
 import java.util.function.Consumer;
 
 /** The operating system services that the simulated Heartbeat 3 uses. */
 interface Heartbeat3Host {
-    Moment now();
+  Moment now();
 
-    long wallSeconds();
+  long wallSeconds();
 
-    void transmit(byte[] packet);
+  void transmit(byte[] packet);
 
-    void run(Action.RunScript job, Consumer<ScriptResult> whenDone);
+  void run(Action.RunScript job, Consumer<ScriptResult> whenDone);
 
-    void schedule(Duration delay, Runnable task);
+  void schedule(Duration delay, Runnable task);
 
-    void log(Notice notice);
+  void log(Notice notice);
 
-    /** Logs an error. */
-    void error(Heartbeat3Error error, String line);
+  /** Logs an error. */
+  void error(Heartbeat3Error error, String line);
 
-    /** Reports that the peer has just been declared dead. */
-    void onPeerDied();
+  /** Reports that the peer has just been declared dead. */
+  void onPeerDied();
 
-    void replyToOperator(RequestId request, boolean accepted, String text);
+  void replyToOperator(RequestId request, boolean accepted, String text);
 
-    void exit(String reason);
+  void exit(String reason);
 
-    void exitAndStartIn(Duration pause);
+  void exitAndStartIn(Duration pause);
 
-    void reboot(String reason);
+  void reboot(String reason);
 
-    default void log(Notice.Level level, String line) {
-        log(new Notice(level, line, ""));
-    }
+  default void log(Notice.Level level, String line) {
+    log(new Notice(level, line, ""));
+  }
 }

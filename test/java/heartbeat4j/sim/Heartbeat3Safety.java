@@ -14,125 +14,124 @@ import heartbeat4j.protocol.model.resource.GroupName;
  * groups on the strength of it, and that the peer logs no errors in a run without faults.
  */
 final class Heartbeat3Safety {
-    private final World world;
-    private Generation lastGeneration = Generation.UNKNOWN;
-    private long lastNumber;
-    private long declaredDeadAt = Long.MAX_VALUE;
+  private final World world;
+  private Generation lastGeneration = Generation.UNKNOWN;
+  private long lastNumber;
+  private long declaredDeadAt = Long.MAX_VALUE;
 
-    Heartbeat3Safety(World world) {
-        this.world = world;
+  Heartbeat3Safety(World world) {
+    this.world = world;
+  }
+
+  /** Called when Heartbeat 3 logs an error, which fails a run without faults. */
+  void onErrorLogged(Machine machine, Heartbeat3Error error) {
+    require(
+        !world.faults().isHarmless() || isExcused(machine, error),
+        "%s logs the error %s at %s s",
+        machine.name(),
+        error,
+        Time.text(world.now()));
+  }
+
+  private boolean isExcused(Machine machine, Heartbeat3Error error) {
+    return switch (error) {
+      // Two Heartbeat 3 nodes log this too after simultaneous commands on both.
+      case STANDBY_IGNORED -> true;
+      case BOTH_OWN_FOREIGN ->
+          machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
+              && heartbeat.resources().miscounted;
+      // The last packet of one heartbeat4j generation may arrive after the first of the next.
+      case OLD_GENERATION -> world.faults().delayMean() > Time.MILLISECOND;
+      // Likewise, a restarted Heartbeat 3 may receive an ack for its previous generation.
+      case ACK_TOO_HIGH -> world.now() - machine.startedAt() < Time.SECOND;
+      case BOTH_OWN_LOCAL, NO_OWNER, WRONG_PHASE, NOTHING_TO_ACQUIRE -> false;
+    };
+  }
+
+  /** Records that Heartbeat 3 has declared its peer dead. */
+  void onPeerDeclaredDead() {
+    declaredDeadAt = world.now();
+  }
+
+  long declaredDeadAt() {
+    return declaredDeadAt;
+  }
+
+  void onPacketSent(Machine machine, byte[] packet) {
+    if (!world.clusterSetup().hasHeartbeat3()) {
+      return;
     }
-
-    /** Called when Heartbeat 3 logs an error, which fails a run without faults. */
-    void onErrorLogged(Machine machine, Heartbeat3Error error) {
-        require(
-                !world.faults().isHarmless() || isExcused(machine, error),
-                "%s logs the error %s at %s s",
-                machine.name(),
-                error,
-                Time.text(world.now()));
+    Message message =
+        Heartbeat3Transport.open(world.engineConfig(machine.index()), packet).orElseThrow();
+    if (message.header().sequence() > 0 && !(message.body() instanceof Body.Status)) {
+      world.trace(machine.name(), "says " + message.header().sequence() + " " + message.body());
     }
-
-    private boolean isExcused(Machine machine, Heartbeat3Error error) {
-        return switch (error) {
-            // Two Heartbeat 3 nodes log this too after simultaneous commands on both.
-            case STANDBY_IGNORED -> true;
-            case BOTH_OWN_FOREIGN ->
-                    machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
-                            && heartbeat.resources().miscounted;
-            // The last packet of one heartbeat4j generation may arrive after the first of the next.
-            case OLD_GENERATION -> world.faults().delayMean() > Time.MILLISECOND;
-            // Likewise, a restarted Heartbeat 3 may receive an ack for its previous generation.
-            case ACK_TOO_HIGH -> world.now() - machine.startedAt() < Time.SECOND;
-            case BOTH_OWN_LOCAL, NO_OWNER, WRONG_PHASE, NOTHING_TO_ACQUIRE -> false;
-        };
+    if (world.kind(machine.index()) != NodeProgram.Kind.OURS) {
+      return;
     }
-
-    /** Records that Heartbeat 3 has declared its peer dead. */
-    void onPeerDeclaredDead() {
-        declaredDeadAt = world.now();
+    long number = message.header().sequence();
+    Generation generation = message.header().generation();
+    boolean retransmitted = generation.equals(lastGeneration) && number <= lastNumber;
+    if (number == 0 || retransmitted) {
+      return;
     }
-
-    long declaredDeadAt() {
-        return declaredDeadAt;
-    }
-
-    void onPacketSent(Machine machine, byte[] packet) {
-        if (!world.clusterSetup().hasHeartbeat3()) {
-            return;
+    lastGeneration = generation;
+    lastNumber = number;
+    switch (message.body()) {
+      case Body.ResourceReport(Holdings holdings, _, _, String info, _) -> {
+        if (!info.equals("standby") && !info.equals("shutdown")) {
+          requireStopped(machine, Holdings.ALL.minus(holdings), "reports " + holdings);
         }
-        Message message =
-                Heartbeat3Transport.open(world.engineConfig(machine.index()), packet).orElseThrow();
-        if (message.header().sequence() > 0 && !(message.body() instanceof Body.Status)) {
-            world.trace(
-                    machine.name(), "says " + message.header().sequence() + " " + message.body());
-        }
-        if (world.kind(machine.index()) != NodeProgram.Kind.OURS) {
-            return;
-        }
-        long number = message.header().sequence();
-        Generation generation = message.header().generation();
-        boolean retransmitted = generation.equals(lastGeneration) && number <= lastNumber;
-        if (number == 0 || retransmitted) {
-            return;
-        }
-        lastGeneration = generation;
-        lastNumber = number;
-        switch (message.body()) {
-            case Body.ResourceReport(Holdings holdings, _, _, String info, _) -> {
-                if (!info.equals("standby") && !info.equals("shutdown")) {
-                    requireStopped(machine, Holdings.ALL.minus(holdings), "reports " + holdings);
-                }
-            }
-            case Body.ShutdownDone _ -> requireStopped(machine, Holdings.ALL, "says shutdone");
-            default -> {}
-        }
+      }
+      case Body.ShutdownDone _ -> requireStopped(machine, Holdings.ALL, "says shutdone");
+      default -> {}
     }
+  }
 
-    private void requireStopped(Machine machine, Holdings scope, String reason) {
-        for (Group group : world.groups()) {
-            boolean local = group.preferredNode().equals(machine.name());
-            boolean within = local ? scope.includesLocal() : scope.includesForeign();
-            require(
-                    !within
-                            || world.hasUnreliableStatus(group.name())
-                            || !machine.scripts().runsAny(group.name())
-                            || isFalseReportHarmless(machine, group),
-                    "%s %s while %s runs on it at %s s",
-                    machine.name(),
-                    reason,
-                    group.name(),
-                    Time.text(world.now()));
-        }
+  private void requireStopped(Machine machine, Holdings scope, String reason) {
+    for (Group group : world.groups()) {
+      boolean local = group.preferredNode().equals(machine.name());
+      boolean within = local ? scope.includesLocal() : scope.includesForeign();
+      require(
+          !within
+              || world.hasUnreliableStatus(group.name())
+              || !machine.scripts().runsAny(group.name())
+              || isFalseReportHarmless(machine, group),
+          "%s %s while %s runs on it at %s s",
+          machine.name(),
+          reason,
+          group.name(),
+          Time.text(world.now()));
     }
+  }
 
-    /**
-     * Whether a false report is harmless: Heartbeat 3 already holds the group after a takeover from
-     * an earlier generation, is shutting down, or is not running.
-     */
-    private boolean isFalseReportHarmless(Machine machine, Group group) {
-        Machine other = world.other(machine);
-        boolean stops =
-                other.program().orElse(null) instanceof Heartbeat3Node heartbeat
-                        && heartbeat.resources().phase == Heartbeat3ResourceState.Phase.SHUTDOWN;
-        return !other.daemonRuns() || stops || holds(other, group);
-    }
+  /**
+   * Whether a false report is harmless: Heartbeat 3 already holds the group after a takeover from
+   * an earlier generation, is shutting down, or is not running.
+   */
+  private boolean isFalseReportHarmless(Machine machine, Group group) {
+    Machine other = world.other(machine);
+    boolean stops =
+        other.program().orElse(null) instanceof Heartbeat3Node heartbeat
+            && heartbeat.resources().phase == Heartbeat3ResourceState.Phase.SHUTDOWN;
+    return !other.daemonRuns() || stops || holds(other, group);
+  }
 
-    static boolean holds(Machine machine, Group group) {
-        return machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
-                && heartbeat.resources().holds(group);
-    }
+  static boolean holds(Machine machine, Group group) {
+    return machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
+        && heartbeat.resources().holds(group);
+  }
 
-    /** See {@link Heartbeat3Resources#hasStartedAfterRelease}. */
-    static boolean hasStartedAfterRelease(Machine machine, GroupName group) {
-        return machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
-                && heartbeat.resources().hasStartedAfterRelease(group);
-    }
+  /** See {@link Heartbeat3Resources#hasStartedAfterRelease}. */
+  static boolean hasStartedAfterRelease(Machine machine, GroupName group) {
+    return machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
+        && heartbeat.resources().hasStartedAfterRelease(group);
+  }
 
-    /** When Heartbeat 3 last began to count groups from a handover as its own; 0 if never. */
-    static long tookAt(Machine machine) {
-        return machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
-                ? heartbeat.resources().tookAt
-                : 0;
-    }
+  /** When Heartbeat 3 last began to count groups from a handover as its own; 0 if never. */
+  static long tookAt(Machine machine) {
+    return machine.program().orElse(null) instanceof Heartbeat3Node heartbeat
+        ? heartbeat.resources().tookAt
+        : 0;
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.sim;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.status.Status;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,90 +14,90 @@ import java.util.function.Consumer;
  * after healing, in some clusters of more than two nodes.
  */
 final class IdleNodeFailure {
-    private final World world;
-    private final boolean enabled;
+  private final World world;
+  private final boolean enabled;
 
-    IdleNodeFailure(World world, long seed) {
-        this.world = world;
-        this.enabled = ClusterSetup.isMultiNodeSeedWithPings(seed);
+  IdleNodeFailure(World world, long seed) {
+    this.world = world;
+    this.enabled = ClusterSetup.isMultiNodeSeedWithPings(seed);
+  }
+
+  /**
+   * Fails when a group stops, starts again or moves.
+   *
+   * @param start starts the daemon of a machine
+   */
+  void verify(Consumer<Machine> start) {
+    if (enabled) {
+      awaitFailedStartsForgotten();
     }
-
-    /**
-     * Fails when a group stops, starts again or moves.
-     *
-     * @param start starts the daemon of a machine
-     */
-    void verify(Consumer<Machine> start) {
-        if (enabled) {
-            awaitFailedStartsForgotten();
-        }
-        Optional<Machine> idle =
-                world.machines().stream().filter(this::runsNothing).reduce((_, last) -> last);
-        if (!enabled || idle.isEmpty()) {
-            return;
-        }
-        Map<String, Long> before = starts();
-
-        idle.get().powerCut();
-        runForDeadtimes(3);
-        requireSame(before, idle.get(), "died");
-        start.accept(idle.get());
-        runForDeadtimes(2);
-        requireSame(before, idle.get(), "came back");
+    Optional<Machine> idle =
+        world.machines().stream().filter(this::runsNothing).reduce((_, last) -> last);
+    if (!enabled || idle.isEmpty()) {
+      return;
     }
+    Map<String, Long> before = starts();
 
-    /** Waits until failed starts expire, because that causes a failback whatever else happens. */
-    void awaitFailedStartsForgotten() {
-        if (world.machines().stream().anyMatch(it -> failedStarts(it) > 0)) {
-            world.scheduler().runUntil(world.now() + HealthReport.FAILED_START_TIMEOUT.toNanos());
-            runForDeadtimes(3);
-        }
-    }
+    idle.get().powerCut();
+    runForDeadtimes(3);
+    requireSame(before, idle.get(), "died");
+    start.accept(idle.get());
+    runForDeadtimes(2);
+    requireSame(before, idle.get(), "came back");
+  }
 
-    /** How many groups that machine still refuses because they did not start there. */
-    static long failedStarts(Machine machine) {
-        return machine.status().stream()
-                .flatMap(status -> status.groups().stream())
-                .flatMap(group -> group.ownership().stream())
-                .filter(Status.Ownership::failedStart)
-                .count();
+  /** Waits until failed starts expire, because that causes a failback whatever else happens. */
+  void awaitFailedStartsForgotten() {
+    if (world.machines().stream().anyMatch(it -> failedStarts(it) > 0)) {
+      world.scheduler().runUntil(world.now() + HealthReport.FAILED_START_TIMEOUT.toNanos());
+      runForDeadtimes(3);
     }
+  }
 
-    private boolean runsNothing(Machine machine) {
-        return world.groups().stream().noneMatch(it -> machine.scripts().runsAny(it.name()));
-    }
+  /** How many groups that machine still refuses because they did not start there. */
+  static long failedStarts(Machine machine) {
+    return machine.status().stream()
+        .flatMap(status -> status.groups().stream())
+        .flatMap(group -> group.ownership().stream())
+        .filter(Status.Ownership::failedStart)
+        .count();
+  }
 
-    private void runForDeadtimes(int deadtimes) {
-        world.scheduler().runUntil(world.now() + deadtimes * world.timing().deadtime().toNanos());
-    }
+  private boolean runsNothing(Machine machine) {
+    return world.groups().stream().noneMatch(it -> machine.scripts().runsAny(it.name()));
+  }
 
-    /** Where each group runs, and when one of its resources was last started there. */
-    private Map<String, Long> starts() {
-        Map<String, Long> starts = new TreeMap<>();
-        for (Group group : world.groups()) {
-            for (Machine machine : hostsRunning(group)) {
-                starts.put(
-                        group.name() + " on " + machine.name(),
-                        world.verifier().startedAt(machine, group.name()));
-            }
-        }
-        return starts;
-    }
+  private void runForDeadtimes(int deadtimes) {
+    world.scheduler().runUntil(world.now() + deadtimes * world.timing().deadtime().toNanos());
+  }
 
-    private List<Machine> hostsRunning(Group group) {
-        return world.machines().stream()
-                .filter(machine -> machine.scripts().runsAll(group.name()))
-                .toList();
+  /** Where each group runs, and when one of its resources was last started there. */
+  private Map<String, Long> starts() {
+    Map<String, Long> starts = new TreeMap<>();
+    for (Group group : world.groups()) {
+      for (Machine machine : hostsRunning(group)) {
+        starts.put(
+            group.name() + " on " + machine.name(),
+            world.verifier().startedAt(machine, group.name()));
+      }
     }
+    return starts;
+  }
 
-    private void requireSame(Map<String, Long> before, Machine idle, String what) {
-        Map<String, Long> now = starts();
-        Verifier.require(
-                now.equals(before),
-                "%s, which ran nothing, %s, and groups were touched: %s, before %s",
-                idle.name(),
-                what,
-                now,
-                before);
-    }
+  private List<Machine> hostsRunning(Group group) {
+    return world.machines().stream()
+        .filter(machine -> machine.scripts().runsAll(group.name()))
+        .toList();
+  }
+
+  private void requireSame(Map<String, Long> before, Machine idle, String what) {
+    Map<String, Long> now = starts();
+    Verifier.require(
+        now.equals(before),
+        "%s, which ran nothing, %s, and groups were touched: %s, before %s",
+        idle.name(),
+        what,
+        now,
+        before);
+  }
 }

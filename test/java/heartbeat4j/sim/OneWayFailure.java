@@ -1,65 +1,60 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.protocol.model.resource.Group;
-
 import java.util.List;
 import java.util.Random;
 
 /** A permanent one-way link failure, and the liveness bound that holds under it. */
 final class OneWayFailure {
-    private OneWayFailure() {}
+  private OneWayFailure() {}
 
-    /** One node stops receiving or stops being received, on the path to one peer or to all. */
-    static void cut(World world, Random random) {
-        Machine victim = world.machines().get(random.nextInt(world.machines().size()));
-        List<Machine> others = world.others(victim);
-        boolean inbound = random.nextBoolean();
-        for (Machine peer :
-                random.nextInt(3) > 0
-                        ? others
-                        : List.of(others.get(random.nextInt(others.size())))) {
-            Machine from = inbound ? peer : victim;
-            Machine to = inbound ? victim : peer;
-            world.trace("network", "CUT %s to %s permanently".formatted(from.name(), to.name()));
-            Cuts.cutOneWay(world, from, to);
+  /** One node stops receiving or stops being received, on the path to one peer or to all. */
+  static void cut(World world, Random random) {
+    Machine victim = world.machines().get(random.nextInt(world.machines().size()));
+    List<Machine> others = world.others(victim);
+    boolean inbound = random.nextBoolean();
+    for (Machine peer :
+        random.nextInt(3) > 0 ? others : List.of(others.get(random.nextInt(others.size())))) {
+      Machine from = inbound ? peer : victim;
+      Machine to = inbound ? victim : peer;
+      world.trace("network", "CUT %s to %s permanently".formatted(from.name(), to.name()));
+      Cuts.cutOneWay(world, from, to);
+    }
+  }
+
+  /** Runs for twice the bound, and fails if a group is down for longer than the bound in total. */
+  static void requireService(World world) {
+    long bound = bound(world);
+    long step = world.timing().keepalive().toNanos();
+    long[] down = new long[world.groups().size()];
+    for (long passed = 0; passed < 2 * bound; passed += step) {
+      world.scheduler().runUntil(world.now() + step);
+      for (int i = 0; i < down.length; i++) {
+        Group group = world.groups().get(i);
+        if (world.machines().stream().noneMatch(it -> it.scripts().runsAll(group.name()))) {
+          down[i] += step;
         }
+        Verifier.require(
+            down[i] <= bound,
+            "row %s: %s is down for more than %s s under a one-way cut, at %s s",
+            Row.of(world),
+            group.name(),
+            Time.text(bound),
+            Time.text(world.now()));
+      }
     }
+  }
 
-    /**
-     * Runs for twice the bound, and fails if a group is down for longer than the bound in total.
-     */
-    static void requireService(World world) {
-        long bound = bound(world);
-        long step = world.timing().keepalive().toNanos();
-        long[] down = new long[world.groups().size()];
-        for (long passed = 0; passed < 2 * bound; passed += step) {
-            world.scheduler().runUntil(world.now() + step);
-            for (int i = 0; i < down.length; i++) {
-                Group group = world.groups().get(i);
-                if (world.machines().stream().noneMatch(it -> it.scripts().runsAll(group.name()))) {
-                    down[i] += step;
-                }
-                Verifier.require(
-                        down[i] <= bound,
-                        "row %s: %s is down for more than %s s under a one-way cut, at %s s",
-                        Row.of(world),
-                        group.name(),
-                        Time.text(bound),
-                        Time.text(world.now()));
-            }
-        }
-    }
+  /** Tests the promise of the verdict OK: any one node may shut down. */
+  static void requireServiceAfterCleanStop(World world, Random random) {
+    Machine machine = world.machines().get(random.nextInt(world.machines().size()));
+    world.trace(machine.name(), "OPERATOR shuts it down, because a node reports OK");
+    machine.shutdown();
+    requireService(world);
+  }
 
-    /** Tests the promise of the verdict OK: any one node may shut down. */
-    static void requireServiceAfterCleanStop(World world, Random random) {
-        Machine machine = world.machines().get(random.nextInt(world.machines().size()));
-        world.trace(machine.name(), "OPERATOR shuts it down, because a node reports OK");
-        machine.shutdown();
-        requireService(world);
-    }
-
-    private static long bound(World world) {
-        return RecoveryCheck.boundWithoutFencing(world)
-                + world.fences().map(SimulatedFences::durationNanosMax).orElse(0L);
-    }
+  private static long bound(World world) {
+    return RecoveryCheck.boundWithoutFencing(world)
+        + world.fences().map(SimulatedFences::durationNanosMax).orElse(0L);
+  }
 }

@@ -6,9 +6,9 @@ import heartbeat4j.protocol.model.resource.Verb;
 
 /** Something that a node does to a resource or to a peer. */
 sealed interface Operation {
-    /** A start or stop script has succeeded. */
-    record Script(NodeName node, Verb verb, Resource resource) implements Operation {}
+  /** A start or stop script has succeeded. */
+  record Script(NodeName node, Verb verb, Resource resource) implements Operation {}
 
-    /** A fencing attempt has begun. */
-    record Fencing(NodeName node, NodeName victim) implements Operation {}
+  /** A fencing attempt has begun. */
+  record Fencing(NodeName node, NodeName victim) implements Operation {}
 }

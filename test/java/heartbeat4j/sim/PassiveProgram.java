@@ -7,43 +7,42 @@ import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.RequestId;
-
 import java.util.Optional;
 
 /** A daemon that does nothing, so that a test of the verifier can script all its actions. */
 record PassiveProgram() implements NodeProgram {
-    @Override
-    public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {}
+  @Override
+  public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {}
 
-    @Override
-    public void timePassed(Moment now) {}
+  @Override
+  public void timePassed(Moment now) {}
 
-    @Override
-    public void scriptFinished(Moment now, JobId job, ScriptResult result) {}
+  @Override
+  public void scriptFinished(Moment now, JobId job, ScriptResult result) {}
 
-    @Override
-    public void onOperatorCommand(Moment now, RequestId request, Event.OperatorCommand command) {}
+  @Override
+  public void onOperatorCommand(Moment now, RequestId request, Event.OperatorCommand command) {}
 
-    @Override
-    public void requestShutdown(Moment now, String reason) {}
+  @Override
+  public void requestShutdown(Moment now, String reason) {}
 
-    @Override
-    public Moment wakeAt() {
-        return Moment.NEVER;
-    }
+  @Override
+  public Moment wakeAt() {
+    return Moment.NEVER;
+  }
 
-    @Override
-    public boolean hasEnded() {
-        return false;
-    }
+  @Override
+  public boolean hasEnded() {
+    return false;
+  }
 
-    @Override
-    public View view(Moment now) {
-        return new View(false, Optional.empty(), "a puppet");
-    }
+  @Override
+  public View view(Moment now) {
+    return new View(false, Optional.empty(), "a puppet");
+  }
 
-    @Override
-    public Optional<Status> status(Moment now) {
-        return Optional.empty();
-    }
+  @Override
+  public Optional<Status> status(Moment now) {
+    return Optional.empty();
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.sim;
 import heartbeat4j.protocol.model.policy.WatchdogTiming;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
-
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,108 +13,104 @@ import java.util.TreeMap;
  * does not count.
  */
 final class RecoveryCheck {
-    private final World world;
-    private final DocumentedWaits waits;
+  private final World world;
+  private final DocumentedWaits waits;
 
-    /** For each group that is down, the time that counts against the bound. */
-    private final Map<GroupName, Long> outages = new TreeMap<>();
+  /** For each group that is down, the time that counts against the bound. */
+  private final Map<GroupName, Long> outages = new TreeMap<>();
 
-    /** The daemon process of each present machine at the last sample. */
-    private final Map<Integer, Long> processIds = new TreeMap<>();
+  /** The daemon process of each present machine at the last sample. */
+  private final Map<Integer, Long> processIds = new TreeMap<>();
 
-    private List<Machine> present = List.of();
-    private boolean sampling;
+  private List<Machine> present = List.of();
+  private boolean sampling;
 
-    RecoveryCheck(World world, RestartChaos restarts) {
-        this.world = world;
-        this.waits = new DocumentedWaits(world, restarts);
+  RecoveryCheck(World world, RestartChaos restarts) {
+    this.world = world;
+    this.waits = new DocumentedWaits(world, restarts);
+  }
+
+  /**
+   * Three vote timeouts, plus a configured address lease, plus the takeover wait. Fencing is not
+   * included.
+   */
+  static long boundWithoutFencing(World world) {
+    long takeoverWait = WatchdogTiming.of(world.timing()).takeoverWait().toNanos();
+    return 3 * MajoritySafety.voteTimeout(world.timing())
+        + world.fixedLeaseSeconds().orElse(0) * Time.SECOND
+        + (Row.of(world) == Row.WATCHDOG ? takeoverWait : 0);
+  }
+
+  /** From now on these machines reach each other and must run every group. */
+  void expectServiceFrom(List<Machine> machines) {
+    present = machines;
+    outages.clear();
+    // The manual promises nothing for a cluster with an earlier release or Heartbeat 3.
+    if (!sampling && !world.mayUseHeartbeat3Protocol()) {
+      sampling = true;
+      sample(0);
     }
+  }
 
-    /**
-     * Three vote timeouts, plus a configured address lease, plus the takeover wait. Fencing is not
-     * included.
-     */
-    static long boundWithoutFencing(World world) {
-        long takeoverWait = WatchdogTiming.of(world.timing()).takeoverWait().toNanos();
-        return 3 * MajoritySafety.voteTimeout(world.timing())
-                + world.fixedLeaseSeconds().orElse(0) * Time.SECOND
-                + (Row.of(world) == Row.WATCHDOG ? takeoverWait : 0);
-    }
+  /** Ends the check, because further faults follow. */
+  void end() {
+    sampling = false;
+  }
 
-    /** From now on these machines reach each other and must run every group. */
-    void expectServiceFrom(List<Machine> machines) {
-        present = machines;
-        outages.clear();
-        // The manual promises nothing for a cluster with an earlier release or Heartbeat 3.
-        if (!sampling && !world.mayUseHeartbeat3Protocol()) {
-            sampling = true;
-            sample(0);
-        }
+  private void sample(long elapsed) {
+    if (!sampling) {
+      return;
     }
+    if (daemonHasEnded()) {
+      outages.clear();
+    }
+    List<Machine> up = present.stream().filter(Machine::daemonRuns).toList();
+    for (Group group : world.groups()) {
+      boolean runs = present.stream().anyMatch(it -> it.scripts().runsAll(group.name()));
+      if (runs || !canRun(group, up)) {
+        outages.remove(group.name());
+      } else {
+        count(group, waits.anyApplies(group, up) ? 0 : elapsed);
+      }
+    }
+    long step = world.timing().keepalive().toNanos() / (outages.isEmpty() ? 1 : 4);
+    world.scheduler().schedule(step, () -> sample(step));
+  }
 
-    /** Ends the check, because further faults follow. */
-    void end() {
-        sampling = false;
+  /** A fence attempt, reset or shutdown that began earlier may still end a daemon. */
+  private boolean daemonHasEnded() {
+    boolean ended = false;
+    for (Machine machine : present) {
+      Long before = processIds.put(machine.index(), machine.processId());
+      ended |= before != null && before != 0 && before != machine.processId();
     }
+    return ended;
+  }
 
-    private void sample(long elapsed) {
-        if (!sampling) {
-            return;
-        }
-        if (daemonHasEnded()) {
-            outages.clear();
-        }
-        List<Machine> up = present.stream().filter(Machine::daemonRuns).toList();
-        for (Group group : world.groups()) {
-            boolean runs = present.stream().anyMatch(it -> it.scripts().runsAll(group.name()));
-            if (runs || !canRun(group, up)) {
-                outages.remove(group.name());
-            } else {
-                count(group, waits.anyApplies(group, up) ? 0 : elapsed);
-            }
-        }
-        long step = world.timing().keepalive().toNanos() / (outages.isEmpty() ? 1 : 4);
-        world.scheduler().schedule(step, () -> sample(step));
-    }
+  private boolean canRun(Group group, List<Machine> up) {
+    boolean needsMajority = world.clusterSetup().isMultiNode() && world.clusterSetup().quorum();
+    return (!needsMajority || 2 * up.size() > world.machines().size())
+        && world.eligibleOwners(group).stream().anyMatch(up::contains);
+  }
 
-    /** A fence attempt, reset or shutdown that began earlier may still end a daemon. */
-    private boolean daemonHasEnded() {
-        boolean ended = false;
-        for (Machine machine : present) {
-            Long before = processIds.put(machine.index(), machine.processId());
-            ended |= before != null && before != 0 && before != machine.processId();
-        }
-        return ended;
+  private void count(Group group, long nanos) {
+    long down = outages.merge(group.name(), nanos, Long::sum);
+    long bound = boundWithoutFencing(world) + fenceDelays();
+    if (down > bound) {
+      throw new Violation(
+          "row %s: %s is still down at %s s, more than %s s after the faults and waits"
+              .formatted(Row.of(world), group.name(), Time.text(world.now()), Time.text(bound)));
     }
+  }
 
-    private boolean canRun(Group group, List<Machine> up) {
-        boolean needsMajority = world.clusterSetup().isMultiNode() && world.clusterSetup().quorum();
-        return (!needsMajority || 2 * up.size() > world.machines().size())
-                && world.eligibleOwners(group).stream().anyMatch(up::contains);
-    }
-
-    private void count(Group group, long nanos) {
-        long down = outages.merge(group.name(), nanos, Long::sum);
-        long bound = boundWithoutFencing(world) + fenceDelays();
-        if (down > bound) {
-            throw new Violation(
-                    "row %s: %s is still down at %s s, more than %s s after the faults and waits"
-                            .formatted(
-                                    Row.of(world),
-                                    group.name(),
-                                    Time.text(world.now()),
-                                    Time.text(bound)));
-        }
-    }
-
-    /**
-     * Only a pair delays fencing: five times after a local fault, counted from when a peer with the
-     * worst local health, which triples deadtime, would declare this node dead.
-     */
-    private long fenceDelays() {
-        long delay = world.fences().map(SimulatedFences::delay).orElse(0L);
-        return world.clusterSetup().isMultiNode() || delay == 0
-                ? 0
-                : 5 * delay + 2 * world.timing().deadtime().toNanos();
-    }
+  /**
+   * Only a pair delays fencing: five times after a local fault, counted from when a peer with the
+   * worst local health, which triples deadtime, would declare this node dead.
+   */
+  private long fenceDelays() {
+    long delay = world.fences().map(SimulatedFences::delay).orElse(0L);
+    return world.clusterSetup().isMultiNode() || delay == 0
+        ? 0
+        : 5 * delay + 2 * world.timing().deadtime().toNanos();
+  }
 }

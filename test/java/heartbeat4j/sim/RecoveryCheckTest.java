@@ -7,11 +7,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the {@link DocumentedWaits} excuse an outage only while their causes last. */
 class RecoveryCheckTest {
-    @Test
-    void serviceThatStaysDownAfterItsStatusScriptHasLiedIsAViolation() {
-        assertViolation(
-                "row PLAIN: web is still down",
-                """
+  @Test
+  void serviceThatStaysDownAfterItsStatusScriptHasLiedIsAViolation() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
                 nodes alice
                 group alice web
                 monitor web 1 1 1
@@ -24,13 +24,13 @@ class RecoveryCheckTest {
                 > expect-recovery
                 > run 30s
                 """);
-    }
+  }
 
-    @Test
-    void addressThatAnAbsentNodeKeepsWithoutStoppingItIsAViolation() {
-        assertViolation(
-                "row PLAIN: 192.0.2.10 is still down",
-                """
+  @Test
+  void addressThatAnAbsentNodeKeepsWithoutStoppingItIsAViolation() {
+    assertViolation(
+        "row PLAIN: 192.0.2.10 is still down",
+        """
                 nodes alice bob carol
                 quorum off
                 group alice 192.0.2.10 web
@@ -44,12 +44,11 @@ class RecoveryCheckTest {
                 > start alice
                 > run 30s
                 """);
-    }
+  }
 
-    private static void assertViolation(String expected, String scenario) {
-        String message =
-                assertThrows(Violation.class, () -> Scenario.play(scenario.lines().toList()))
-                        .getMessage();
-        assertTrue(message.startsWith(expected), message);
-    }
+  private static void assertViolation(String expected, String scenario) {
+    String message =
+        assertThrows(Violation.class, () -> Scenario.play(scenario.lines().toList())).getMessage();
+    assertTrue(message.startsWith(expected), message);
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.sim;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Verb;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,66 +13,65 @@ import java.util.TreeMap;
  * one has failed {@code fall} times in a row. Only the results that reached the daemon count.
  */
 final class RequiredCheckSafety {
-    /** The results of one check that one daemon process has received since the first success. */
-    private record Results(int failures, long permittedUntil) {}
+  /** The results of one check that one daemon process has received since the first success. */
+  private record Results(int failures, long permittedUntil) {}
 
-    private final World world;
-    private final List<Check> required = new ArrayList<>();
-    private final Map<String, Results> results = new TreeMap<>();
-    private final Map<String, Long> lastStatusCall = new TreeMap<>();
+  private final World world;
+  private final List<Check> required = new ArrayList<>();
+  private final Map<String, Results> results = new TreeMap<>();
+  private final Map<String, Long> lastStatusCall = new TreeMap<>();
 
-    RequiredCheckSafety(World world) {
-        this.world = world;
+  RequiredCheckSafety(World world) {
+    this.world = world;
+  }
+
+  /** Treats the check as required, whatever the daemons are told. */
+  void require(Check check) {
+    required.add(check);
+  }
+
+  void onResult(Machine machine, Check check, boolean good) {
+    if (good) {
+      results.put(key(machine, check), new Results(0, Long.MAX_VALUE));
+    } else {
+      results.computeIfPresent(key(machine, check), (_, it) -> withFailure(it, check));
     }
+  }
 
-    /** Treats the check as required, whatever the daemons are told. */
-    void require(Check check) {
-        required.add(check);
-    }
+  private Results withFailure(Results before, Check check) {
+    int failures = before.failures() + 1;
+    return new Results(failures, failures == check.fall() ? world.now() : before.permittedUntil());
+  }
 
-    void onResult(Machine machine, Check check, boolean good) {
-        if (good) {
-            results.put(key(machine, check), new Results(0, Long.MAX_VALUE));
-        } else {
-            results.computeIfPresent(key(machine, check), (_, it) -> withFailure(it, check));
-        }
+  /** A start is decided at the preceding status call, and may then queue behind other scripts. */
+  void onScriptLaunched(Machine machine, GroupName group, ResourceSlot slot, Verb verb) {
+    if (required.isEmpty() || world.kind(machine.index()) == NodeProgram.Kind.C) {
+      return;
     }
+    if (verb == Verb.STATUS) {
+      lastStatusCall.put(Acquisitions.key(machine, group), world.now());
+    }
+    if (verb != Verb.START || (slot.isAddress() && isInMaintenance(machine, group))) {
+      return;
+    }
+    long decided = lastStatusCall.getOrDefault(Acquisitions.key(machine, group), 0L);
+    for (Check check : required) {
+      Results known = results.get(key(machine, check));
+      Verifier.require(
+          !check.appliesTo(group) || (known != null && decided <= known.permittedUntil()),
+          "%s starts %s at %s s without its required check %s",
+          machine.name(),
+          slot.resource(),
+          Time.text(world.now()),
+          check.name());
+    }
+  }
 
-    private Results withFailure(Results before, Check check) {
-        int failures = before.failures() + 1;
-        return new Results(
-                failures, failures == check.fall() ? world.now() : before.permittedUntil());
-    }
+  private static boolean isInMaintenance(Machine machine, GroupName group) {
+    return machine.status().filter(it -> it.admin().unmanaged().contains(group)).isPresent();
+  }
 
-    /** A start is decided at the preceding status call, and may then queue behind other scripts. */
-    void onScriptLaunched(Machine machine, GroupName group, ResourceSlot slot, Verb verb) {
-        if (required.isEmpty() || world.kind(machine.index()) == NodeProgram.Kind.C) {
-            return;
-        }
-        if (verb == Verb.STATUS) {
-            lastStatusCall.put(Acquisitions.key(machine, group), world.now());
-        }
-        if (verb != Verb.START || (slot.isAddress() && isInMaintenance(machine, group))) {
-            return;
-        }
-        long decided = lastStatusCall.getOrDefault(Acquisitions.key(machine, group), 0L);
-        for (Check check : required) {
-            Results known = results.get(key(machine, check));
-            Verifier.require(
-                    !check.appliesTo(group) || (known != null && decided <= known.permittedUntil()),
-                    "%s starts %s at %s s without its required check %s",
-                    machine.name(),
-                    slot.resource(),
-                    Time.text(world.now()),
-                    check.name());
-        }
-    }
-
-    private static boolean isInMaintenance(Machine machine, GroupName group) {
-        return machine.status().filter(it -> it.admin().unmanaged().contains(group)).isPresent();
-    }
-
-    private static String key(Machine machine, Check check) {
-        return machine.processId() + " " + check.name();
-    }
+  private static String key(Machine machine, Check check) {
+    return machine.processId() + " " + check.name();
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.sim;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
-
 import java.util.List;
 
 /**
@@ -11,37 +10,37 @@ import java.util.List;
  * sorted collection holds a resource once, whichever lines name it.
  */
 record ResourceSlot(Group line, int index) implements Comparable<ResourceSlot> {
-    GroupName group() {
-        return line.name();
-    }
+  GroupName group() {
+    return line.name();
+  }
 
-    Resource resource() {
-        return line.resources().get(index);
-    }
+  Resource resource() {
+    return line.resources().get(index);
+  }
 
-    /** Identifies the resource on a host, however it is spelled. */
-    String id() {
-        return resource().key().what();
-    }
+  /** Identifies the resource on a host, however it is spelled. */
+  String id() {
+    return resource().key().what();
+  }
 
-    /** An address that the kernel removes when its lease expires. */
-    boolean isAddress() {
-        return SimulatedLeases.isAddress(line, index);
-    }
+  /** An address that the kernel removes when its lease expires. */
+  boolean isAddress() {
+    return SimulatedLeases.isAddress(line, index);
+  }
 
-    /** A service that lines of different nodes name, such as nginx, may run on each of them. */
-    boolean runsPerNode(List<Group> file) {
-        return !resource().script().equals("IPaddr")
-                && file.stream()
-                                .filter(it -> it.resources().contains(resource()))
-                                .map(Group::preferredNode)
-                                .distinct()
-                                .count()
-                        > 1;
-    }
+  /** A service that lines of different nodes name, such as nginx, may run on each of them. */
+  boolean runsPerNode(List<Group> file) {
+    return !resource().script().equals("IPaddr")
+        && file.stream()
+                .filter(it -> it.resources().contains(resource()))
+                .map(Group::preferredNode)
+                .distinct()
+                .count()
+            > 1;
+  }
 
-    @Override
-    public int compareTo(ResourceSlot other) {
-        return id().compareTo(other.id());
-    }
+  @Override
+  public int compareTo(ResourceSlot other) {
+    return id().compareTo(other.id());
+  }
 }

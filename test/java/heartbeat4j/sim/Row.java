@@ -2,26 +2,26 @@ package heartbeat4j.sim;
 
 /** A row of the manual's guarantee table. */
 enum Row {
-    /** A fencing device, with or without quorum. */
-    FENCING,
-    /** Quorum with {@code self_fence watchdog}. */
-    WATCHDOG,
-    /** Quorum or a tie-breaker only. */
-    QUORUM,
-    /** A plain pair, or {@code quorum off}. */
-    PLAIN;
+  /** A fencing device, with or without quorum. */
+  FENCING,
+  /** Quorum with {@code self_fence watchdog}. */
+  WATCHDOG,
+  /** Quorum or a tie-breaker only. */
+  QUORUM,
+  /** A plain pair, or {@code quorum off}. */
+  PLAIN;
 
-    static Row of(World world) {
-        if (world.row().isPresent()) {
-            return world.row().get();
-        }
-        boolean quorum = world.clusterSetup().isMultiNode() && world.clusterSetup().quorum();
-        if (world.fences().isPresent()) {
-            return FENCING;
-        }
-        if (quorum && world.machines().stream().allMatch(it -> it.watchdog().isConfigured())) {
-            return WATCHDOG;
-        }
-        return quorum || world.tiebreaker().isConfigured() ? QUORUM : PLAIN;
+  static Row of(World world) {
+    if (world.row().isPresent()) {
+      return world.row().get();
     }
+    boolean quorum = world.clusterSetup().isMultiNode() && world.clusterSetup().quorum();
+    if (world.fences().isPresent()) {
+      return FENCING;
+    }
+    if (quorum && world.machines().stream().allMatch(it -> it.watchdog().isConfigured())) {
+      return WATCHDOG;
+    }
+    return quorum || world.tiebreaker().isConfigured() ? QUORUM : PLAIN;
+  }
 }

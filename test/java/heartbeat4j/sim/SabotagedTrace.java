@@ -6,7 +6,6 @@ import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Event;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,48 +16,49 @@ import java.util.Map;
  * one.
  */
 final class SabotagedTrace {
-    private record HeartbeatId(NodeName source, Generation generation, long sequence) {
-        static HeartbeatId of(Message message) {
-            Message.Header header = message.header();
-            return new HeartbeatId(header.source(), header.generation(), header.sequence());
-        }
+  private record HeartbeatId(NodeName source, Generation generation, long sequence) {
+    static HeartbeatId of(Message message) {
+      Message.Header header = message.header();
+      return new HeartbeatId(header.source(), header.generation(), header.sequence());
     }
+  }
 
-    private final World world;
-    private final Map<HeartbeatId, Message> genuine = new HashMap<>();
+  private final World world;
+  private final Map<HeartbeatId, Message> genuine = new HashMap<>();
 
-    SabotagedTrace(World world) {
-        this.world = world;
+  SabotagedTrace(World world) {
+    this.world = world;
+  }
+
+  Event input(Event event) {
+    if (world.sabotage() == Sabotage.EARLIER_VOTES_COUNT
+        && event instanceof Event.MessageArrived(Message message, var link, var sender)) {
+      return new Event.MessageArrived(
+          genuine.getOrDefault(HeartbeatId.of(message), message), link, sender);
     }
+    return event;
+  }
 
-    Event input(Event event) {
-        if (world.sabotage() == Sabotage.EARLIER_VOTES_COUNT
-                && event instanceof Event.MessageArrived(Message message, var link, var sender)) {
-            return new Event.MessageArrived(
-                    genuine.getOrDefault(HeartbeatId.of(message), message), link, sender);
-        }
-        return event;
-    }
+  List<Action> output(Machine machine, List<Action> actions) {
+    return world.sabotage() == Sabotage.NONE
+        ? actions
+        : actions.stream().map(it -> output(machine, it)).toList();
+  }
 
-    List<Action> output(Machine machine, List<Action> actions) {
-        return world.sabotage() == Sabotage.NONE
-                ? actions
-                : actions.stream().map(it -> output(machine, it)).toList();
+  /** Forged votes differ by receiver; the model follows those for the first peer in contact. */
+  private Action output(Machine machine, Action action) {
+    if (!(action instanceof Action.Send(Message message)
+        && message.body() instanceof Body.Status status)) {
+      return action;
     }
-
-    /** Forged votes differ by receiver; the model follows those for the first peer in contact. */
-    private Action output(Machine machine, Action action) {
-        if (!(action instanceof Action.Send(Message message)
-                && message.body() instanceof Body.Status status)) {
-            return action;
-        }
-        if (world.sabotage() == Sabotage.EARLIER_VOTES_COUNT) {
-            genuine.put(HeartbeatId.of(message), message);
-        }
-        ForgedVotes votes = new ForgedVotes(world, world.forger());
-        return status.ownership()
-                .flatMap(report -> report.echoes().stream().findFirst())
-                .<Action>map(echo -> new Action.Send(votes.forge(machine, echo.node(), message)))
-                .orElse(action);
+    if (world.sabotage() == Sabotage.EARLIER_VOTES_COUNT) {
+      genuine.put(HeartbeatId.of(message), message);
     }
+    ForgedVotes votes = new ForgedVotes(world, world.forger());
+    return status
+        .ownership()
+        .flatMap(report -> report.echoes().stream().findFirst())
+        .<Action>map(echo -> new Action.Send(votes.forge(machine, echo.node(), message)))
+        .orElse(action);
+  }
 }

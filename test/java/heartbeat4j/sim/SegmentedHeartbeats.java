@@ -6,44 +6,43 @@ import heartbeat4j.protocol.wire.Decoded;
 import heartbeat4j.protocol.wire.Envelope;
 import heartbeat4j.protocol.wire.Reassembler;
 import heartbeat4j.protocol.wire.Segment;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.OptionalInt;
 
 /** Lets the verifier count a segmented heartbeat as received only when all of it has arrived. */
 final class SegmentedHeartbeats {
-    private static final byte[] START =
-            "###\n19:(0)t=NS_h4j_segment,".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] START =
+      "###\n19:(0)t=NS_h4j_segment,".getBytes(StandardCharsets.US_ASCII);
 
-    private final Reassembler reassembler = new Reassembler();
+  private final Reassembler reassembler = new Reassembler();
 
-    /** An identifier shared by a heartbeat and all its segments; empty for other packets. */
-    static OptionalInt identity(byte[] packet) {
-        if (!isSegment(packet) && !SimulatedNetwork.isHeartbeat(packet)) {
-            return OptionalInt.empty();
-        }
-        if (!isSegment(packet) && packet.length <= Segment.PAYLOAD_BYTES_MAX) {
-            return OptionalInt.of(Arrays.hashCode(packet));
-        }
-        Message message = Forger.read(packet).orElseThrow();
-        long sequence =
-                Message.findFieldValue(message.extra(), "seg_seq")
-                        .map(hex -> Long.parseLong(hex, 16))
-                        .orElse(message.header().sequence());
-        return OptionalInt.of((int) (message.header().generation().number() << 20 | sequence));
+  /** An identifier shared by a heartbeat and all its segments; empty for other packets. */
+  static OptionalInt identity(byte[] packet) {
+    if (!isSegment(packet) && !SimulatedNetwork.isHeartbeat(packet)) {
+      return OptionalInt.empty();
     }
-
-    static boolean isSegment(byte[] packet) {
-        return Arrays.mismatch(packet, START) == START.length;
+    if (!isSegment(packet) && packet.length <= Segment.PAYLOAD_BYTES_MAX) {
+      return OptionalInt.of(Arrays.hashCode(packet));
     }
+    Message message = Forger.read(packet).orElseThrow();
+    long sequence =
+        Message.findFieldValue(message.extra(), "seg_seq")
+            .map(hex -> Long.parseLong(hex, 16))
+            .orElse(message.header().sequence());
+    return OptionalInt.of((int) (message.header().generation().number() << 20 | sequence));
+  }
 
-    /** Takes a heartbeat or a segment; false while other segments are missing. */
-    boolean completes(byte[] packet) {
-        return !isSegment(packet)
-                || (Envelope.open(packet) instanceof Envelope.Opened opened
-                        && reassembler.decode(opened.body())
-                                instanceof Decoded.Accepted<Message>(Message message)
-                        && message.body() instanceof Body.Status);
-    }
+  static boolean isSegment(byte[] packet) {
+    return Arrays.mismatch(packet, START) == START.length;
+  }
+
+  /** Takes a heartbeat or a segment; false while other segments are missing. */
+  boolean completes(byte[] packet) {
+    return !isSegment(packet)
+        || (Envelope.open(packet) instanceof Envelope.Opened opened
+            && reassembler.decode(opened.body())
+                instanceof Decoded.Accepted<Message>(Message message)
+            && message.body() instanceof Body.Status);
+  }
 }

@@ -6,16 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.model.resource.Verb;
-
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Tests faults of an owner under {@code self_fence watchdog}. alice owns a disk, bob is the standby
@@ -24,210 +22,199 @@ import java.util.List;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class SelfFenceTest {
-    private static final String START = "start alice; start bob; start carol; run 6s; ";
-    private static final String STUCK = "hang disk on alice stop 99; ";
-    private static final String RESET_EVENT = "RESET";
-    private static final String REBOOT_EVENT = "REBOOT";
-    private static final String RESET = "alice: " + RESET_EVENT;
-    private static final String TAKEOVER = "bob: info: Acquiring resource group";
+  private static final String START = "start alice; start bob; start carol; run 6s; ";
+  private static final String STUCK = "hang disk on alice stop 99; ";
+  private static final String RESET_EVENT = "RESET";
+  private static final String REBOOT_EVENT = "REBOOT";
+  private static final String RESET = "alice: " + RESET_EVENT;
+  private static final String TAKEOVER = "bob: info: Acquiring resource group";
 
-    private static String play(String commands, Sabotage sabotage) {
-        List<String> lines =
-                new ArrayList<>(
-                        List.of(
-                                "witness carol",
-                                "self_fence watchdog",
-                                "auto_failback off",
-                                "group alice disk"));
-        List.of((commands + "; status").split("; ")).forEach(each -> lines.add("> " + each));
-        return String.join("\n", Scenario.play(lines, sabotage));
-    }
+  private static String play(String commands, Sabotage sabotage) {
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "witness carol", "self_fence watchdog", "auto_failback off", "group alice disk"));
+    List.of((commands + "; status").split("; ")).forEach(each -> lines.add("> " + each));
+    return String.join("\n", Scenario.play(lines, sabotage));
+  }
 
-    private static String play(String commands) {
-        return play(commands, Sabotage.NONE);
-    }
+  private static String play(String commands) {
+    return play(commands, Sabotage.NONE);
+  }
 
-    private static void assertOrder(String transcript, String first, String second) {
-        int at = transcript.indexOf(first);
-        Verifier.require(
-                at >= 0 && at < transcript.indexOf(second),
-                "\"%s\" must precede \"%s\":%n%s",
-                first,
-                second,
-                transcript);
-    }
+  private static void assertOrder(String transcript, String first, String second) {
+    int at = transcript.indexOf(first);
+    Verifier.require(
+        at >= 0 && at < transcript.indexOf(second),
+        "\"%s\" must precede \"%s\":%n%s",
+        first,
+        second,
+        transcript);
+  }
 
-    private static String diskCall(String node, Verb verb) {
-        return node + ": " + verb.word() + " disk";
-    }
+  private static String diskCall(String node, Verb verb) {
+    return node + ": " + verb.word() + " disk";
+  }
 
-    private static void assertRunsOn(String node, String transcript) {
-        List<String> running =
-                transcript
-                        .lines()
-                        .filter(line -> line.endsWith("runs [disk]"))
-                        .map(line -> line.substring(0, line.indexOf(':')).strip())
-                        .toList();
-        assertEquals(List.of(node), running, transcript);
-    }
+  private static void assertRunsOn(String node, String transcript) {
+    List<String> running =
+        transcript
+            .lines()
+            .filter(line -> line.endsWith("runs [disk]"))
+            .map(line -> line.substring(0, line.indexOf(':')).strip())
+            .toList();
+    assertEquals(List.of(node), running, transcript);
+  }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "isolate alice",
-                "pause alice",
-                "crash alice",
-                // Killed just before the device expires, which feeds it.
-                "isolate alice; run 3s; pause alice; run 5.5s; crash alice",
-                "isolate alice; pause alice; run 6s; resume alice",
-                "shutdown alice; run 30s; isolate alice",
-                "restart alice 8",
-                "restart alice 8; run 7s; isolate alice; start alice",
-                "restart alice 8; run 3s; cut bob>alice; cut carol>alice; start alice",
-                "cut bob>alice; cut carol>alice",
-                "isolate alice; run 2s; watchdog alice off",
-                "isolate alice; run 1s; watchdog alice deadtime 60",
-                "watchdog alice deadtime 40; run 5s; pause alice",
-                "watchdog alice off; run 5s; watchdog alice on; run 5s; isolate alice",
-                "reload alice with alice lv disk; run 5s; isolate alice"
-            })
-    void ownerThatCannotStopIsResetBeforeTheTakeover(String fault) {
-        String transcript = play(START + STUCK + fault + "; run 140s");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "isolate alice",
+        "pause alice",
+        "crash alice",
+        // Killed just before the device expires, which feeds it.
+        "isolate alice; run 3s; pause alice; run 5.5s; crash alice",
+        "isolate alice; pause alice; run 6s; resume alice",
+        "shutdown alice; run 30s; isolate alice",
+        "restart alice 8",
+        "restart alice 8; run 7s; isolate alice; start alice",
+        "restart alice 8; run 3s; cut bob>alice; cut carol>alice; start alice",
+        "cut bob>alice; cut carol>alice",
+        "isolate alice; run 2s; watchdog alice off",
+        "isolate alice; run 1s; watchdog alice deadtime 60",
+        "watchdog alice deadtime 40; run 5s; pause alice",
+        "watchdog alice off; run 5s; watchdog alice on; run 5s; isolate alice",
+        "reload alice with alice lv disk; run 5s; isolate alice"
+      })
+  void ownerThatCannotStopIsResetBeforeTheTakeover(String fault) {
+    String transcript = play(START + STUCK + fault + "; run 140s");
 
-        assertOrder(transcript, RESET, TAKEOVER);
-    }
+    assertOrder(transcript, RESET, TAKEOVER);
+  }
 
-    @Test
-    void feedingTheWatchdogWithoutVotesIsAViolation() {
-        String commands = START + STUCK + "isolate alice; run 60s";
+  @Test
+  void feedingTheWatchdogWithoutVotesIsAViolation() {
+    String commands = START + STUCK + "isolate alice; run 60s";
 
-        assertThrows(
-                Violation.class,
-                () ->
-                        assertOrder(
-                                play(commands, Sabotage.WATCHDOG_IS_FED_WITHOUT_VOTES),
-                                RESET,
-                                TAKEOVER));
-    }
+    assertThrows(
+        Violation.class,
+        () -> assertOrder(play(commands, Sabotage.WATCHDOG_IS_FED_WITHOUT_VOTES), RESET, TAKEOVER));
+  }
 
-    @Test
-    void failingStopEndsInAReset() {
-        assertOrder(
-                play(START + "fail disk on alice stop 99; isolate alice; run 40s"),
-                RESET,
-                TAKEOVER);
-    }
+  @Test
+  void failingStopEndsInAReset() {
+    assertOrder(
+        play(START + "fail disk on alice stop 99; isolate alice; run 40s"), RESET, TAKEOVER);
+  }
 
-    @Test
-    void crashLoopDoesNotPostponeTheReset() {
-        String loop = "crash alice; start alice; run 3s; ".repeat(12);
+  @Test
+  void crashLoopDoesNotPostponeTheReset() {
+    String loop = "crash alice; start alice; run 3s; ".repeat(12);
 
-        assertOrder(play(START + STUCK + "isolate alice; " + loop + "run 1s"), RESET, TAKEOVER);
-    }
+    assertOrder(play(START + STUCK + "isolate alice; " + loop + "run 1s"), RESET, TAKEOVER);
+  }
 
-    @Test
-    void shorterDeadtimeIsNotAdvertisedWhileTheDeviceKeepsTheLongerTimeout() {
-        String reload = "watchdog alice timeout 40; watchdog alice deadtime 5; run 5s; ";
+  @Test
+  void shorterDeadtimeIsNotAdvertisedWhileTheDeviceKeepsTheLongerTimeout() {
+    String reload = "watchdog alice timeout 40; watchdog alice deadtime 5; run 5s; ";
 
-        assertOrder(
-                play("watchdog alice deadtime 40; " + START + reload + "pause alice; run 140s"),
-                RESET,
-                TAKEOVER);
-    }
+    assertOrder(
+        play("watchdog alice deadtime 40; " + START + reload + "pause alice; run 140s"),
+        RESET,
+        TAKEOVER);
+  }
 
-    /** Only carol still receives alice's heartbeats, and then forgets her vote. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "kill carol; watchdog carol forget",
-                "watchdog alice deadtime 40; run 5s; kill carol",
-                "kill carol; watchdog carol forget; watchdog carol off"
-            })
-    void ownerIsResetBeforeTheTakeoverEvenIfAVoterRestarts(String restart) {
-        String hang = "; isolate alice; start carol; pause alice; run 6.5s; crash alice; run 140s";
+  /** Only carol still receives alice's heartbeats, and then forgets her vote. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "kill carol; watchdog carol forget",
+        "watchdog alice deadtime 40; run 5s; kill carol",
+        "kill carol; watchdog carol forget; watchdog carol off"
+      })
+  void ownerIsResetBeforeTheTakeoverEvenIfAVoterRestarts(String restart) {
+    String hang = "; isolate alice; start carol; pause alice; run 6.5s; crash alice; run 140s";
 
-        assertOrder(play(START + "cut alice bob; run 40s; " + restart + hang), RESET, TAKEOVER);
-    }
+    assertOrder(play(START + "cut alice bob; run 40s; " + restart + hang), RESET, TAKEOVER);
+  }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "isolate alice",
-                "shutdown alice",
-                "watchdog alice broken",
-                "isolate alice; pause alice; run 6s; resume alice"
-            })
-    void ownerThatStopsInTimeIsNotReset(String fault) {
-        String transcript = play(START + fault + "; run 60s");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "isolate alice",
+        "shutdown alice",
+        "watchdog alice broken",
+        "isolate alice; pause alice; run 6s; resume alice"
+      })
+  void ownerThatStopsInTimeIsNotReset(String fault) {
+    String transcript = play(START + fault + "; run 60s");
 
-        assertFalse(
-                transcript.contains(RESET_EVENT) || transcript.contains(REBOOT_EVENT), transcript);
-        assertRunsOn("bob", transcript);
-    }
+    assertFalse(transcript.contains(RESET_EVENT) || transcript.contains(REBOOT_EVENT), transcript);
+    assertRunsOn("bob", transcript);
+  }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "isolate bob",
-                "restart bob 8",
-                "crash alice; run 2s; start alice",
-                "restart alice 8; run 7s; start alice",
-                "kill bob; run 30s; restart alice 8; run 5s; start alice",
-                "watchdog alice deadtime 40; run 9s; watchdog alice deadtime 5",
-                "watchdog alice off; run 9s; watchdog alice on",
-                "watchdog alice timeout 8; restart alice 8",
-                "watchdog bob broken; kill carol"
-            })
-    void ownerWithAMajorityKeepsRunning(String event) {
-        String transcript = play(START + event + "; run 90s");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "isolate bob",
+        "restart bob 8",
+        "crash alice; run 2s; start alice",
+        "restart alice 8; run 7s; start alice",
+        "kill bob; run 30s; restart alice 8; run 5s; start alice",
+        "watchdog alice deadtime 40; run 9s; watchdog alice deadtime 5",
+        "watchdog alice off; run 9s; watchdog alice on",
+        "watchdog alice timeout 8; restart alice 8",
+        "watchdog bob broken; kill carol"
+      })
+  void ownerWithAMajorityKeepsRunning(String event) {
+    String transcript = play(START + event + "; run 90s");
 
-        assertFalse(
-                transcript.contains(RESET_EVENT)
-                        || transcript.contains(diskCall("alice", Verb.STOP)),
-                transcript);
-        assertRunsOn("alice", transcript);
-    }
+    assertFalse(
+        transcript.contains(RESET_EVENT) || transcript.contains(diskCall("alice", Verb.STOP)),
+        transcript);
+    assertRunsOn("alice", transcript);
+  }
 
-    @Test
-    void slowStopWithAMajorityCausesNoReset() {
-        String transcript = play(START + "hang disk on alice stop 2; shutdown alice; run 90s");
+  @Test
+  void slowStopWithAMajorityCausesNoReset() {
+    String transcript = play(START + "hang disk on alice stop 2; shutdown alice; run 90s");
 
-        assertFalse(transcript.contains(RESET_EVENT), transcript);
-        assertRunsOn("bob", transcript);
-    }
+    assertFalse(transcript.contains(RESET_EVENT), transcript);
+    assertRunsOn("bob", transcript);
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"broken", "timeout 60"})
-    void nodeWithoutAUsableWatchdogVotesButOwnsNoGroup(String device) {
-        String transcript =
-                play(
-                        "watchdog alice "
-                                + device
-                                + "; "
-                                + START
-                                + "kill carol; run 90s; reason disk on alice");
+  @ParameterizedTest
+  @ValueSource(strings = {"broken", "timeout 60"})
+  void nodeWithoutAUsableWatchdogVotesButOwnsNoGroup(String device) {
+    String transcript =
+        play(
+            "watchdog alice "
+                + device
+                + "; "
+                + START
+                + "kill carol; run 90s; reason disk on alice");
 
-        assertFalse(transcript.contains(diskCall("alice", Verb.START)), transcript);
-        assertTrue(transcript.contains(diskCall("bob", Verb.START)), transcript);
-        assertTrue(transcript.contains("this node has no armed watchdog"), transcript);
-        assertRunsOn("bob", transcript);
-    }
+    assertFalse(transcript.contains(diskCall("alice", Verb.START)), transcript);
+    assertTrue(transcript.contains(diskCall("bob", Verb.START)), transcript);
+    assertTrue(transcript.contains("this node has no armed watchdog"), transcript);
+    assertRunsOn("bob", transcript);
+  }
 
-    @Test
-    void daemonRebootsAnOwnerWhoseWatchdogHasFailed() {
-        String transcript = play(START + STUCK + "isolate alice; watchdog alice broken; run 40s");
+  @Test
+  void daemonRebootsAnOwnerWhoseWatchdogHasFailed() {
+    String transcript = play(START + STUCK + "isolate alice; watchdog alice broken; run 40s");
 
-        assertOrder(transcript, "alice: " + REBOOT_EVENT, TAKEOVER);
-    }
+    assertOrder(transcript, "alice: " + REBOOT_EVENT, TAKEOVER);
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"off", "broken"})
-    void silentOwnerWithoutAWatchdogIsAwaitedUntilAnOperatorConfirms(String state) {
-        String fault = "watchdog alice " + state + "; run 5s; pause alice; run 90s; ";
+  @ParameterizedTest
+  @ValueSource(strings = {"off", "broken"})
+  void silentOwnerWithoutAWatchdogIsAwaitedUntilAnOperatorConfirms(String state) {
+    String fault = "watchdog alice " + state + "; run 5s; pause alice; run 90s; ";
 
-        String transcript = play(START + STUCK + fault + "kill alice; confirm bob alice; run 20s");
+    String transcript = play(START + STUCK + fault + "kill alice; confirm bob alice; run 20s");
 
-        assertOrder(transcript, "ha fence-confirm alice", "> confirm");
-        assertOrder(transcript, "> confirm", TAKEOVER);
-    }
+    assertOrder(transcript, "ha fence-confirm alice", "> confirm");
+    assertOrder(transcript, "> confirm", TAKEOVER);
+  }
 }

@@ -1,6 +1,5 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.protocol.safety.fencing.Fence;
 import heartbeat4j.protocol.model.policy.FenceDevice;
 import heartbeat4j.protocol.model.policy.FenceRules;
 import heartbeat4j.protocol.model.policy.StopFailure;
@@ -8,7 +7,7 @@ import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.FenceResult;
 import heartbeat4j.protocol.model.step.FenceResult.Verdict;
-
+import heartbeat4j.protocol.safety.fencing.Fence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,186 +18,184 @@ import java.util.function.Consumer;
 
 /** Simulated fence devices: they can be slow, fail or hang, but never report a false success. */
 final class SimulatedFences {
-    /** The devices' duration and failure rates, with the fencing settings of ha.cf. */
-    record Quality(
-            long length, double fails, double hangs, Duration delay, StopFailure stopFailure) {
-        static Quality draw(Random random, long deadtime) {
-            return new Quality(
-                    (long) (deadtime * (0.01 + random.nextDouble() * 2)),
-                    random.nextInt(3) == 0 ? random.nextDouble() * 0.9 : 0,
-                    random.nextInt(4) == 0 ? random.nextDouble() * 0.5 : 0,
-                    random.nextBoolean()
-                            ? Duration.ZERO
-                            : Duration.ofMillis(
-                                    (long) (deadtime * (0.5 + 2.5 * random.nextDouble()))
-                                            / Time.MILLISECOND),
-                    StopFailure.values()[random.nextInt(3)]);
-        }
+  /** The devices' duration and failure rates, with the fencing settings of ha.cf. */
+  record Quality(long length, double fails, double hangs, Duration delay, StopFailure stopFailure) {
+    static Quality draw(Random random, long deadtime) {
+      return new Quality(
+          (long) (deadtime * (0.01 + random.nextDouble() * 2)),
+          random.nextInt(3) == 0 ? random.nextDouble() * 0.9 : 0,
+          random.nextInt(4) == 0 ? random.nextDouble() * 0.5 : 0,
+          random.nextBoolean()
+              ? Duration.ZERO
+              : Duration.ofMillis(
+                  (long) (deadtime * (0.5 + 2.5 * random.nextDouble())) / Time.MILLISECOND),
+          StopFailure.values()[random.nextInt(3)]);
     }
+  }
 
-    /** The timeout of one attempt. */
-    static final Duration LIMIT = Duration.ofSeconds(30);
+  /** The timeout of one attempt. */
+  static final Duration LIMIT = Duration.ofSeconds(30);
 
-    private final World world;
-    private final Random random;
-    private final TreeMap<String, Consumer<FenceResult>> underWay = new TreeMap<>();
+  private final World world;
+  private final Random random;
+  private final TreeMap<String, Consumer<FenceResult>> underWay = new TreeMap<>();
 
-    /** For each machine, how many of its attempts have failed since its daemon started. */
-    private final Map<Integer, Integer> failures = new TreeMap<>();
+  /** For each machine, how many of its attempts have failed since its daemon started. */
+  private final Map<Integer, Integer> failures = new TreeMap<>();
 
-    /** For each machine, when the pause after its last failed attempt ends. */
-    private final Map<Integer, Long> retryAt = new TreeMap<>();
+  /** For each machine, when the pause after its last failed attempt ends. */
+  private final Map<Integer, Long> retryAt = new TreeMap<>();
 
-    private Quality quality;
-    private int failNext;
-    private int hangNext;
+  private Quality quality;
+  private int failNext;
+  private int hangNext;
 
-    SimulatedFences(World world, Quality quality, Random random) {
-        this.world = world;
-        this.quality = quality;
-        this.random = random;
+  SimulatedFences(World world, Quality quality, Random random) {
+    this.world = world;
+    this.quality = quality;
+    this.random = random;
+  }
+
+  /** The fencing settings that the daemons get. */
+  FenceRules rules() {
+    boolean hasty =
+        world.sabotage() == Sabotage.FENCE_WITHOUT_DELAY && quality.delay().isPositive();
+    Duration delay = hasty ? Duration.ofMillis(1) : quality.delay();
+    return new FenceRules(
+        Optional.of(new FenceDevice("switch", LIMIT, delay)), quality.stopFailure());
+  }
+
+  /** The configured fence delay, ignoring any sabotage; 0 for none. */
+  long delay() {
+    return quality.delay().toNanos();
+  }
+
+  /** The delay, and one successful attempt. */
+  long durationNanosMax() {
+    return delay() + (long) (quality.length() * 1.2);
+  }
+
+  /** Whether one of these machines runs an attempt, or pauses after one that has failed. */
+  boolean isInProgress(List<Machine> machines) {
+    return machines.stream()
+        .map(Machine::index)
+        .anyMatch(
+            by ->
+                world.now() < retryAt.getOrDefault(by, 0L)
+                    || underWay.keySet().stream().anyMatch(key -> requester(key) == by));
+  }
+
+  void heal() {
+    quality = new Quality(quality.length(), 0, 0, quality.delay(), quality.stopFailure());
+    failNext = 0;
+    hangNext = 0;
+  }
+
+  /** Makes the next attempts hang or fail. */
+  void injectFailure(boolean hangs, int times) {
+    hangNext = hangs ? times : hangNext;
+    failNext = hangs ? failNext : times;
+  }
+
+  void fence(Machine by, Action.Fence attempt, Consumer<FenceResult> whenDone) {
+    Machine victim = world.machine(attempt.node());
+    String key = key(by, attempt.attempt());
+    underWay.put(key, whenDone);
+    world.trace(by.name(), "fencing of " + victim.name() + " begins");
+    world.verifier().onOperation(new Operation.Fencing(by.name(), victim.name()));
+    world.verifier().fence().onAttemptStarted(by, victim, attempt.reason());
+    long length = (long) (quality.length() * (0.2 + random.nextDouble()));
+    boolean hangs = hangNext-- > 0 || random.nextDouble() < quality.hangs();
+    boolean fails = failNext-- > 0 || random.nextDouble() < quality.fails();
+    if (confirmsEarly()) {
+      scheduleResult(key, 1, Verdict.OK, "");
     }
-
-    /** The fencing settings that the daemons get. */
-    FenceRules rules() {
-        boolean hasty =
-                world.sabotage() == Sabotage.FENCE_WITHOUT_DELAY && quality.delay().isPositive();
-        Duration delay = hasty ? Duration.ofMillis(1) : quality.delay();
-        return new FenceRules(
-                Optional.of(new FenceDevice("switch", LIMIT, delay)), quality.stopFailure());
+    if (hangs || length > attempt.limit().toNanos()) {
+      scheduleResult(key, attempt.limit().toNanos(), Verdict.BAD, "it hangs");
+    } else if (fails) {
+      scheduleResult(key, length, Verdict.BAD, "it fails");
+    } else if (sparesWitness(by, victim)) {
+      scheduleResult(key, length, Verdict.OK, "");
+    } else {
+      world.scheduler().schedule(length / 2, () -> sendPowerOff(key, victim, length / 4));
+      scheduleResult(key, length, Verdict.OK, "");
     }
+  }
 
-    /** The configured fence delay, ignoring any sabotage; 0 for none. */
-    long delay() {
-        return quality.delay().toNanos();
-    }
+  private boolean sparesWitness(Machine by, Machine victim) {
+    return world.sabotage() == Sabotage.WITNESS_IS_NOT_FENCED
+        && by.loadedFile().filter(it -> it.witnesses().contains(victim.name())).isPresent();
+  }
 
-    /** The delay, and one successful attempt. */
-    long durationNanosMax() {
-        return delay() + (long) (quality.length() * 1.2);
-    }
+  private static String key(Machine by, FenceId attempt) {
+    return by.index() + " " + attempt;
+  }
 
-    /** Whether one of these machines runs an attempt, or pauses after one that has failed. */
-    boolean isInProgress(List<Machine> machines) {
-        return machines.stream()
-                .map(Machine::index)
-                .anyMatch(
-                        by ->
-                                world.now() < retryAt.getOrDefault(by, 0L)
-                                        || underWay.keySet().stream()
-                                                .anyMatch(key -> requester(key) == by));
-    }
+  private void scheduleResult(String key, long delay, Verdict verdict, String reason) {
+    world
+        .scheduler()
+        .schedule(
+            delay,
+            () -> {
+              if (verdict != Verdict.OK && underWay.containsKey(key)) {
+                recordFailure(requester(key));
+              }
+              end(key, new FenceResult(verdict, reason));
+            });
+  }
 
-    void heal() {
-        quality = new Quality(quality.length(), 0, 0, quality.delay(), quality.stopFailure());
-        failNext = 0;
-        hangNext = 0;
-    }
+  private void recordFailure(int by) {
+    int earlier = failures.merge(by, 1, Integer::sum) - 1;
+    retryAt.put(by, world.now() + Fence.retryDelayAfter(earlier).toNanos());
+  }
 
-    /** Makes the next attempts hang or fail. */
-    void injectFailure(boolean hangs, int times) {
-        hangNext = hangs ? times : hangNext;
-        failNext = hangs ? failNext : times;
+  private void end(String key, FenceResult result) {
+    Consumer<FenceResult> whenDone = underWay.get(key);
+    if (whenDone != null && !confirmsEarly()) {
+      underWay.remove(key);
     }
+    if (whenDone != null) {
+      world.verifier().fence().onAttemptEnded(world.machines().get(requester(key)));
+      if (world.sabotage() == Sabotage.FENCING_IS_CONFIRMED_LATE) {
+        world.scheduler().schedule(100 * Time.SECOND, () -> whenDone.accept(result));
+      } else {
+        whenDone.accept(result);
+      }
+    }
+  }
 
-    void fence(Machine by, Action.Fence attempt, Consumer<FenceResult> whenDone) {
-        Machine victim = world.machine(attempt.node());
-        String key = key(by, attempt.attempt());
-        underWay.put(key, whenDone);
-        world.trace(by.name(), "fencing of " + victim.name() + " begins");
-        world.verifier().onOperation(new Operation.Fencing(by.name(), victim.name()));
-        world.verifier().fence().onAttemptStarted(by, victim, attempt.reason());
-        long length = (long) (quality.length() * (0.2 + random.nextDouble()));
-        boolean hangs = hangNext-- > 0 || random.nextDouble() < quality.hangs();
-        boolean fails = failNext-- > 0 || random.nextDouble() < quality.fails();
-        if (confirmsEarly()) {
-            scheduleResult(key, 1, Verdict.OK, "");
-        }
-        if (hangs || length > attempt.limit().toNanos()) {
-            scheduleResult(key, attempt.limit().toNanos(), Verdict.BAD, "it hangs");
-        } else if (fails) {
-            scheduleResult(key, length, Verdict.BAD, "it fails");
-        } else if (sparesWitness(by, victim)) {
-            scheduleResult(key, length, Verdict.OK, "");
-        } else {
-            world.scheduler().schedule(length / 2, () -> sendPowerOff(key, victim, length / 4));
-            scheduleResult(key, length, Verdict.OK, "");
-        }
-    }
+  private boolean confirmsEarly() {
+    return world.sabotage() == Sabotage.FENCING_IS_CONFIRMED_EARLY
+        || world.sabotage() == Sabotage.START_BEFORE_FENCED;
+  }
 
-    private boolean sparesWitness(Machine by, Machine victim) {
-        return world.sabotage() == Sabotage.WITNESS_IS_NOT_FENCED
-                && by.loadedFile().filter(it -> it.witnesses().contains(victim.name())).isPresent();
+  /** Once it has the command, the device acts, whatever happens to the requesting node. */
+  private void sendPowerOff(String key, Machine victim, long delay) {
+    if (underWay.containsKey(key)) {
+      world.scheduler().schedule(delay, () -> switchOff(victim));
     }
+  }
 
-    private static String key(Machine by, FenceId attempt) {
-        return by.index() + " " + attempt;
-    }
+  private void switchOff(Machine victim) {
+    world.trace(victim.name(), "IS FENCED");
+    victim.powerCut();
+    world.onFenced(victim);
+  }
 
-    private void scheduleResult(String key, long delay, Verdict verdict, String reason) {
-        world.scheduler()
-                .schedule(
-                        delay,
-                        () -> {
-                            if (verdict != Verdict.OK && underWay.containsKey(key)) {
-                                recordFailure(requester(key));
-                            }
-                            end(key, new FenceResult(verdict, reason));
-                        });
-    }
+  private static int requester(String key) {
+    return Integer.parseInt(key.substring(0, key.indexOf(' ')));
+  }
 
-    private void recordFailure(int by) {
-        int earlier = failures.merge(by, 1, Integer::sum) - 1;
-        retryAt.put(by, world.now() + Fence.retryDelayAfter(earlier).toNanos());
-    }
+  /** The requesting node cancels the attempt; the device may already have acted. */
+  void end(Machine by, FenceId attempt) {
+    end(key(by, attempt), new FenceResult(Verdict.BAD, "ended"));
+  }
 
-    private void end(String key, FenceResult result) {
-        Consumer<FenceResult> whenDone = underWay.get(key);
-        if (whenDone != null && !confirmsEarly()) {
-            underWay.remove(key);
-        }
-        if (whenDone != null) {
-            world.verifier().fence().onAttemptEnded(world.machines().get(requester(key)));
-            if (world.sabotage() == Sabotage.FENCING_IS_CONFIRMED_LATE) {
-                world.scheduler().schedule(100 * Time.SECOND, () -> whenDone.accept(result));
-            } else {
-                whenDone.accept(result);
-            }
-        }
-    }
-
-    private boolean confirmsEarly() {
-        return world.sabotage() == Sabotage.FENCING_IS_CONFIRMED_EARLY
-                || world.sabotage() == Sabotage.START_BEFORE_FENCED;
-    }
-
-    /** Once it has the command, the device acts, whatever happens to the requesting node. */
-    private void sendPowerOff(String key, Machine victim, long delay) {
-        if (underWay.containsKey(key)) {
-            world.scheduler().schedule(delay, () -> switchOff(victim));
-        }
-    }
-
-    private void switchOff(Machine victim) {
-        world.trace(victim.name(), "IS FENCED");
-        victim.powerCut();
-        world.onFenced(victim);
-    }
-
-    private static int requester(String key) {
-        return Integer.parseInt(key.substring(0, key.indexOf(' ')));
-    }
-
-    /** The requesting node cancels the attempt; the device may already have acted. */
-    void end(Machine by, FenceId attempt) {
-        end(key(by, attempt), new FenceResult(Verdict.BAD, "ended"));
-    }
-
-    /** Ends the attempts of a machine that has lost its power or its daemon. */
-    void onRequesterGone(Machine by) {
-        underWay.keySet().removeIf(key -> requester(key) == by.index());
-        failures.remove(by.index());
-        retryAt.remove(by.index());
-        world.verifier().fence().onAttemptEnded(by);
-    }
+  /** Ends the attempts of a machine that has lost its power or its daemon. */
+  void onRequesterGone(Machine by) {
+    underWay.keySet().removeIf(key -> requester(key) == by.index());
+    failures.remove(by.index());
+    retryAt.remove(by.index());
+    world.verifier().fence().onAttemptEnded(by);
+  }
 }

@@ -10,55 +10,55 @@ import java.util.function.BooleanSupplier;
  * Ties never depend on hashing.
  */
 final class SimulatedScheduler {
-    private record Entry(long at, long order, Runnable task) implements Comparable<Entry> {
-        @Override
-        public int compareTo(Entry other) {
-            int byTime = Long.compare(at, other.at);
-            return byTime != 0 ? byTime : Long.compare(order, other.order);
-        }
+  private record Entry(long at, long order, Runnable task) implements Comparable<Entry> {
+    @Override
+    public int compareTo(Entry other) {
+      int byTime = Long.compare(at, other.at);
+      return byTime != 0 ? byTime : Long.compare(order, other.order);
     }
+  }
 
-    private final PriorityQueue<Entry> entries = new PriorityQueue<>();
-    private long submitted;
-    private long now;
+  private final PriorityQueue<Entry> entries = new PriorityQueue<>();
+  private long submitted;
+  private long now;
 
-    long now() {
-        return now;
+  long now() {
+    return now;
+  }
+
+  void scheduleAt(long time, Runnable task) {
+    entries.add(new Entry(Math.max(time, now), submitted++, task));
+  }
+
+  /**
+   * Repeats a task while {@code condition} holds, at random intervals of {@code mean} ns on
+   * average.
+   */
+  void repeatRandomly(Random random, long mean, BooleanSupplier condition, Runnable task) {
+    schedule(
+        (long) (mean * 2 * random.nextDouble()),
+        () -> {
+          if (condition.getAsBoolean()) {
+            task.run();
+            repeatRandomly(random, mean, condition, task);
+          }
+        });
+  }
+
+  void schedule(long delay, Runnable task) {
+    scheduleAt(now + delay, task);
+  }
+
+  /** Runs everything up to and including {@code end}. */
+  void runUntil(long end) {
+    while (!entries.isEmpty() && entries.peek().at() <= end) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new CancellationException("the test has timed out");
+      }
+      Entry next = entries.poll();
+      now = next.at();
+      next.task().run();
     }
-
-    void scheduleAt(long time, Runnable task) {
-        entries.add(new Entry(Math.max(time, now), submitted++, task));
-    }
-
-    /**
-     * Repeats a task while {@code condition} holds, at random intervals of {@code mean} ns on
-     * average.
-     */
-    void repeatRandomly(Random random, long mean, BooleanSupplier condition, Runnable task) {
-        schedule(
-                (long) (mean * 2 * random.nextDouble()),
-                () -> {
-                    if (condition.getAsBoolean()) {
-                        task.run();
-                        repeatRandomly(random, mean, condition, task);
-                    }
-                });
-    }
-
-    void schedule(long delay, Runnable task) {
-        scheduleAt(now + delay, task);
-    }
-
-    /** Runs everything up to and including {@code end}. */
-    void runUntil(long end) {
-        while (!entries.isEmpty() && entries.peek().at() <= end) {
-            if (Thread.currentThread().isInterrupted()) {
-                throw new CancellationException("the test has timed out");
-            }
-            Entry next = entries.poll();
-            now = next.at();
-            next.task().run();
-        }
-        now = Math.max(now, end);
-    }
+    now = Math.max(now, end);
+  }
 }

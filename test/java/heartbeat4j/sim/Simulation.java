@@ -1,10 +1,7 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.protocol.wire.auth.Method;
 import heartbeat4j.config.DefaultPolicy;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.resources.GroupRunner;
-import heartbeat4j.protocol.placement.PlacementFactory;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.protocol.model.policy.Timing;
@@ -12,7 +9,9 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.Status;
-
+import heartbeat4j.protocol.placement.PlacementFactory;
+import heartbeat4j.protocol.resources.GroupRunner;
+import heartbeat4j.protocol.wire.auth.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,632 +25,610 @@ import java.util.stream.IntStream;
  * then everything heals, and every group must come to run on exactly one node.
  */
 final class Simulation {
-    /** The result and statistics of one run. */
-    record Report(
-            long seed,
-            Optional<String> failure,
-            long traceHash,
-            long simulatedNanos,
-            long packets,
-            long restarts,
-            Row row,
-            Coverage coverage) {
-        String replayLine() {
-            return "seed %d: %s; replay: mvn test -Dtest=SimulationTest -Dsim.seed=%d"
-                    .formatted(seed, failure.orElse("ok"), seed);
-        }
+  /** The result and statistics of one run. */
+  record Report(
+      long seed,
+      Optional<String> failure,
+      long traceHash,
+      long simulatedNanos,
+      long packets,
+      long restarts,
+      Row row,
+      Coverage coverage) {
+    String replayLine() {
+      return "seed %d: %s; replay: mvn test -Dtest=SimulationTest -Dsim.seed=%d"
+          .formatted(seed, failure.orElse("ok"), seed);
     }
+  }
 
-    private static final Duration[] KEEPALIVES = {
-        Duration.ofMillis(100), Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(2)
-    };
+  private static final Duration[] KEEPALIVES = {
+    Duration.ofMillis(100), Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(2)
+  };
 
-    private static final long INITDEAD_MILLIS_MAX = 120_000;
+  private static final long INITDEAD_MILLIS_MAX = 120_000;
 
-    private final long seed;
-    private final World world;
-    private final Chaos chaos;
-    private final Random faultRandom;
-    private final PingChaos pingChaos;
-    private final LeaseChaos leaseChaos;
-    private final RestartChaos restartChaos;
-    private final TiebreakChaos tiebreakChaos;
-    private final HealthChaos healthChaos;
-    private final ServiceChaos serviceChaos;
-    private final PlannedMove plannedMove;
-    private final IdleNodeFailure idleNodeFailure;
-    private final Optional<Topology> topology;
-    private final Optional<HostChaos> hostChaos;
-    private final Optional<AdminChaos> adminChaos;
-    private final FenceCommandChaos fenceCommands;
-    private final StateDirectoryChaos stateDirectories;
-    private final WatchdogChaos watchdogs;
-    private final Timing timing;
-    private final Consumer<String> transcript;
-    private final Optional<AbsentNodes> absentNodes;
-    private final RecoveryCheck recovery;
-    private long healedAt;
+  private final long seed;
+  private final World world;
+  private final Chaos chaos;
+  private final Random faultRandom;
+  private final PingChaos pingChaos;
+  private final LeaseChaos leaseChaos;
+  private final RestartChaos restartChaos;
+  private final TiebreakChaos tiebreakChaos;
+  private final HealthChaos healthChaos;
+  private final ServiceChaos serviceChaos;
+  private final PlannedMove plannedMove;
+  private final IdleNodeFailure idleNodeFailure;
+  private final Optional<Topology> topology;
+  private final Optional<HostChaos> hostChaos;
+  private final Optional<AdminChaos> adminChaos;
+  private final FenceCommandChaos fenceCommands;
+  private final StateDirectoryChaos stateDirectories;
+  private final WatchdogChaos watchdogs;
+  private final Timing timing;
+  private final Consumer<String> transcript;
+  private final Optional<AbsentNodes> absentNodes;
+  private final RecoveryCheck recovery;
+  private long healedAt;
 
-    Simulation(long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
-        this.seed = seed;
-        this.transcript = transcript;
-        Random random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
-        boolean mixed = ClusterSetup.isMixed(seed);
-        this.topology = Topology.of(seed);
-        boolean defaults = topology.isPresent() && random.nextInt(5) == 0;
-        int slowest = mixed || topology.isPresent() ? 2 : 0;
-        this.timing =
-                defaults
-                        ? DefaultPolicy.POLICY.timing()
-                        : timing(random, slowest, topology.isPresent() ? 240 : 20);
-        Faults faults = drawFaults(random, seed, timing);
-        ClusterSetup clusterSetup = drawSetup(random, seed).with(moves);
-        List<Group> groups = groups(random, clusterSetup, seed);
-        if (topology.isPresent()
-                && moves != GroupMoves.AS_HEARTBEAT
-                && (defaults || random.nextInt(3) == 0)) {
-            clusterSetup = clusterSetup.with(GroupMoves.defaultFor(clusterSetup.size(), groups));
-        }
-        transcript.accept(
-                "seed %d: %s %s groups %s%n  %s"
-                        .formatted(seed, timing, clusterSetup, groups, faults));
-        // Digests take most of the CPU time, so only some runs use SHA-1.
-        Method method = seed % 4 == 0 && topology.isEmpty() ? Method.SHA1 : Method.CRC;
-        this.world =
-                new World(
-                        random, faults, timing, clusterSetup, groups, sabotage, method, transcript);
-        this.faultRandom = new Random(random.nextLong());
-        this.chaos = new Chaos(world, faultRandom);
-        this.pingChaos = new PingChaos(world, seed);
-        this.leaseChaos = new LeaseChaos(world, seed);
-        this.restartChaos = new RestartChaos(world, seed, chaos::start);
-        this.fenceCommands = new FenceCommandChaos(world, seed);
-        this.stateDirectories = new StateDirectoryChaos(world, seed, chaos::start);
-        this.watchdogs = new WatchdogChaos(world, seed);
-        installFencing();
-        this.tiebreakChaos = new TiebreakChaos(world, seed);
-        this.healthChaos = new HealthChaos(world, seed);
-        this.serviceChaos = new ServiceChaos(world, seed);
-        this.plannedMove = new PlannedMove(world, seed);
-        this.idleNodeFailure = new IdleNodeFailure(world, seed);
-        if (ClusterSetup.switchesReleases(seed)) {
-            world.randomizeReleases(new Random(seed * 0x9E3779B97F4A7C15L + 7));
-        }
-        this.absentNodes = drawAbsentNodes();
-        this.recovery = new RecoveryCheck(world, restartChaos);
-        this.hostChaos = topology.map(_ -> new HostChaos(world, seed, serviceChaos));
-        this.adminChaos =
-                Optional.of(new AdminChaos(world, seed, chaos))
-                        .filter(_ -> seed >= AdminChaos.SEEDS_FROM);
-        if (topology.isPresent()) {
-            world.repairStatusScripts();
-        }
-        if (defaults) {
-            useDefaults();
-        }
+  Simulation(long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
+    this.seed = seed;
+    this.transcript = transcript;
+    Random random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
+    boolean mixed = ClusterSetup.isMixed(seed);
+    this.topology = Topology.of(seed);
+    boolean defaults = topology.isPresent() && random.nextInt(5) == 0;
+    int slowest = mixed || topology.isPresent() ? 2 : 0;
+    this.timing =
+        defaults
+            ? DefaultPolicy.POLICY.timing()
+            : timing(random, slowest, topology.isPresent() ? 240 : 20);
+    Faults faults = drawFaults(random, seed, timing);
+    ClusterSetup clusterSetup = drawSetup(random, seed).with(moves);
+    List<Group> groups = groups(random, clusterSetup, seed);
+    if (topology.isPresent()
+        && moves != GroupMoves.AS_HEARTBEAT
+        && (defaults || random.nextInt(3) == 0)) {
+      clusterSetup = clusterSetup.with(GroupMoves.defaultFor(clusterSetup.size(), groups));
     }
-
-    /** Uses its own random generator, so that the other faults of a seed are unaffected. */
-    private void installFencing() {
-        Random random = new Random(seed * 0x9E3779B97F4A7C15L + 2);
-        boolean drawn = !world.clusterSetup().hasHeartbeat3() && random.nextInt(4) == 0;
-        Row row = topology.map(Topology::row).orElse(drawn ? Row.FENCING : Row.PLAIN);
-        if (row == Row.FENCING) {
-            // With a longer deadtime, every attempt could exceed the device's time limit.
-            long deadtime =
-                    Math.min(
-                            timing.deadtime().toNanos(),
-                            (topology.isPresent() ? 10 : 20) * Time.SECOND);
-            world.installFences(SimulatedFences.Quality.draw(random, deadtime), random);
-        }
-        world.setSelfFence(row == Row.WATCHDOG);
+    transcript.accept(
+        "seed %d: %s %s groups %s%n  %s".formatted(seed, timing, clusterSetup, groups, faults));
+    // Digests take most of the CPU time, so only some runs use SHA-1.
+    Method method = seed % 4 == 0 && topology.isEmpty() ? Method.SHA1 : Method.CRC;
+    this.world =
+        new World(random, faults, timing, clusterSetup, groups, sabotage, method, transcript);
+    this.faultRandom = new Random(random.nextLong());
+    this.chaos = new Chaos(world, faultRandom);
+    this.pingChaos = new PingChaos(world, seed);
+    this.leaseChaos = new LeaseChaos(world, seed);
+    this.restartChaos = new RestartChaos(world, seed, chaos::start);
+    this.fenceCommands = new FenceCommandChaos(world, seed);
+    this.stateDirectories = new StateDirectoryChaos(world, seed, chaos::start);
+    this.watchdogs = new WatchdogChaos(world, seed);
+    installFencing();
+    this.tiebreakChaos = new TiebreakChaos(world, seed);
+    this.healthChaos = new HealthChaos(world, seed);
+    this.serviceChaos = new ServiceChaos(world, seed);
+    this.plannedMove = new PlannedMove(world, seed);
+    this.idleNodeFailure = new IdleNodeFailure(world, seed);
+    if (ClusterSetup.switchesReleases(seed)) {
+      world.randomizeReleases(new Random(seed * 0x9E3779B97F4A7C15L + 7));
     }
-
-    private static Faults drawFaults(Random random, long seed, Timing timing) {
-        Faults drawn = Faults.draw(random, timing.deadtime().toNanos());
-        if (!ClusterSetup.isMixed(seed)) {
-            return drawn;
-        }
-        return random.nextInt(3) == 0 ? drawn.withoutFailures() : drawn.withHonestScripts();
+    this.absentNodes = drawAbsentNodes();
+    this.recovery = new RecoveryCheck(world, restartChaos);
+    this.hostChaos = topology.map(_ -> new HostChaos(world, seed, serviceChaos));
+    this.adminChaos =
+        Optional.of(new AdminChaos(world, seed, chaos)).filter(_ -> seed >= AdminChaos.SEEDS_FROM);
+    if (topology.isPresent()) {
+      world.repairStatusScripts();
     }
-
-    private Optional<AbsentNodes> drawAbsentNodes() {
-        return world.mayUseHeartbeat3Protocol()
-                ? Optional.empty()
-                : AbsentNodes.draw(world, faultRandom);
+    if (defaults) {
+      useDefaults();
     }
+  }
 
-    private void useDefaults() {
-        world.setLimits(DefaultPolicy.POLICY.limits());
-        world.setLease(DefaultPolicy.POLICY.lease());
-        world.setFlaps(DefaultPolicy.POLICY.flaps());
-        world.setProbesAddresses(DefaultPolicy.POLICY.probesAddresses());
+  /** Uses its own random generator, so that the other faults of a seed are unaffected. */
+  private void installFencing() {
+    Random random = new Random(seed * 0x9E3779B97F4A7C15L + 2);
+    boolean drawn = !world.clusterSetup().hasHeartbeat3() && random.nextInt(4) == 0;
+    Row row = topology.map(Topology::row).orElse(drawn ? Row.FENCING : Row.PLAIN);
+    if (row == Row.FENCING) {
+      // With a longer deadtime, every attempt could exceed the device's time limit.
+      long deadtime =
+          Math.min(timing.deadtime().toNanos(), (topology.isPresent() ? 10 : 20) * Time.SECOND);
+      world.installFences(SimulatedFences.Quality.draw(random, deadtime), random);
     }
+    world.setSelfFence(row == Row.WATCHDOG);
+  }
 
-    private static ClusterSetup drawSetup(Random random, long seed) {
-        if (ClusterSetup.isMixed(seed)) {
-            return ClusterSetup.mixed(random, seed % 2 == 0);
-        }
-        if (ClusterSetup.isMultiNodeSeed(seed)) {
-            return MultiNodeSetups.drawSetup(random, seed);
-        }
-        return ClusterSetup.heartbeat4jOnly(Failback.values()[random.nextInt(3)]);
+  private static Faults drawFaults(Random random, long seed, Timing timing) {
+    Faults drawn = Faults.draw(random, timing.deadtime().toNanos());
+    if (!ClusterSetup.isMixed(seed)) {
+      return drawn;
     }
+    return random.nextInt(3) == 0 ? drawn.withoutFailures() : drawn.withHonestScripts();
+  }
 
-    static Report run(long seed, Sabotage sabotage, Consumer<String> transcript) {
-        return run(seed, ClusterSetup.moves(seed), sabotage, transcript);
+  private Optional<AbsentNodes> drawAbsentNodes() {
+    return world.mayUseHeartbeat3Protocol()
+        ? Optional.empty()
+        : AbsentNodes.draw(world, faultRandom);
+  }
+
+  private void useDefaults() {
+    world.setLimits(DefaultPolicy.POLICY.limits());
+    world.setLease(DefaultPolicy.POLICY.lease());
+    world.setFlaps(DefaultPolicy.POLICY.flaps());
+    world.setProbesAddresses(DefaultPolicy.POLICY.probesAddresses());
+  }
+
+  private static ClusterSetup drawSetup(Random random, long seed) {
+    if (ClusterSetup.isMixed(seed)) {
+      return ClusterSetup.mixed(random, seed % 2 == 0);
     }
-
-    /** Runs the seed with the given rule for which groups move together. */
-    static Report run(long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
-        Simulation simulation = new Simulation(seed, moves, sabotage, transcript);
-        Optional<String> failure = Optional.empty();
-        try {
-            simulation.run();
-        } catch (RuntimeException e) {
-            failure = Optional.of(e instanceof Violation ? e.getMessage() : e.toString());
-            transcript.accept("FAILED: " + e);
-            for (StackTraceElement element : e.getStackTrace()) {
-                transcript.accept("    at " + element);
-            }
-        }
-        World world = simulation.world;
-        return new Report(
-                seed,
-                failure,
-                world.traceHash(),
-                world.now(),
-                world.packets(),
-                simulation.chaos.restarts(),
-                Row.of(world),
-                world.verifier().coverage());
+    if (ClusterSetup.isMultiNodeSeed(seed)) {
+      return MultiNodeSetups.drawSetup(random, seed);
     }
+    return ClusterSetup.heartbeat4jOnly(Failback.values()[random.nextInt(3)]);
+  }
 
-    private static Timing timing(Random random, int slowest, int retransmitMillisMin) {
-        Duration keepalive = KEEPALIVES[slowest + random.nextInt(KEEPALIVES.length - slowest)];
-        Duration deadtime = keepalive.multipliedBy(3 + random.nextInt(8));
-        // Many installations wait two minutes for the network, whatever their deadtime.
-        Duration initdead =
-                random.nextInt(3) == 0
-                        ? Duration.ofMillis(
-                                random.nextLong(deadtime.toMillis(), INITDEAD_MILLIS_MAX + 1))
-                        : deadtime.multipliedBy(1 + random.nextInt(3));
-        return new Timing(
-                keepalive,
-                deadtime.dividedBy(2),
-                deadtime,
-                initdead,
-                Duration.ofMillis(retransmitMillisMin + random.nextInt(250 - retransmitMillisMin)));
+  static Report run(long seed, Sabotage sabotage, Consumer<String> transcript) {
+    return run(seed, ClusterSetup.moves(seed), sabotage, transcript);
+  }
+
+  /** Runs the seed with the given rule for which groups move together. */
+  static Report run(long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
+    Simulation simulation = new Simulation(seed, moves, sabotage, transcript);
+    Optional<String> failure = Optional.empty();
+    try {
+      simulation.run();
+    } catch (RuntimeException e) {
+      failure = Optional.of(e instanceof Violation ? e.getMessage() : e.toString());
+      transcript.accept("FAILED: " + e);
+      for (StackTraceElement element : e.getStackTrace()) {
+        transcript.accept("    at " + element);
+      }
     }
+    World world = simulation.world;
+    return new Report(
+        seed,
+        failure,
+        world.traceHash(),
+        world.now(),
+        world.packets(),
+        simulation.chaos.restarts(),
+        Row.of(world),
+        world.verifier().coverage());
+  }
 
-    private static List<Group> groups(Random random, ClusterSetup clusterSetup, long seed) {
-        if (seed >= Topology.SEEDS_FROM) {
-            Random separate = new Random(seed * 0x9E3779B97F4A7C15L + 31);
-            // Heartbeat 3 takes its own lines whatever its peer holds, so the manual excludes that.
-            boolean tied =
-                    clusterSetup.moves() != GroupMoves.AS_HEARTBEAT && separate.nextInt(12) == 0;
-            return new Haresources(random, clusterSetup).draw(tied);
-        }
-        if (ClusterSetup.hasManyGroups(seed)) {
-            return manyGroups();
-        }
-        if (clusterSetup.isMultiNode()) {
-            return MultiNodeSetups.groups(random, clusterSetup);
-        }
-        List<Group> groups = new ArrayList<>();
-        groups.add(World.group("alice", "192.0.2.10", "web", "log"));
-        if (random.nextInt(2) == 0) {
-            groups.add(World.group("bob", "mail"));
-        }
-        if (random.nextInt(3) == 0) {
-            groups.add(World.group("alice", "floatip::a"));
-        }
-        return groups;
+  private static Timing timing(Random random, int slowest, int retransmitMillisMin) {
+    Duration keepalive = KEEPALIVES[slowest + random.nextInt(KEEPALIVES.length - slowest)];
+    Duration deadtime = keepalive.multipliedBy(3 + random.nextInt(8));
+    // Many installations wait two minutes for the network, whatever their deadtime.
+    Duration initdead =
+        random.nextInt(3) == 0
+            ? Duration.ofMillis(random.nextLong(deadtime.toMillis(), INITDEAD_MILLIS_MAX + 1))
+            : deadtime.multipliedBy(1 + random.nextInt(3));
+    return new Timing(
+        keepalive,
+        deadtime.dividedBy(2),
+        deadtime,
+        initdead,
+        Duration.ofMillis(retransmitMillisMin + random.nextInt(250 - retransmitMillisMin)));
+  }
+
+  private static List<Group> groups(Random random, ClusterSetup clusterSetup, long seed) {
+    if (seed >= Topology.SEEDS_FROM) {
+      Random separate = new Random(seed * 0x9E3779B97F4A7C15L + 31);
+      // Heartbeat 3 takes its own lines whatever its peer holds, so the manual excludes that.
+      boolean tied = clusterSetup.moves() != GroupMoves.AS_HEARTBEAT && separate.nextInt(12) == 0;
+      return new Haresources(random, clusterSetup).draw(tied);
     }
-
-    /** Enough groups for heartbeats to use the compact ownership report. */
-    private static List<Group> manyGroups() {
-        return IntStream.range(0, 12)
-                .mapToObj(
-                        i ->
-                                World.group(
-                                        i % 3 == 0 ? "bob" : "alice",
-                                        i == 0 ? "192.0.2.10" : "service" + i))
-                .toList();
+    if (ClusterSetup.hasManyGroups(seed)) {
+      return manyGroups();
     }
-
-    /** Runs the seed up to the healing with another placement; throws if a check fails. */
-    static void runFaultPhase(long seed, PlacementFactory placement, Consumer<String> transcript) {
-        Simulation simulation =
-                new Simulation(seed, ClusterSetup.moves(seed), Sabotage.NONE, transcript);
-        simulation.world.setPlacement(placement);
-        simulation.injectFaults();
+    if (clusterSetup.isMultiNode()) {
+      return MultiNodeSetups.groups(random, clusterSetup);
     }
-
-    private void injectFaults() {
-        chaos.begin();
-        chaos.scheduleFault(pingChaos.mean(), pingChaos::unplug);
-        leaseChaos.begin();
-        restartChaos.begin();
-        tiebreakChaos.begin();
-        healthChaos.begin();
-        serviceChaos.begin();
-        hostChaos.ifPresent(HostChaos::begin);
-        if (OfflineApplyChaos.appliesTo(seed)) {
-            new OfflineApplyChaos(world, seed, chaos, hostChaos.orElseThrow(), serviceChaos)
-                    .begin();
-            world.machines().stream()
-                    .filter(it -> (seed + it.index()) % 2 == 0)
-                    .forEach(it -> it.scripts().runShortOfResources());
-        }
-        if (topology.isPresent()) {
-            fenceCommands.begin();
-            stateDirectories.begin();
-            watchdogs.begin();
-        }
-        adminChaos.ifPresent(it -> it.begin(hostChaos.orElseThrow()));
-        if (world.clusterSetup().isMultiNode() || world.tiebreaker().isConfigured()) {
-            audit();
-        }
-        world.scheduler()
-                .runUntil(
-                        timing.deadtime().toNanos()
-                                * (10
-                                        + faultRandom.nextInt(
-                                                timing.equals(DefaultPolicy.POLICY.timing())
-                                                        ? 10
-                                                        : 40)));
+    List<Group> groups = new ArrayList<>();
+    groups.add(World.group("alice", "192.0.2.10", "web", "log"));
+    if (random.nextInt(2) == 0) {
+      groups.add(World.group("bob", "mail"));
     }
-
-    World world() {
-        return world;
+    if (random.nextInt(3) == 0) {
+      groups.add(World.group("alice", "floatip::a"));
     }
+    return groups;
+  }
 
-    /** Injects the faults, heals them, and waits until every group runs. */
-    void runUntilRecovered() {
-        injectFaults();
-        heal();
-        adminChaos.ifPresent(it -> it.heal(livenessBound()));
-        pingChaos.awaitPingComparison();
-        serviceChaos.awaitFailuresCleared();
-        world.scheduler().runUntil(chaos.timedMovesEnd());
-        absentNodes.ifPresent(this::awaitMajority);
-        awaitLiveness();
-        recovery.end();
-        awaitOutsideWorld();
-        requireNoAlarm();
+  /** Enough groups for heartbeats to use the compact ownership report. */
+  private static List<Group> manyGroups() {
+    return IntStream.range(0, 12)
+        .mapToObj(
+            i -> World.group(i % 3 == 0 ? "bob" : "alice", i == 0 ? "192.0.2.10" : "service" + i))
+        .toList();
+  }
+
+  /** Runs the seed up to the healing with another placement; throws if a check fails. */
+  static void runFaultPhase(long seed, PlacementFactory placement, Consumer<String> transcript) {
+    Simulation simulation =
+        new Simulation(seed, ClusterSetup.moves(seed), Sabotage.NONE, transcript);
+    simulation.world.setPlacement(placement);
+    simulation.injectFaults();
+  }
+
+  private void injectFaults() {
+    chaos.begin();
+    chaos.scheduleFault(pingChaos.mean(), pingChaos::unplug);
+    leaseChaos.begin();
+    restartChaos.begin();
+    tiebreakChaos.begin();
+    healthChaos.begin();
+    serviceChaos.begin();
+    hostChaos.ifPresent(HostChaos::begin);
+    if (OfflineApplyChaos.appliesTo(seed)) {
+      new OfflineApplyChaos(world, seed, chaos, hostChaos.orElseThrow(), serviceChaos).begin();
+      world.machines().stream()
+          .filter(it -> (seed + it.index()) % 2 == 0)
+          .forEach(it -> it.scripts().runShortOfResources());
     }
-
-    /** Heartbeat 3 sends no notifications, and repeats no start. */
-    private void awaitOutsideWorld() {
-        if (world.mayUseHeartbeat3Protocol()) {
-            return;
-        }
-        long end = world.now() + livenessBound();
-        OutsideWorld outside = world.verifier().outside();
-        for (Optional<String> wrong = outside.findMisdirected();
-                wrong.isPresent();
-                wrong = outside.findMisdirected()) {
-            Verifier.require(world.now() < end, "after healing, %s", wrong.get());
-            awaitLiveness();
-        }
+    if (topology.isPresent()) {
+      fenceCommands.begin();
+      stateDirectories.begin();
+      watchdogs.begin();
     }
-
-    private void run() {
-        runUntilRecovered();
-        if (topology.isPresent()) {
-            requireServiceUnderOneWayCut();
-            return;
-        }
-        pingChaos.verifyPlacement(this::awaitLiveness, livenessBound());
-        healthChaos.verifyPlacement(this::awaitLiveness, livenessBound());
-        serviceChaos.verifyPlacement(this::awaitLiveness, livenessBound());
-        plannedMove.verify(livenessBound());
-        idleNodeFailure.verify(chaos::start);
-        awaitCleanShutdown();
+    adminChaos.ifPresent(it -> it.begin(hostChaos.orElseThrow()));
+    if (world.clusterSetup().isMultiNode() || world.tiebreaker().isConfigured()) {
+      audit();
     }
+    world
+        .scheduler()
+        .runUntil(
+            timing.deadtime().toNanos()
+                * (10
+                    + faultRandom.nextInt(timing.equals(DefaultPolicy.POLICY.timing()) ? 10 : 40)));
+  }
 
-    /**
-     * A fence attempt, a crash that was detected late, or the good results that a health check
-     * needs can outlast the recovery of the groups.
-     */
-    private void requireNoAlarm() {
-        awaitStopsOfRemovedResources();
-        long end = world.now() + livenessBound();
-        long risenAndReported = world.checks().risenAt() + timing.keepalive().toNanos();
-        if (world.now() < risenAndReported) {
-            world.scheduler().runUntil(risenAndReported);
-        }
-        while (serviceChaos.isFailureReported()
-                || world.fences().filter(it -> it.isInProgress(world.machines())).isPresent()) {
-            Verifier.require(world.now() < end, "the cluster does not become healthy");
-            serviceChaos.awaitFailuresCleared();
-            awaitLiveness();
-        }
-        world.verifier().verdicts().requireNoAlarm();
+  World world() {
+    return world;
+  }
+
+  /** Injects the faults, heals them, and waits until every group runs. */
+  void runUntilRecovered() {
+    injectFaults();
+    heal();
+    adminChaos.ifPresent(it -> it.heal(livenessBound()));
+    pingChaos.awaitPingComparison();
+    serviceChaos.awaitFailuresCleared();
+    world.scheduler().runUntil(chaos.timedMovesEnd());
+    absentNodes.ifPresent(this::awaitMajority);
+    awaitLiveness();
+    recovery.end();
+    awaitOutsideWorld();
+    requireNoAlarm();
+  }
+
+  /** Heartbeat 3 sends no notifications, and repeats no start. */
+  private void awaitOutsideWorld() {
+    if (world.mayUseHeartbeat3Protocol()) {
+      return;
     }
-
-    /** A removed resource whose stop has failed runs until the retry, which is rightly reported. */
-    private void awaitStopsOfRemovedResources() {
-        long retry = GroupRunner.RETRY.plus(world.limits().status()).toNanos();
-        if (world.machines().stream()
-                .filter(it -> it.scripts().hasFailedSince(Verb.STOP, world.now() - retry))
-                .anyMatch(this::runsRemovedResource)) {
-            world.scheduler().runUntil(world.now() + retry);
-            awaitLiveness();
-        }
+    long end = world.now() + livenessBound();
+    OutsideWorld outside = world.verifier().outside();
+    for (Optional<String> wrong = outside.findMisdirected();
+        wrong.isPresent();
+        wrong = outside.findMisdirected()) {
+      Verifier.require(world.now() < end, "after healing, %s", wrong.get());
+      awaitLiveness();
     }
+  }
 
-    private boolean runsRemovedResource(Machine machine) {
-        List<Resource> configured =
-                world.groups().stream().flatMap(it -> it.resources().stream()).toList();
-        return machine.scripts().active().stream()
-                .anyMatch(slot -> configured.stream().noneMatch(slot.resource()::isSameAs));
+  private void run() {
+    runUntilRecovered();
+    if (topology.isPresent()) {
+      requireServiceUnderOneWayCut();
+      return;
     }
+    pingChaos.verifyPlacement(this::awaitLiveness, livenessBound());
+    healthChaos.verifyPlacement(this::awaitLiveness, livenessBound());
+    serviceChaos.verifyPlacement(this::awaitLiveness, livenessBound());
+    plannedMove.verify(livenessBound());
+    idleNodeFailure.verify(chaos::start);
+    awaitCleanShutdown();
+  }
 
-    private void requireServiceUnderOneWayCut() {
-        idleNodeFailure.awaitFailedStartsForgotten();
-        new RestartWithAbsentNode(world, seed, chaos).check(this::awaitFinalPlacement);
-        adminChaos.ifPresent(it -> it.verifyRandomSetting(this::awaitLiveness, livenessBound()));
-        if (!world.clusterSetup().isMultiNode() || !world.clusterSetup().quorum()) {
-            // Without quorum, a fenced node that boots behind the cut would fence its peers in
-            // turn.
-            chaos.stopRestarting();
-        }
-        OneWayFailure.cut(world, faultRandom);
-        OneWayFailure.requireService(world);
-        if (world.verifier().verdicts().isOkOnAnyNode()) {
-            chaos.stopRestarting();
-            OneWayFailure.requireServiceAfterCleanStop(world, faultRandom);
-        }
+  /**
+   * A fence attempt, a crash that was detected late, or the good results that a health check needs
+   * can outlast the recovery of the groups.
+   */
+  private void requireNoAlarm() {
+    awaitStopsOfRemovedResources();
+    long end = world.now() + livenessBound();
+    long risenAndReported = world.checks().risenAt() + timing.keepalive().toNanos();
+    if (world.now() < risenAndReported) {
+      world.scheduler().runUntil(risenAndReported);
     }
-
-    /**
-     * A failback that flap damping delays would otherwise be blamed on the next operator action.
-     */
-    private void awaitFinalPlacement(List<Machine> present) {
-        awaitLiveness(present);
-        long end = world.now() + livenessBound();
-        while (world.now() < end
-                && (present.stream().anyMatch(Simulation::hasDampedMove)
-                        || mayPostponeFailbackForHealth(present))) {
-            while (world.now() < end && mayPostponeFailbackForHealth(present)) {
-                world.scheduler().runUntil(world.now() + timing.deadtime().toNanos());
-            }
-            awaitLiveness(present);
-        }
+    while (serviceChaos.isFailureReported()
+        || world.fences().filter(it -> it.isInProgress(world.machines())).isPresent()) {
+      Verifier.require(world.now() < end, "the cluster does not become healthy");
+      serviceChaos.awaitFailuresCleared();
+      awaitLiveness();
     }
+    world.verifier().verdicts().requireNoAlarm();
+  }
 
-    /** Whether a node has a poor local health score while another runs a group that may return. */
-    private boolean mayPostponeFailbackForHealth(List<Machine> present) {
-        return world.failback() != Failback.OFF
-                && present.stream().anyMatch(it -> runsForeignGroup(it, world.machines()))
-                && present.stream()
-                        .flatMap(it -> it.status().stream())
-                        .anyMatch(it -> it.condition().health() > 0);
+  /** A removed resource whose stop has failed runs until the retry, which is rightly reported. */
+  private void awaitStopsOfRemovedResources() {
+    long retry = GroupRunner.RETRY.plus(world.limits().status()).toNanos();
+    if (world.machines().stream()
+        .filter(it -> it.scripts().hasFailedSince(Verb.STOP, world.now() - retry))
+        .anyMatch(this::runsRemovedResource)) {
+      world.scheduler().runUntil(world.now() + retry);
+      awaitLiveness();
     }
+  }
 
-    private void audit() {
-        world.verifier().audit();
-        world.scheduler().schedule(timing.keepalive().toNanos(), this::audit);
+  private boolean runsRemovedResource(Machine machine) {
+    List<Resource> configured =
+        world.groups().stream().flatMap(it -> it.resources().stream()).toList();
+    return machine.scripts().active().stream()
+        .anyMatch(slot -> configured.stream().noneMatch(slot.resource()::isSameAs));
+  }
+
+  private void requireServiceUnderOneWayCut() {
+    idleNodeFailure.awaitFailedStartsForgotten();
+    new RestartWithAbsentNode(world, seed, chaos).check(this::awaitFinalPlacement);
+    adminChaos.ifPresent(it -> it.verifyRandomSetting(this::awaitLiveness, livenessBound()));
+    if (!world.clusterSetup().isMultiNode() || !world.clusterSetup().quorum()) {
+      // Without quorum, a fenced node that boots behind the cut would fence its peers in
+      // turn.
+      chaos.stopRestarting();
     }
-
-    // ---- healing ----
-
-    private void heal() {
-        chaos.end();
-        healedAt = world.now();
-        world.trace("world", "HEALED");
-        world.network().heal();
-        world.repairStatusScripts();
-        pingChaos.heal();
-        leaseChaos.heal();
-        restartChaos.heal();
-        fenceCommands.heal();
-        stateDirectories.heal();
-        watchdogs.heal();
-        tiebreakChaos.heal();
-        healthChaos.heal();
-        serviceChaos.heal();
-        hostChaos.ifPresent(HostChaos::heal);
-        world.fences().ifPresent(SimulatedFences::heal);
-        // An operator can end the settings only while all nodes are present.
-        absentNodes
-                .filter(_ -> adminChaos.isEmpty())
-                .ifPresentOrElse(
-                        this::leaveOut, () -> recovery.expectServiceFrom(world.machines()));
-        for (Machine machine : world.machines()) {
-            machine.scripts().heal();
-            machine.wakeUp();
-            machine.resume();
-            chaos.start(machine);
-        }
-        chaos.restartOnExit();
+    OneWayFailure.cut(world, faultRandom);
+    OneWayFailure.requireService(world);
+    if (world.verifier().verdicts().isOkOnAnyNode()) {
+      chaos.stopRestarting();
+      OneWayFailure.requireServiceAfterCleanStop(world, faultRandom);
     }
+  }
 
-    long livenessBound() {
-        // Allows for two rounds of retries of failed groups, a standby that runs into its timeouts,
-        // and the longest scripts that began before the healing.
-        long retries = Duration.ofSeconds(60 * 3 + 20 * 11).plus(world.limits().stop()).toNanos();
-        return timing.initdead().toNanos() * 2
-                + timing.deadtime().toNanos() * 4
-                + retries
-                + failedStartDelay()
-                + optionalMoveDelay();
+  /** A failback that flap damping delays would otherwise be blamed on the next operator action. */
+  private void awaitFinalPlacement(List<Machine> present) {
+    awaitLiveness(present);
+    long end = world.now() + livenessBound();
+    while (world.now() < end
+        && (present.stream().anyMatch(Simulation::hasDampedMove)
+            || mayPostponeFailbackForHealth(present))) {
+      while (world.now() < end && mayPostponeFailbackForHealth(present)) {
+        world.scheduler().runUntil(world.now() + timing.deadtime().toNanos());
+      }
+      awaitLiveness(present);
     }
+  }
 
-    /** Optional moves wait for flap damping, health checks and a node's recovery from stalls. */
-    private long optionalMoveDelay() {
-        long deadtime = timing.deadtime().toNanos();
-        long stallRecovery = 4 * Math.max(5 * deadtime, Duration.ofSeconds(10).toNanos());
-        return tiebreakChaos.extraLivenessNanos()
-                + healthChaos.extraLivenessNanos()
-                + stallRecovery;
+  /** Whether a node has a poor local health score while another runs a group that may return. */
+  private boolean mayPostponeFailbackForHealth(List<Machine> present) {
+    return world.failback() != Failback.OFF
+        && present.stream().anyMatch(it -> runsForeignGroup(it, world.machines()))
+        && present.stream()
+            .flatMap(it -> it.status().stream())
+            .anyMatch(it -> it.condition().health() > 0);
+  }
+
+  private void audit() {
+    world.verifier().audit();
+    world.scheduler().schedule(timing.keepalive().toNanos(), this::audit);
+  }
+
+  // ---- healing ----
+
+  private void heal() {
+    chaos.end();
+    healedAt = world.now();
+    world.trace("world", "HEALED");
+    world.network().heal();
+    world.repairStatusScripts();
+    pingChaos.heal();
+    leaseChaos.heal();
+    restartChaos.heal();
+    fenceCommands.heal();
+    stateDirectories.heal();
+    watchdogs.heal();
+    tiebreakChaos.heal();
+    healthChaos.heal();
+    serviceChaos.heal();
+    hostChaos.ifPresent(HostChaos::heal);
+    world.fences().ifPresent(SimulatedFences::heal);
+    // An operator can end the settings only while all nodes are present.
+    absentNodes
+        .filter(_ -> adminChaos.isEmpty())
+        .ifPresentOrElse(this::leaveOut, () -> recovery.expectServiceFrom(world.machines()));
+    for (Machine machine : world.machines()) {
+      machine.scripts().heal();
+      machine.wakeUp();
+      machine.resume();
+      chaos.start(machine);
     }
+    chaos.restartOnExit();
+  }
 
-    /** A group is not offered for some minutes to a node on which it failed to start. */
-    private long failedStartDelay() {
-        boolean offered =
-                world.clusterSetup().isMultiNode()
-                        || !world.pings().names().isEmpty()
-                        || healthChaos.isEnabled();
-        return offered ? Duration.ofMinutes(5).toNanos() : 0;
+  long livenessBound() {
+    // Allows for two rounds of retries of failed groups, a standby that runs into its timeouts,
+    // and the longest scripts that began before the healing.
+    long retries = Duration.ofSeconds(60 * 3 + 20 * 11).plus(world.limits().stop()).toNanos();
+    return timing.initdead().toNanos() * 2
+        + timing.deadtime().toNanos() * 4
+        + retries
+        + failedStartDelay()
+        + optionalMoveDelay();
+  }
+
+  /** Optional moves wait for flap damping, health checks and a node's recovery from stalls. */
+  private long optionalMoveDelay() {
+    long deadtime = timing.deadtime().toNanos();
+    long stallRecovery = 4 * Math.max(5 * deadtime, Duration.ofSeconds(10).toNanos());
+    return tiebreakChaos.extraLivenessNanos() + healthChaos.extraLivenessNanos() + stallRecovery;
+  }
+
+  /** A group is not offered for some minutes to a node on which it failed to start. */
+  private long failedStartDelay() {
+    boolean offered =
+        world.clusterSetup().isMultiNode()
+            || !world.pings().names().isEmpty()
+            || healthChaos.isEnabled();
+    return offered ? Duration.ofMinutes(5).toNanos() : 0;
+  }
+
+  private void leaveOut(AbsentNodes absent) {
+    chaos.keepOff(absent.withoutPower());
+    absent.leave();
+    UnguardedNodes.confirmWhile(world, absent.present(), absent::areAbsent);
+    recovery.expectServiceFrom(absent.present());
+  }
+
+  /** Verifies that the remaining machines run everything while some are absent. */
+  private void awaitMajority(AbsentNodes absent) {
+    if (adminChaos.isPresent()) {
+      leaveOut(absent);
     }
+    if (world.clusterSetup().isMultiNode()) {
 
-    private void leaveOut(AbsentNodes absent) {
-        chaos.keepOff(absent.withoutPower());
-        absent.leave();
-        UnguardedNodes.confirmWhile(world, absent.present(), absent::areAbsent);
-        recovery.expectServiceFrom(absent.present());
+      awaitLiveness(absent.present());
+    } else {
+      awaitSurvivor(absent.present());
     }
+    chaos.keepOff(List.of());
+    absent.comeBack(chaos::start);
+    recovery.expectServiceFrom(world.machines());
+  }
 
-    /** Verifies that the remaining machines run everything while some are absent. */
-    private void awaitMajority(AbsentNodes absent) {
-        if (adminChaos.isPresent()) {
-            leaveOut(absent);
-        }
-        if (world.clusterSetup().isMultiNode()) {
-
-            awaitLiveness(absent.present());
-        } else {
-            awaitSurvivor(absent.present());
-        }
-        chaos.keepOff(List.of());
-        absent.comeBack(chaos::start);
-        recovery.expectServiceFrom(world.machines());
+  /** The survivor of a pair has no peer to agree with, so it only has to run every group. */
+  private void awaitSurvivor(List<Machine> survivor) {
+    long end = world.now() + livenessBound();
+    while (!areRunningAllGroups(survivor)) {
+      Verifier.require(world.now() < end, "%s does not take over", survivor.getFirst().name());
+      world.scheduler().runUntil(world.now() + timing.keepalive().toNanos());
     }
+  }
 
-    /** The survivor of a pair has no peer to agree with, so it only has to run every group. */
-    private void awaitSurvivor(List<Machine> survivor) {
-        long end = world.now() + livenessBound();
-        while (!areRunningAllGroups(survivor)) {
-            Verifier.require(
-                    world.now() < end, "%s does not take over", survivor.getFirst().name());
-            world.scheduler().runUntil(world.now() + timing.keepalive().toNanos());
-        }
-    }
+  private void awaitLiveness() {
+    awaitLiveness(world.machines());
+  }
 
-    private void awaitLiveness() {
-        awaitLiveness(world.machines());
+  private void awaitLiveness(List<Machine> present) {
+    Heartbeat3Repairs repairs = new Heartbeat3Repairs(world, healedAt, chaos::start);
+    long end = world.now() + livenessBound();
+    if (world.clusterSetup().hasHeartbeat3()
+        || world.clusterSetup().isMultiNode()
+        || restartChaos.isEnabled()
+        || topology.isPresent()) {
+      // The cluster may only appear settled: nodes may not have seen each other yet, one may
+      // just have stalled or be about to restart, and Heartbeat 3 hands over a group half a
+      // minute after its start failed.
+      Duration pause = Duration.ofSeconds(world.clusterSetup().hasHeartbeat3() ? 35 : 20);
+      world.scheduler().runUntil(world.now() + pause.toNanos());
     }
+    Optional<String> missing = unsettledReason(present);
+    while (missing.isPresent()) {
+      if (world.now() >= end) {
+        throw new Violation(
+            "not alive %s s after healing: %s"
+                .formatted(Time.text(livenessBound()), missing.get()));
+      }
+      world.machines().forEach(repairs::repair);
+      world.scheduler().runUntil(world.now() + timing.keepalive().toNanos());
+      missing = unsettledReason(present);
+    }
+    // A settled cluster must stay settled, except for a failback that was reported as delayed.
+    boolean held =
+        world.clusterSetup().hasHeartbeat3()
+            && present.stream().anyMatch(Simulation::hasDampedMove);
+    long failedStarts = failedStarts(present);
+    world.scheduler().runUntil(world.now() + timing.deadtime().toNanos() * 2);
+    if (failedStarts(present) < failedStarts
+        && world.verifier().unmetCondition(present).isPresent()) {
+      // A failed start has just been forgotten, so a failback is due: check again after it.
+      awaitLiveness(present);
+      return;
+    }
+    if (held && world.verifier().unmetCondition(present).isPresent()) {
+      world.scheduler().runUntil(world.now() + Duration.ofMinutes(1).toNanos());
+    }
+    world
+        .verifier()
+        .unmetCondition(present)
+        .ifPresent(
+            text -> {
+              throw new Violation("did not stay settled: " + text);
+            });
+  }
 
-    private void awaitLiveness(List<Machine> present) {
-        Heartbeat3Repairs repairs = new Heartbeat3Repairs(world, healedAt, chaos::start);
-        long end = world.now() + livenessBound();
-        if (world.clusterSetup().hasHeartbeat3()
-                || world.clusterSetup().isMultiNode()
-                || restartChaos.isEnabled()
-                || topology.isPresent()) {
-            // The cluster may only appear settled: nodes may not have seen each other yet, one may
-            // just have stalled or be about to restart, and Heartbeat 3 hands over a group half a
-            // minute after its start failed.
-            Duration pause = Duration.ofSeconds(world.clusterSetup().hasHeartbeat3() ? 35 : 20);
-            world.scheduler().runUntil(world.now() + pause.toNanos());
-        }
-        Optional<String> missing = unsettledReason(present);
-        while (missing.isPresent()) {
-            if (world.now() >= end) {
-                throw new Violation(
-                        "not alive %s s after healing: %s"
-                                .formatted(Time.text(livenessBound()), missing.get()));
-            }
-            world.machines().forEach(repairs::repair);
-            world.scheduler().runUntil(world.now() + timing.keepalive().toNanos());
-            missing = unsettledReason(present);
-        }
-        // A settled cluster must stay settled, except for a failback that was reported as delayed.
-        boolean held =
-                world.clusterSetup().hasHeartbeat3()
-                        && present.stream().anyMatch(Simulation::hasDampedMove);
-        long failedStarts = failedStarts(present);
-        world.scheduler().runUntil(world.now() + timing.deadtime().toNanos() * 2);
-        if (failedStarts(present) < failedStarts
-                && world.verifier().unmetCondition(present).isPresent()) {
-            // A failed start has just been forgotten, so a failback is due: check again after it.
-            awaitLiveness(present);
-            return;
-        }
-        if (held && world.verifier().unmetCondition(present).isPresent()) {
-            world.scheduler().runUntil(world.now() + Duration.ofMinutes(1).toNanos());
-        }
-        world.verifier()
-                .unmetCondition(present)
-                .ifPresent(
-                        text -> {
-                            throw new Violation("did not stay settled: " + text);
-                        });
+  /**
+   * A cluster has not settled while a node is being fenced, or while flap damping delays a
+   * failback, so these have to end within the bound too. Only the failback of a mixed pair may take
+   * longer.
+   */
+  private Optional<String> unsettledReason(List<Machine> present) {
+    if (world.fences().filter(it -> it.isInProgress(present)).isPresent()) {
+      return Optional.of("a node is still being fenced");
     }
+    Optional<String> unmet = world.verifier().unmetCondition(present);
+    if (unmet.isPresent()
+        || world.clusterSetup().hasHeartbeat3()
+        || world.failback() == Failback.OFF) {
+      return unmet;
+    }
+    return present.stream()
+        .filter(it -> runsForeignGroup(it, present) && hasDampedMove(it))
+        .findFirst()
+        .map(it -> it.name() + " still delays a failback");
+  }
 
-    /**
-     * A cluster has not settled while a node is being fenced, or while flap damping delays a
-     * failback, so these have to end within the bound too. Only the failback of a mixed pair may
-     * take longer.
-     */
-    private Optional<String> unsettledReason(List<Machine> present) {
-        if (world.fences().filter(it -> it.isInProgress(present)).isPresent()) {
-            return Optional.of("a node is still being fenced");
-        }
-        Optional<String> unmet = world.verifier().unmetCondition(present);
-        if (unmet.isPresent()
-                || world.clusterSetup().hasHeartbeat3()
-                || world.failback() == Failback.OFF) {
-            return unmet;
-        }
-        return present.stream()
-                .filter(it -> runsForeignGroup(it, present) && hasDampedMove(it))
-                .findFirst()
-                .map(it -> it.name() + " still delays a failback");
-    }
+  /** Whether the machine runs a group that prefers another of the present ones. */
+  private boolean runsForeignGroup(Machine machine, List<Machine> present) {
+    List<NodeName> others =
+        present.stream().filter(it -> it != machine).map(Machine::name).toList();
+    return world.groups().stream()
+        .anyMatch(
+            it -> others.contains(it.preferredNode()) && machine.scripts().runsAny(it.name()));
+  }
 
-    /** Whether the machine runs a group that prefers another of the present ones. */
-    private boolean runsForeignGroup(Machine machine, List<Machine> present) {
-        List<NodeName> others =
-                present.stream().filter(it -> it != machine).map(Machine::name).toList();
-        return world.groups().stream()
-                .anyMatch(
-                        it ->
-                                others.contains(it.preferredNode())
-                                        && machine.scripts().runsAny(it.name()));
-    }
+  private static long failedStarts(List<Machine> machines) {
+    return machines.stream().mapToLong(IdleNodeFailure::failedStarts).sum();
+  }
 
-    private static long failedStarts(List<Machine> machines) {
-        return machines.stream().mapToLong(IdleNodeFailure::failedStarts).sum();
-    }
+  private static boolean hasDampedMove(Machine machine) {
+    return machine.status().stream()
+        .flatMap(status -> status.groups().stream())
+        .flatMap(group -> group.ownership().stream())
+        .anyMatch(Status.Ownership::damped);
+  }
 
-    private static boolean hasDampedMove(Machine machine) {
-        return machine.status().stream()
-                .flatMap(status -> status.groups().stream())
-                .flatMap(group -> group.ownership().stream())
-                .anyMatch(Status.Ownership::damped);
+  private void awaitCleanShutdown() {
+    chaos.stopRestarting();
+    Machine leaving = chaos.anyMachine();
+    List<Machine> staying = world.others(leaving);
+    leaving.shutdown();
+    long bound =
+        timing.deadtime().toNanos() + Duration.ofSeconds(30).toNanos() + failedStartDelay();
+    long end = world.now() + bound;
+    while (leaving.daemonRuns() || !areRunningAllGroups(staying)) {
+      if (world.now() >= end) {
+        throw new Violation(
+            "%s did not hand over at its shutdown: %s"
+                .formatted(leaving.name(), staying.stream().map(Machine::view).toList()));
+      }
+      world.scheduler().runUntil(world.now() + timing.keepalive().toNanos());
     }
+    transcript.accept(Time.text(world.now()) + " done");
+  }
 
-    private void awaitCleanShutdown() {
-        chaos.stopRestarting();
-        Machine leaving = chaos.anyMachine();
-        List<Machine> staying = world.others(leaving);
-        leaving.shutdown();
-        long bound =
-                timing.deadtime().toNanos() + Duration.ofSeconds(30).toNanos() + failedStartDelay();
-        long end = world.now() + bound;
-        while (leaving.daemonRuns() || !areRunningAllGroups(staying)) {
-            if (world.now() >= end) {
-                throw new Violation(
-                        "%s did not hand over at its shutdown: %s"
-                                .formatted(
-                                        leaving.name(),
-                                        staying.stream().map(Machine::view).toList()));
-            }
-            world.scheduler().runUntil(world.now() + timing.keepalive().toNanos());
-        }
-        transcript.accept(Time.text(world.now()) + " done");
-    }
+  private boolean areRunningAllGroups(List<Machine> machines) {
+    return world.groups().stream()
+        .allMatch(g -> machines.stream().anyMatch(m -> m.scripts().runsAll(g.name())));
+  }
 
-    private boolean areRunningAllGroups(List<Machine> machines) {
-        return world.groups().stream()
-                .allMatch(g -> machines.stream().anyMatch(m -> m.scripts().runsAll(g.name())));
-    }
-
-    long seed() {
-        return seed;
-    }
+  long seed() {
+    return seed;
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.sim;
 import static heartbeat4j.sim.Verifier.require;
 
 import heartbeat4j.protocol.model.NodeName;
-
 import java.time.Duration;
 import java.util.function.ToLongBiFunction;
 
@@ -12,50 +11,50 @@ import java.util.function.ToLongBiFunction;
  */
 final class StallSafety {
 
-    /** Allows for clock drift. */
-    private static final double DRIFT_FACTOR = 0.998;
+  /** Allows for clock drift. */
+  private static final double DRIFT_FACTOR = 0.998;
 
-    private final World world;
-    private final ActivityHistory history;
-    private final ToLongBiFunction<Machine, Machine> silence;
+  private final World world;
+  private final ActivityHistory history;
+  private final ToLongBiFunction<Machine, Machine> silence;
 
-    /**
-     * Creates the check for one simulated cluster.
-     *
-     * @param silence how long the first machine has received no heartbeat from the second
-     */
-    StallSafety(World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
-        this.world = world;
-        this.history = history;
-        this.silence = silence;
+  /**
+   * Creates the check for one simulated cluster.
+   *
+   * @param silence how long the first machine has received no heartbeat from the second
+   */
+  StallSafety(World world, ActivityHistory history, ToLongBiFunction<Machine, Machine> silence) {
+    this.world = world;
+    this.history = history;
+    this.silence = silence;
+  }
+
+  /** Called when a heartbeat4j daemon declares a peer dead. */
+  void onPeerDeclaredDead(Machine by, NodeName name) {
+    if (!hasStalledRecently(by) || !world.clusterSetup().names().contains(name)) {
+      return;
     }
+    Machine dead = world.machine(name);
+    long silent = silence.applyAsLong(by, dead);
+    require(
+        silent >= deadtime() * 1.5 * DRIFT_FACTOR,
+        "%s takes %s for dead at %s s after %s s, and stood still itself of late",
+        by.name(),
+        dead.name(),
+        Time.text(world.now()),
+        Time.text(silent));
+  }
 
-    /** Called when a heartbeat4j daemon declares a peer dead. */
-    void onPeerDeclaredDead(Machine by, NodeName name) {
-        if (!hasStalledRecently(by) || !world.clusterSetup().names().contains(name)) {
-            return;
-        }
-        Machine dead = world.machine(name);
-        long silent = silence.applyAsLong(by, dead);
-        require(
-                silent >= deadtime() * 1.5 * DRIFT_FACTOR,
-                "%s takes %s for dead at %s s after %s s, and stood still itself of late",
-                by.name(),
-                dead.name(),
-                Time.text(world.now()),
-                Time.text(silent));
-    }
+  /** Whether the daemon has stalled in this generation, recently enough to extend deadtime. */
+  private boolean hasStalledRecently(Machine machine) {
+    long clean = Math.max(5 * deadtime(), Duration.ofSeconds(10).toNanos());
+    long recent = world.now() - (long) (clean * DRIFT_FACTOR);
+    // A daemon that has not sent a heartbeat yet is only starting.
+    long begun = machine.generationStartedAt() + deadtime();
+    return history.hasStalledSince(machine, Math.max(recent, begun));
+  }
 
-    /** Whether the daemon has stalled in this generation, recently enough to extend deadtime. */
-    private boolean hasStalledRecently(Machine machine) {
-        long clean = Math.max(5 * deadtime(), Duration.ofSeconds(10).toNanos());
-        long recent = world.now() - (long) (clean * DRIFT_FACTOR);
-        // A daemon that has not sent a heartbeat yet is only starting.
-        long begun = machine.generationStartedAt() + deadtime();
-        return history.hasStalledSince(machine, Math.max(recent, begun));
-    }
-
-    private long deadtime() {
-        return world.timing().deadtime().toNanos();
-    }
+  private long deadtime() {
+    return world.timing().deadtime().toNanos();
+  }
 }

@@ -9,52 +9,52 @@ import java.util.function.Consumer;
  * planned restart is refused.
  */
 final class StateDirectoryChaos {
-    /** One run in this many has the fault. */
-    private static final int ONE_IN = 4;
+  /** One run in this many has the fault. */
+  private static final int ONE_IN = 4;
 
-    private final World world;
-    private final Random random;
-    private final Consumer<Machine> starter;
-    private boolean healed;
+  private final World world;
+  private final Random random;
+  private final Consumer<Machine> starter;
+  private boolean healed;
 
-    /**
-     * Creates the generator.
-     *
-     * @param starter starts a daemon, unless the machine is to stay off
-     */
-    StateDirectoryChaos(World world, long seed, Consumer<Machine> starter) {
-        this.world = world;
-        this.random = new Random(seed * 0x9E3779B97F4A7C15L + 72);
-        this.starter = starter;
+  /**
+   * Creates the generator.
+   *
+   * @param starter starts a daemon, unless the machine is to stay off
+   */
+  StateDirectoryChaos(World world, long seed, Consumer<Machine> starter) {
+    this.world = world;
+    this.random = new Random(seed * 0x9E3779B97F4A7C15L + 72);
+    this.starter = starter;
+  }
+
+  void begin() {
+    if (random.nextInt(ONE_IN) == 0) {
+      world.scheduler().repeatRandomly(random, 6 * deadtime(), () -> !healed, this::fill);
     }
+  }
 
-    void begin() {
-        if (random.nextInt(ONE_IN) == 0) {
-            world.scheduler().repeatRandomly(random, 6 * deadtime(), () -> !healed, this::fill);
-        }
-    }
+  private void fill() {
+    Machine machine = world.machines().get(random.nextInt(world.machines().size()));
+    world.trace(machine.name(), "STATE DIRECTORY IS UNWRITABLE");
+    machine.directories().setWritable(false);
+    world.scheduler().schedule(random.nextLong(10 * deadtime()), () -> repair(machine));
+  }
 
-    private void fill() {
-        Machine machine = world.machines().get(random.nextInt(world.machines().size()));
-        world.trace(machine.name(), "STATE DIRECTORY IS UNWRITABLE");
-        machine.directories().setWritable(false);
-        world.scheduler().schedule(random.nextLong(10 * deadtime()), () -> repair(machine));
+  private void repair(Machine machine) {
+    if (!healed) {
+      world.trace(machine.name(), "STATE DIRECTORY IS WRITABLE");
+      machine.directories().setWritable(true);
+      starter.accept(machine);
     }
+  }
 
-    private void repair(Machine machine) {
-        if (!healed) {
-            world.trace(machine.name(), "STATE DIRECTORY IS WRITABLE");
-            machine.directories().setWritable(true);
-            starter.accept(machine);
-        }
-    }
+  void heal() {
+    healed = true;
+    world.machines().forEach(machine -> machine.directories().setWritable(true));
+  }
 
-    void heal() {
-        healed = true;
-        world.machines().forEach(machine -> machine.directories().setWritable(true));
-    }
-
-    private long deadtime() {
-        return world.timing().deadtime().toNanos();
-    }
+  private long deadtime() {
+    return world.timing().deadtime().toNanos();
+  }
 }

@@ -5,7 +5,6 @@ import static heartbeat4j.sim.Verifier.require;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,126 +26,123 @@ import java.util.stream.IntStream;
  * </ul>
  */
 final class StopOrderCheck {
-    private static final Set<String> IN_PLACE =
-            Set.of("IPaddr", "IPaddr2", "IPv6addr", "floatip", "MailTo", "Delay", "SendArp");
+  private static final Set<String> IN_PLACE =
+      Set.of("IPaddr", "IPaddr2", "IPv6addr", "floatip", "MailTo", "Delay", "SendArp");
 
-    /**
-     * The last start script of a resource that did not run yet.
-     *
-     * @param below the resources that ran to its left
-     * @param file the index in {@link #files} of the host's haresources at that time
-     */
-    private record Start(List<Resource> below, int file) {}
+  /**
+   * The last start script of a resource that did not run yet.
+   *
+   * @param below the resources that ran to its left
+   * @param file the index in {@link #files} of the host's haresources at that time
+   */
+  private record Start(List<Resource> below, int file) {}
 
-    private final World world;
-    private final Machine machine;
-    private final List<List<Group>> files = new ArrayList<>();
-    private final Map<ResourceSlot, Start> starts = new TreeMap<>();
+  private final World world;
+  private final Machine machine;
+  private final List<List<Group>> files = new ArrayList<>();
+  private final Map<ResourceSlot, Start> starts = new TreeMap<>();
 
-    StopOrderCheck(World world, Machine machine) {
-        this.world = world;
-        this.machine = machine;
+  StopOrderCheck(World world, Machine machine) {
+    this.world = world;
+    this.machine = machine;
+  }
+
+  /** Called with the host's first haresources, and with each later one. */
+  void onFileWritten(List<Group> file) {
+    files.add(file);
+  }
+
+  void onStartedByHand(ResourceSlot slot) {
+    starts.remove(slot);
+  }
+
+  void onStartLaunched(ResourceSlot slot) {
+    if (!machine.scripts().runs(slot)) {
+      List<Resource> below =
+          IntStream.range(0, slot.index())
+              .mapToObj(i -> new ResourceSlot(slot.line(), i))
+              .filter(this::hasStarted)
+              .map(ResourceSlot::resource)
+              .toList();
+      starts.put(slot, new Start(below, files.size() - 1));
     }
+  }
 
-    /** Called with the host's first haresources, and with each later one. */
-    void onFileWritten(List<Group> file) {
-        files.add(file);
+  void onStopLaunched(GroupName group, ResourceSlot slot) {
+    Resource stopping = slot.resource();
+    // Heartbeat 3 continues to the left after a failed stop.
+    if (changesInPlace(stopping) || world.kind(machine.index()) == NodeProgram.Kind.C) {
+      return;
     }
+    Group recorded = machine.marks().get(group);
+    boolean isRecorded = recorded != null && starts.containsKey(slot) && hasStarted(slot);
+    starts.forEach(
+        (other, start) -> {
+          Resource user = other.resource();
+          boolean isToItsRight =
+              (isRecorded && isLeftOf(stopping, user, recorded))
+                  || stillDependsOn(stopping, user, start);
+          require(
+              !isToItsRight || !machine.scripts().runs(other) || isShared(user, start),
+              "%s stops %s at %s s while %s runs to its right",
+              machine.name(),
+              stopping,
+              Time.text(world.now()),
+              user);
+        });
+  }
 
-    void onStartedByHand(ResourceSlot slot) {
-        starts.remove(slot);
-    }
+  private static boolean changesInPlace(Resource resource) {
+    return IN_PLACE.contains(resource.script());
+  }
 
-    void onStartLaunched(ResourceSlot slot) {
-        if (!machine.scripts().runs(slot)) {
-            List<Resource> below =
-                    IntStream.range(0, slot.index())
-                            .mapToObj(i -> new ResourceSlot(slot.line(), i))
-                            .filter(this::hasStarted)
-                            .map(ResourceSlot::resource)
-                            .toList();
-            starts.put(slot, new Start(below, files.size() - 1));
-        }
-    }
+  private boolean hasStarted(ResourceSlot slot) {
+    return machine.scripts().runs(slot) && !machine.scripts().hasFailedLastStart(slot);
+  }
 
-    void onStopLaunched(GroupName group, ResourceSlot slot) {
-        Resource stopping = slot.resource();
-        // Heartbeat 3 continues to the left after a failed stop.
-        if (changesInPlace(stopping) || world.kind(machine.index()) == NodeProgram.Kind.C) {
-            return;
-        }
-        Group recorded = machine.marks().get(group);
-        boolean isRecorded = recorded != null && starts.containsKey(slot) && hasStarted(slot);
-        starts.forEach(
-                (other, start) -> {
-                    Resource user = other.resource();
-                    boolean isToItsRight =
-                            (isRecorded && isLeftOf(stopping, user, recorded))
-                                    || stillDependsOn(stopping, user, start);
-                    require(
-                            !isToItsRight
-                                    || !machine.scripts().runs(other)
-                                    || isShared(user, start),
-                            "%s stops %s at %s s while %s runs to its right",
-                            machine.name(),
-                            stopping,
-                            Time.text(world.now()),
-                            user);
-                });
+  /** The user was started on top of the resource, and no file has separated the two since. */
+  private boolean stillDependsOn(Resource resource, Resource user, Start start) {
+    List<Resource> chain =
+        new ArrayList<>(
+            start.below().stream()
+                .dropWhile(it -> !it.isSameAs(resource))
+                .filter(it -> !changesInPlace(it))
+                .toList());
+    if (chain.isEmpty()) {
+      return false;
     }
+    chain.set(0, user);
+    return filesSince(start).stream()
+        .noneMatch(file -> chain.stream().anyMatch(it -> separates(file, resource, it)));
+  }
 
-    private static boolean changesInPlace(Resource resource) {
-        return IN_PLACE.contains(resource.script());
-    }
+  /** The file names both, and has a line in which the second does not follow the first. */
+  private static boolean separates(List<Group> file, Resource first, Resource second) {
+    return file.stream().anyMatch(line -> indexOf(first, line) >= 0)
+        && file.stream().anyMatch(it -> indexOf(second, it) >= 0 && !isLeftOf(first, second, it));
+  }
 
-    private boolean hasStarted(ResourceSlot slot) {
-        return machine.scripts().runs(slot) && !machine.scripts().hasFailedLastStart(slot);
-    }
+  /** Several lines of a file have named it, or several groups hold it. */
+  private boolean isShared(Resource user, Start start) {
+    List<List<Group>> known = new ArrayList<>(filesSince(start));
+    known.add(List.copyOf(machine.marks().values()));
+    return known.stream()
+        .anyMatch(file -> file.stream().filter(it -> indexOf(user, it) >= 0).count() > 1);
+  }
 
-    /** The user was started on top of the resource, and no file has separated the two since. */
-    private boolean stillDependsOn(Resource resource, Resource user, Start start) {
-        List<Resource> chain =
-                new ArrayList<>(
-                        start.below().stream()
-                                .dropWhile(it -> !it.isSameAs(resource))
-                                .filter(it -> !changesInPlace(it))
-                                .toList());
-        if (chain.isEmpty()) {
-            return false;
-        }
-        chain.set(0, user);
-        return filesSince(start).stream()
-                .noneMatch(file -> chain.stream().anyMatch(it -> separates(file, resource, it)));
-    }
+  private List<List<Group>> filesSince(Start start) {
+    return files.subList(start.file(), files.size());
+  }
 
-    /** The file names both, and has a line in which the second does not follow the first. */
-    private static boolean separates(List<Group> file, Resource first, Resource second) {
-        return file.stream().anyMatch(line -> indexOf(first, line) >= 0)
-                && file.stream()
-                        .anyMatch(it -> indexOf(second, it) >= 0 && !isLeftOf(first, second, it));
-    }
+  private static boolean isLeftOf(Resource left, Resource right, Group line) {
+    int index = indexOf(left, line);
+    return index >= 0 && index < indexOf(right, line);
+  }
 
-    /** Several lines of a file have named it, or several groups hold it. */
-    private boolean isShared(Resource user, Start start) {
-        List<List<Group>> known = new ArrayList<>(filesSince(start));
-        known.add(List.copyOf(machine.marks().values()));
-        return known.stream()
-                .anyMatch(file -> file.stream().filter(it -> indexOf(user, it) >= 0).count() > 1);
-    }
-
-    private List<List<Group>> filesSince(Start start) {
-        return files.subList(start.file(), files.size());
-    }
-
-    private static boolean isLeftOf(Resource left, Resource right, Group line) {
-        int index = indexOf(left, line);
-        return index >= 0 && index < indexOf(right, line);
-    }
-
-    private static int indexOf(Resource resource, Group line) {
-        return line.resources().stream()
-                .map(it -> it.key().what())
-                .toList()
-                .indexOf(resource.key().what());
-    }
+  private static int indexOf(Resource resource, Group line) {
+    return line.resources().stream()
+        .map(it -> it.key().what())
+        .toList()
+        .indexOf(resource.key().what());
+  }
 }

@@ -10,45 +10,45 @@ import java.util.Optional;
  * @param machines witnesses included
  */
 record Topology(Row row, int machines, int witnesses, boolean quorum) {
-    static final long SEEDS_FROM = 8_000_000_000_000_000L;
+  static final long SEEDS_FROM = 8_000_000_000_000_000L;
 
-    private static final List<Topology> ALL =
-            List.of(
-                    new Topology(Row.FENCING, 2, 0, true),
-                    new Topology(Row.FENCING, 3, 0, true),
-                    new Topology(Row.FENCING, 5, 0, true),
-                    new Topology(Row.FENCING, 3, 1, true),
-                    new Topology(Row.FENCING, 2, 0, true),
-                    new Topology(Row.FENCING, 3, 0, false),
-                    new Topology(Row.WATCHDOG, 3, 0, true),
-                    new Topology(Row.WATCHDOG, 3, 1, true),
-                    new Topology(Row.WATCHDOG, 5, 0, true),
-                    new Topology(Row.QUORUM, 2, 0, true),
-                    new Topology(Row.QUORUM, 3, 0, true),
-                    new Topology(Row.QUORUM, 3, 1, true),
-                    new Topology(Row.QUORUM, 5, 0, true),
-                    new Topology(Row.PLAIN, 2, 0, true),
-                    new Topology(Row.PLAIN, 3, 0, false),
-                    new Topology(Row.PLAIN, 2, 0, true),
-                    new Topology(Row.PLAIN, 5, 0, false));
+  private static final List<Topology> ALL =
+      List.of(
+          new Topology(Row.FENCING, 2, 0, true),
+          new Topology(Row.FENCING, 3, 0, true),
+          new Topology(Row.FENCING, 5, 0, true),
+          new Topology(Row.FENCING, 3, 1, true),
+          new Topology(Row.FENCING, 2, 0, true),
+          new Topology(Row.FENCING, 3, 0, false),
+          new Topology(Row.WATCHDOG, 3, 0, true),
+          new Topology(Row.WATCHDOG, 3, 1, true),
+          new Topology(Row.WATCHDOG, 5, 0, true),
+          new Topology(Row.QUORUM, 2, 0, true),
+          new Topology(Row.QUORUM, 3, 0, true),
+          new Topology(Row.QUORUM, 3, 1, true),
+          new Topology(Row.QUORUM, 5, 0, true),
+          new Topology(Row.PLAIN, 2, 0, true),
+          new Topology(Row.PLAIN, 3, 0, false),
+          new Topology(Row.PLAIN, 2, 0, true),
+          new Topology(Row.PLAIN, 5, 0, false));
 
-    static Optional<Topology> of(long seed) {
-        if (seed < SEEDS_FROM) {
-            return Optional.empty();
-        }
-        Row[] rows = Row.values();
-        long number = seed - SEEDS_FROM;
-        Row row = rows[(int) (number % rows.length)];
-        List<Topology> choice = ALL.stream().filter(it -> it.row() == row).toList();
-        return Optional.of(choice.get((int) (number / rows.length % choice.size())));
+  static Optional<Topology> of(long seed) {
+    if (seed < SEEDS_FROM) {
+      return Optional.empty();
     }
+    Row[] rows = Row.values();
+    long number = seed - SEEDS_FROM;
+    Row row = rows[(int) (number % rows.length)];
+    List<Topology> choice = ALL.stream().filter(it -> it.row() == row).toList();
+    return Optional.of(choice.get((int) (number / rows.length % choice.size())));
+  }
 
-    /** The {@code number}th seed of a row. */
-    static long seed(Row row, long number) {
-        return SEEDS_FROM + number * Row.values().length + row.ordinal();
-    }
+  /** The {@code number}th seed of a row. */
+  static long seed(Row row, long number) {
+    return SEEDS_FROM + number * Row.values().length + row.ordinal();
+  }
 
-    boolean hasTiebreaker() {
-        return row == Row.QUORUM && machines == 2;
-    }
+  boolean hasTiebreaker() {
+    return row == Row.QUORUM && machines == 2;
+  }
 }

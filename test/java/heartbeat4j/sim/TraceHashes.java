@@ -5,24 +5,24 @@ import java.util.List;
 
 /** Prints the trace hashes of the given seeds, so that runs in different JVMs can be compared. */
 final class TraceHashes {
-    private TraceHashes() {}
+  private TraceHashes() {}
 
-    public static void main(String[] seeds) {
-        for (String seed : seeds) {
-            System.out.println(line(Long.parseLong(seed)));
-        }
+  public static void main(String[] seeds) {
+    for (String seed : seeds) {
+      System.out.println(line(Long.parseLong(seed)));
     }
+  }
 
-    static List<String> lines(List<Long> seeds) {
-        List<String> lines = new ArrayList<>();
-        for (long seed : seeds) {
-            lines.add(line(seed));
-        }
-        return lines;
+  static List<String> lines(List<Long> seeds) {
+    List<String> lines = new ArrayList<>();
+    for (long seed : seeds) {
+      lines.add(line(seed));
     }
+    return lines;
+  }
 
-    private static String line(long seed) {
-        Simulation.Report report = Simulation.run(seed, Sabotage.NONE, World.NO_TRANSCRIPT);
-        return "%d %016x %d".formatted(seed, report.traceHash(), report.packets());
-    }
+  private static String line(long seed) {
+    Simulation.Report report = Simulation.run(seed, Sabotage.NONE, World.NO_TRANSCRIPT);
+    return "%d %016x %d".formatted(seed, report.traceHash(), report.packets());
+  }
 }

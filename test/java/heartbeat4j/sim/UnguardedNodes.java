@@ -1,7 +1,6 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.protocol.model.step.Event.OperatorCommand;
-
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -10,37 +9,37 @@ import java.util.function.BooleanSupplier;
  * operator powers it off and runs {@code ha fence-confirm}.
  */
 final class UnguardedNodes {
-    private UnguardedNodes() {}
+  private UnguardedNodes() {}
 
-    /** Looks for such a node for as long as some machines are absent. */
-    static void confirmWhile(World world, List<Machine> present, BooleanSupplier stillAbsent) {
-        if (Row.of(world) != Row.WATCHDOG || !stillAbsent.getAsBoolean()) {
-            return;
-        }
-        for (Machine absent : world.machines()) {
-            if (!present.contains(absent)) {
-                present.stream()
-                        .filter(it -> wasLastSeenUnarmed(world, it, absent))
-                        .forEach(it -> confirm(it, absent));
-            }
-        }
-        world.scheduler()
-                .schedule(
-                        world.timing().keepalive().toNanos(),
-                        () -> confirmWhile(world, present, stillAbsent));
+  /** Looks for such a node for as long as some machines are absent. */
+  static void confirmWhile(World world, List<Machine> present, BooleanSupplier stillAbsent) {
+    if (Row.of(world) != Row.WATCHDOG || !stillAbsent.getAsBoolean()) {
+      return;
     }
+    for (Machine absent : world.machines()) {
+      if (!present.contains(absent)) {
+        present.stream()
+            .filter(it -> wasLastSeenUnarmed(world, it, absent))
+            .forEach(it -> confirm(it, absent));
+      }
+    }
+    world
+        .scheduler()
+        .schedule(
+            world.timing().keepalive().toNanos(), () -> confirmWhile(world, present, stillAbsent));
+  }
 
-    /** A daemon notices a repair at its next feed, which is due within a fraction of deadtime. */
-    private static boolean wasLastSeenUnarmed(World world, Machine machine, Machine absent) {
-        long deadtime = world.timing().deadtime().toNanos();
-        long silence = world.verifier().silence(machine, absent);
-        return silence > deadtime
-                && silence < world.now()
-                && absent.watchdog().wasBrokenSince(world.now() - silence - deadtime);
-    }
+  /** A daemon notices a repair at its next feed, which is due within a fraction of deadtime. */
+  private static boolean wasLastSeenUnarmed(World world, Machine machine, Machine absent) {
+    long deadtime = world.timing().deadtime().toNanos();
+    long silence = world.verifier().silence(machine, absent);
+    return silence > deadtime
+        && silence < world.now()
+        && absent.watchdog().wasBrokenSince(world.now() - silence - deadtime);
+  }
 
-    private static void confirm(Machine by, Machine absent) {
-        absent.powerCut();
-        by.submitCommand(new OperatorCommand.ConfirmFence(absent.name()));
-    }
+  private static void confirm(Machine by, Machine absent) {
+    absent.powerCut();
+    by.submitCommand(new OperatorCommand.ConfirmFence(absent.name()));
+  }
 }

@@ -10,7 +10,6 @@ import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblems;
 import heartbeat4j.protocol.model.status.StatusProblems.Verdict;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,176 +26,156 @@ import java.util.stream.Stream;
  * without a monitor, while a node runs Heartbeat 3, or while an operator has disabled any group.
  */
 final class VerdictCheck {
-    private static final long TRANSITION_MAX = 30 * Time.SECOND;
-    private static final long SAMPLE_INTERVAL = 5 * Time.SECOND;
+  private static final long TRANSITION_MAX = 30 * Time.SECOND;
+  private static final long SAMPLE_INTERVAL = 5 * Time.SECOND;
 
-    private final World world;
-    private final Reception reception;
-    private final ActivityHistory history;
+  private final World world;
+  private final Reception reception;
+  private final ActivityHistory history;
 
-    /** Since when each line has not run exactly once. */
-    private final Map<Group, Long> wrongSince = new LinkedHashMap<>();
+  /** Since when each line has not run exactly once. */
+  private final Map<Group, Long> wrongSince = new LinkedHashMap<>();
 
-    /** When the nodes last had different files or settings, or one of them was absent. */
-    private long dividedAt;
+  /** When the nodes last had different files or settings, or one of them was absent. */
+  private long dividedAt;
 
-    VerdictCheck(World world, Reception reception, ActivityHistory history) {
-        this.world = world;
-        this.reception = reception;
-        this.history = history;
-        world.scheduler().schedule(SAMPLE_INTERVAL, this::sample);
+  VerdictCheck(World world, Reception reception, ActivityHistory history) {
+    this.world = world;
+    this.reception = reception;
+    this.history = history;
+    world.scheduler().schedule(SAMPLE_INTERVAL, this::sample);
+  }
+
+  /** Called when a resource starts or stops, so that no recovery falls between two samples. */
+  void resourcesChanged() {
+    wrongSince.keySet().retainAll(world.groups());
+    wrongSince.keySet().removeIf(this::runsOnce);
+  }
+
+  private boolean runsOnce(Group line) {
+    List<SimulatedScripts> hosts = world.machines().stream().map(Machine::scripts).toList();
+    return hosts.stream().anyMatch(it -> it.runsAll(line.name()) && !it.failsApplicationCheck(line))
+        && hosts.stream().filter(it -> it.runsAny(line.name())).count() <= 1;
+  }
+
+  private void sample() {
+    resourcesChanged();
+    if (!world.machines().stream().allMatch(this::isInStep)) {
+      dividedAt = world.now();
     }
-
-    /** Called when a resource starts or stops, so that no recovery falls between two samples. */
-    void resourcesChanged() {
-        wrongSince.keySet().retainAll(world.groups());
-        wrongSince.keySet().removeIf(this::runsOnce);
+    for (Group line : world.groups()) {
+      if (runsOnce(line) || isExempt(line)) {
+        wrongSince.remove(line);
+      } else if (wrongSince.computeIfAbsent(line, _ -> world.now()) < world.now() - bound(line)) {
+        world.machines().forEach(machine -> requireAlarm(machine, line));
+      }
     }
+    world.scheduler().schedule(SAMPLE_INTERVAL, this::sample);
+  }
 
-    private boolean runsOnce(Group line) {
-        List<SimulatedScripts> hosts = world.machines().stream().map(Machine::scripts).toList();
-        return hosts.stream()
-                        .anyMatch(it -> it.runsAll(line.name()) && !it.failsApplicationCheck(line))
-                && hosts.stream().filter(it -> it.runsAny(line.name())).count() <= 1;
-    }
+  private boolean isInStep(Machine machine) {
+    return machine.isResponsive()
+        && machine.groups().equals(world.groups())
+        && machine.admin().read().unprobed().isEmpty()
+        && machine.admin().activeSettings().isEmpty();
+  }
 
-    private void sample() {
-        resourcesChanged();
-        if (!world.machines().stream().allMatch(this::isInStep)) {
-            dividedAt = world.now();
-        }
-        for (Group line : world.groups()) {
-            if (runsOnce(line) || isExempt(line)) {
-                wrongSince.remove(line);
-            } else if (wrongSince.computeIfAbsent(line, _ -> world.now())
-                    < world.now() - bound(line)) {
-                world.machines().forEach(machine -> requireAlarm(machine, line));
-            }
-        }
-        world.scheduler().schedule(SAMPLE_INTERVAL, this::sample);
+  private boolean isExempt(Group line) {
+    if (world.hasUnreliableStatus(line.name())) {
+      return true;
     }
+    boolean monitored = monitors(line).findAny().isPresent();
+    for (Machine machine : world.machines()) {
+      boolean disabled =
+          machine.admin().activeSettings().stream()
+              .anyMatch(it -> it.kind() == AdminSetting.Kind.DISABLED);
+      boolean heartbeat3 =
+          world.kind(machine.index()) == NodeProgram.Kind.C && machine.daemonRuns();
+      if (disabled
+          || heartbeat3
+          || (!monitored && machine.scripts().hasCrashedSince(line.name(), 0))) {
+        return true;
+      }
+    }
+    return false;
+  }
 
-    private boolean isInStep(Machine machine) {
-        return machine.isResponsive()
-                && machine.groups().equals(world.groups())
-                && machine.admin().read().unprobed().isEmpty()
-                && machine.admin().activeSettings().isEmpty();
-    }
+  private Stream<Monitor> monitors(Group line) {
+    return world.checks().rules().monitors().stream().filter(it -> it.group().equals(line.name()));
+  }
 
-    private boolean isExempt(Group line) {
-        if (world.hasUnreliableStatus(line.name())) {
-            return true;
-        }
-        boolean monitored = monitors(line).findAny().isPresent();
-        for (Machine machine : world.machines()) {
-            boolean disabled =
-                    machine.admin().activeSettings().stream()
-                            .anyMatch(it -> it.kind() == AdminSetting.Kind.DISABLED);
-            boolean heartbeat3 =
-                    world.kind(machine.index()) == NodeProgram.Kind.C && machine.daemonRuns();
-            if (disabled
-                    || heartbeat3
-                    || (!monitored && machine.scripts().hasCrashedSince(line.name(), 0))) {
-                return true;
-            }
-        }
-        return false;
-    }
+  /** The time for a transition, for detecting a failure, and for the report to reach a peer. */
+  private long bound(Group line) {
+    long detection =
+        monitors(line)
+            .mapToLong(it -> it.interval().plus(it.timeout()).plus(it.grace()).toNanos())
+            .max()
+            .orElse(0);
+    return TRANSITION_MAX + detection + 2 * world.timing().deadtime().toNanos() + 2 * Time.SECOND;
+  }
 
-    private Stream<Monitor> monitors(Group line) {
-        return world.checks().rules().monitors().stream()
-                .filter(it -> it.group().equals(line.name()));
+  private void requireAlarm(Machine machine, Group line) {
+    long since = world.now() - bound(line);
+    if (!hasRunSince(machine, since) || !machine.groups().contains(line)) {
+      return;
     }
+    StatusDocument document = Verdicts.document(machine).orElseThrow();
+    StatusProblems problems = StatusProblems.of(document);
+    Verdict ofGroup =
+        problems.forGroup(document, document.findGroup(line.name().text()).orElseThrow()).verdict();
+    require(
+        allInContactSince(since) ? ofGroup == Verdict.CRITICAL : problems.verdict() != Verdict.OK,
+        "%s reports %s at %s s, but %s has not run exactly once since %s s",
+        machine.name(),
+        ofGroup,
+        Time.text(world.now()),
+        line.name(),
+        Time.text(wrongSince.get(line)));
+  }
 
-    /** The time for a transition, for detecting a failure, and for the report to reach a peer. */
-    private long bound(Group line) {
-        long detection =
-                monitors(line)
-                        .mapToLong(
-                                it -> it.interval().plus(it.timeout()).plus(it.grace()).toNanos())
-                        .max()
-                        .orElse(0);
-        return TRANSITION_MAX
-                + detection
-                + 2 * world.timing().deadtime().toNanos()
-                + 2 * Time.SECOND;
-    }
+  private boolean hasRunSince(Machine machine, long since) {
+    return machine.isResponsive()
+        && machine.generationStartedAt() < since
+        && !history.wasUnresponsive(machine, since, world.now());
+  }
 
-    private void requireAlarm(Machine machine, Group line) {
-        long since = world.now() - bound(line);
-        if (!hasRunSince(machine, since) || !machine.groups().contains(line)) {
-            return;
-        }
-        StatusDocument document = Verdicts.document(machine).orElseThrow();
-        StatusProblems problems = StatusProblems.of(document);
-        Verdict ofGroup =
-                problems.forGroup(document, document.findGroup(line.name().text()).orElseThrow())
-                        .verdict();
-        require(
-                allInContactSince(since)
-                        ? ofGroup == Verdict.CRITICAL
-                        : problems.verdict() != Verdict.OK,
-                "%s reports %s at %s s, but %s has not run exactly once since %s s",
-                machine.name(),
-                ofGroup,
-                Time.text(world.now()),
-                line.name(),
-                Time.text(wrongSince.get(line)));
-    }
+  private boolean allInContactSince(long since) {
+    return dividedAt < since
+        && world.machines().stream()
+            .allMatch(
+                one ->
+                    hasRunSince(one, since)
+                        && world.others(one).stream()
+                            .noneMatch(other -> reception.hasTimedOutSince(one, other, since)));
+  }
 
-    private boolean hasRunSince(Machine machine, long since) {
-        return machine.isResponsive()
-                && machine.generationStartedAt() < since
-                && !history.wasUnresponsive(machine, since, world.now());
-    }
+  boolean isOkOnAnyNode() {
+    return world.machines().stream()
+        .flatMap(it -> Verdicts.document(it).stream())
+        .anyMatch(it -> StatusProblems.of(it).verdict() == Verdict.OK);
+  }
 
-    private boolean allInContactSince(long since) {
-        return dividedAt < since
-                && world.machines().stream()
-                        .allMatch(
-                                one ->
-                                        hasRunSince(one, since)
-                                                && world.others(one).stream()
-                                                        .noneMatch(
-                                                                other ->
-                                                                        reception.hasTimedOutSince(
-                                                                                one, other,
-                                                                                since)));
+  /** Call when all faults have healed and the cluster has settled. */
+  void requireNoAlarm() {
+    for (Machine machine : world.machines()) {
+      List<StatusProblem> alarms =
+          Verdicts.document(machine).stream()
+              .flatMap(it -> StatusProblems.of(it).list().stream())
+              .filter(it -> !isTrueWarning(it))
+              .toList();
+      require(
+          alarms.isEmpty(),
+          "%s reports %s at %s s in a healthy cluster",
+          machine.name(),
+          alarms,
+          Time.text(world.now()));
     }
+  }
 
-    boolean isOkOnAnyNode() {
-        return world.machines().stream()
-                .flatMap(it -> Verdicts.document(it).stream())
-                .anyMatch(it -> StatusProblems.of(it).verdict() == Verdict.OK);
-    }
-
-    /** Call when all faults have healed and the cluster has settled. */
-    void requireNoAlarm() {
-        for (Machine machine : world.machines()) {
-            List<StatusProblem> alarms =
-                    Verdicts.document(machine).stream()
-                            .flatMap(it -> StatusProblems.of(it).list().stream())
-                            .filter(it -> !isTrueWarning(it))
-                            .toList();
-            require(
-                    alarms.isEmpty(),
-                    "%s reports %s at %s s in a healthy cluster",
-                    machine.name(),
-                    alarms,
-                    Time.text(world.now()));
-        }
-    }
-
-    /**
-     * A node on which the last start of a resource has really failed is not known to be healthy.
-     */
-    private boolean isTrueWarning(StatusProblem problem) {
-        return problem.code().id().equals("standby_failed")
-                && world.machines().stream()
-                        .anyMatch(
-                                it ->
-                                        it.scripts()
-                                                .hasFailedLastStart(
-                                                        new GroupName(problem.subject())));
-    }
+  /** A node on which the last start of a resource has really failed is not known to be healthy. */
+  private boolean isTrueWarning(StatusProblem problem) {
+    return problem.code().id().equals("standby_failed")
+        && world.machines().stream()
+            .anyMatch(it -> it.scripts().hasFailedLastStart(new GroupName(problem.subject())));
+  }
 }

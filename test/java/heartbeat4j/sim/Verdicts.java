@@ -4,7 +4,6 @@ import heartbeat4j.protocol.assessment.StatusDocuments;
 import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblems;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,39 +13,35 @@ import java.util.stream.Stream;
 
 /** Derives what {@code ha status} would report on a simulated machine. */
 final class Verdicts {
-    static final StatusDocuments.DaemonState DAEMON =
-            StatusDocuments.DaemonState.passive("", 1, new TreeMap<>(), new TreeMap<>());
+  static final StatusDocuments.DaemonState DAEMON =
+      StatusDocuments.DaemonState.passive("", 1, new TreeMap<>(), new TreeMap<>());
 
-    private Verdicts() {}
+  private Verdicts() {}
 
-    /** The verdict, the problems and the notes, as lines of a scenario's transcript. */
-    static List<String> describe(Machine machine) {
-        return document(machine).stream()
-                .flatMap(Verdicts::describe)
-                .map(line -> "      %s says %s".formatted(machine.name(), line))
-                .toList();
+  /** The verdict, the problems and the notes, as lines of a scenario's transcript. */
+  static List<String> describe(Machine machine) {
+    return document(machine).stream()
+        .flatMap(Verdicts::describe)
+        .map(line -> "      %s says %s".formatted(machine.name(), line))
+        .toList();
+  }
+
+  private static Stream<String> describe(StatusDocument document) {
+    StatusProblems problems = StatusProblems.of(document);
+    List<String> lines = new ArrayList<>(List.of(problems.verdict().name()));
+    problems.list().forEach(it -> lines.add(it.code().id() + ": " + it.text()));
+    for (Finding.Kind kind :
+        List.of(Finding.Kind.TRANSITION, Finding.Kind.PARTIAL, Finding.Kind.RESTARTED)) {
+      document.findings(kind).forEach(it -> lines.add("note: " + it.text()));
     }
+    return lines.stream();
+  }
 
-    private static Stream<String> describe(StatusDocument document) {
-        StatusProblems problems = StatusProblems.of(document);
-        List<String> lines = new ArrayList<>(List.of(problems.verdict().name()));
-        problems.list().forEach(it -> lines.add(it.code().id() + ": " + it.text()));
-        for (Finding.Kind kind :
-                List.of(Finding.Kind.TRANSITION, Finding.Kind.PARTIAL, Finding.Kind.RESTARTED)) {
-            document.findings(kind).forEach(it -> lines.add("note: " + it.text()));
-        }
-        return lines.stream();
-    }
-
-    /** Empty without a daemon, and for Heartbeat 3. */
-    static Optional<StatusDocument> document(Machine machine) {
-        return machine.status()
-                .map(
-                        it ->
-                                StatusDocuments.of(
-                                        it,
-                                        machine.moment(),
-                                        DAEMON,
-                                        (_, _) -> OptionalLong.empty()));
-    }
+  /** Empty without a daemon, and for Heartbeat 3. */
+  static Optional<StatusDocument> document(Machine machine) {
+    return machine
+        .status()
+        .map(
+            it -> StatusDocuments.of(it, machine.moment(), DAEMON, (_, _) -> OptionalLong.empty()));
+  }
 }

@@ -2,9 +2,9 @@ package heartbeat4j.sim;
 
 /** Thrown when a safety or liveness check of the simulator fails. */
 final class Violation extends RuntimeException {
-    private static final long serialVersionUID = 1;
+  private static final long serialVersionUID = 1;
 
-    Violation(String text) {
-        super(text);
-    }
+  Violation(String text) {
+    super(text);
+  }
 }

@@ -3,90 +3,88 @@ package heartbeat4j.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.protocol.wire.auth.Method;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.GroupName;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
+import heartbeat4j.protocol.wire.auth.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** A pair with a deadtime of 36 ms, which is shorter than the stalls of a JVM that is starting. */
 class WarmUpTest {
-    private static final Timing TIMING =
-            new Timing(
-                    Duration.ofMillis(10),
-                    Duration.ofMillis(20),
-                    Duration.ofMillis(36),
-                    Duration.ofSeconds(10),
-                    Duration.ofMillis(250));
-    private static final GroupName WEB = new GroupName("web");
+  private static final Timing TIMING =
+      new Timing(
+          Duration.ofMillis(10),
+          Duration.ofMillis(20),
+          Duration.ofMillis(36),
+          Duration.ofSeconds(10),
+          Duration.ofMillis(250));
+  private static final GroupName WEB = new GroupName("web");
 
-    private final List<String> log = new ArrayList<>();
-    private final World world =
-            new World(
-                    new Random(1),
-                    Faults.NONE,
-                    TIMING,
-                    ClusterSetup.heartbeat4jOnly(Failback.OFF),
-                    List.of(World.group("alice", "web")),
-                    Sabotage.NONE,
-                    Method.CRC,
-                    log::add);
-    private final Machine alice = world.machines().getFirst();
-    private final Machine bob = world.machines().getLast();
+  private final List<String> log = new ArrayList<>();
+  private final World world =
+      new World(
+          new Random(1),
+          Faults.NONE,
+          TIMING,
+          ClusterSetup.heartbeat4jOnly(Failback.OFF),
+          List.of(World.group("alice", "web")),
+          Sabotage.NONE,
+          Method.CRC,
+          log::add);
+  private final Machine alice = world.machines().getFirst();
+  private final Machine bob = world.machines().getLast();
 
-    @BeforeEach
-    void startBothNodes() {
-        world.machines().forEach(Machine::start);
-        runFor(500);
-        assertTrue(alice.scripts().runsAll(WEB));
-    }
+  @BeforeEach
+  void startBothNodes() {
+    world.machines().forEach(Machine::start);
+    runFor(500);
+    assertTrue(alice.scripts().runsAll(WEB));
+  }
 
-    @Test
-    void nodeThatStallsDuringWarmUpIsNotDeclaredDead() {
-        stallAlice(100);
+  @Test
+  void nodeThatStallsDuringWarmUpIsNotDeclaredDead() {
+    stallAlice(100);
 
-        assertEquals(List.of(), deaths());
-        assertTrue(alice.scripts().runsAll(WEB));
-    }
+    assertEquals(List.of(), deaths());
+    assertTrue(alice.scripts().runsAll(WEB));
+  }
 
-    @Test
-    void nodeThatDiesDuringWarmUpIsTakenOverAfterTheExtendedDeadtime() {
-        alice.powerCut();
-        runFor(300);
+  @Test
+  void nodeThatDiesDuringWarmUpIsTakenOverAfterTheExtendedDeadtime() {
+    alice.powerCut();
+    runFor(300);
 
-        assertTrue(bob.scripts().runsAll(WEB));
-    }
+    assertTrue(bob.scripts().runsAll(WEB));
+  }
 
-    @Test
-    void afterTheWarmUpTheConfiguredDeadtimeApplies() {
-        runFor(3000);
-        stallAlice(100);
+  @Test
+  void afterTheWarmUpTheConfiguredDeadtimeApplies() {
+    runFor(3000);
+    stallAlice(100);
 
-        assertEquals(2, deaths().size(), deaths()::toString);
-        assertTrue(bob.scripts().runsAll(WEB));
-    }
+    assertEquals(2, deaths().size(), deaths()::toString);
+    assertTrue(bob.scripts().runsAll(WEB));
+  }
 
-    private void stallAlice(long millis) {
-        alice.pause();
-        runFor(millis);
-        alice.resume();
-        runFor(500);
-    }
+  private void stallAlice(long millis) {
+    alice.pause();
+    runFor(millis);
+    alice.resume();
+    runFor(500);
+  }
 
-    private List<String> deaths() {
-        return log.stream()
-                .filter(it -> it.contains(": is dead") || it.contains("No local heartbeat"))
-                .toList();
-    }
+  private List<String> deaths() {
+    return log.stream()
+        .filter(it -> it.contains(": is dead") || it.contains("No local heartbeat"))
+        .toList();
+  }
 
-    private void runFor(long millis) {
-        world.scheduler().runUntil(world.now() + millis * Time.MILLISECOND);
-    }
+  private void runFor(long millis) {
+    world.scheduler().runUntil(world.now() + millis * Time.MILLISECOND);
+  }
 }

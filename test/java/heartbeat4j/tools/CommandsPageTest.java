@@ -5,12 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.tools.common.ExitCode;
-
-import org.junit.jupiter.api.Test;
-
-import picocli.CommandLine;
-import picocli.CommandLine.Model.OptionSpec;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,139 +14,142 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** Tests that the commands page lists every command, option and exit code. */
 class CommandsPageTest {
-    private static final Path PAGES = Path.of("src/site/markdown");
+  private static final Path PAGES = Path.of("src/site/markdown");
 
-    private static String page() throws IOException {
-        return Files.readString(PAGES.resolve("commands.md"));
+  private static String page() throws IOException {
+    return Files.readString(PAGES.resolve("commands.md"));
+  }
+
+  private static String heartbeat3Page() throws IOException {
+    return Files.readString(PAGES.resolve("compatibility-with-heartbeat-3.md"));
+  }
+
+  @Test
+  void pageNamesEverySubCommandOfHaAndItsOptions() throws IOException {
+    String page = page();
+    TreeSet<String> missing = new TreeSet<>();
+
+    for (CommandLine command : Ha.commandLine().getSubcommands().values()) {
+      String name = command.getCommandName();
+      Stream<String> options =
+          command.getCommandSpec().options().stream()
+              .filter(option -> !option.hidden())
+              .map(OptionSpec::longestName);
+      Stream.concat(Stream.of("## ha " + name), options)
+          .filter(text -> !page.contains(text))
+          .forEach(missing::add);
     }
 
-    private static String heartbeat3Page() throws IOException {
-        return Files.readString(PAGES.resolve("compatibility-with-heartbeat-3.md"));
+    assertEquals(List.of(), List.copyOf(missing));
+  }
+
+  @Test
+  void sectionOfEveryCommandHasAnExample() throws IOException {
+    List<String> missing = new ArrayList<>();
+
+    for (String section : (page() + heartbeat3Page()).split("\n## ")) {
+      String heading = section.lines().findFirst().orElseThrow();
+      // The headings of other sections are capitalised.
+      if (Character.isLowerCase(heading.charAt(0))) {
+        Stream.of(heading.split(", "))
+            .filter(command -> !hasExample(section, command))
+            .forEach(missing::add);
+      }
     }
 
-    @Test
-    void pageNamesEverySubCommandOfHaAndItsOptions() throws IOException {
-        String page = page();
-        TreeSet<String> missing = new TreeSet<>();
+    assertEquals(List.of(), missing);
+  }
 
-        for (CommandLine command : Ha.commandLine().getSubcommands().values()) {
-            String name = command.getCommandName();
-            Stream<String> options =
-                    command.getCommandSpec().options().stream()
-                            .filter(option -> !option.hidden())
-                            .map(OptionSpec::longestName);
-            Stream.concat(Stream.of("## ha " + name), options)
-                    .filter(text -> !page.contains(text))
-                    .forEach(missing::add);
-        }
+  @Test
+  void everyNestedSubCommandHasAnExample() throws IOException {
+    for (CommandLine command : Ha.commandLine().getSubcommands().values()) {
+      for (CommandLine nested : command.getSubcommands().values()) {
+        String name = nested.getCommandSpec().qualifiedName();
 
-        assertEquals(List.of(), List.copyOf(missing));
+        assertTrue(hasExample(page(), name), name);
+      }
     }
+  }
 
-    @Test
-    void sectionOfEveryCommandHasAnExample() throws IOException {
-        List<String> missing = new ArrayList<>();
+  /** An example follows a prompt, or names the program by its path in a configuration line. */
+  private static boolean hasExample(String text, String command) {
+    String example = "(?m)^( *[a-z]+# | {4}.*/)" + Pattern.quote(command) + "( |$)";
+    return Pattern.compile(example).matcher(text).find();
+  }
 
-        for (String section : (page() + heartbeat3Page()).split("\n## ")) {
-            String heading = section.lines().findFirst().orElseThrow();
-            // The headings of other sections are capitalised.
-            if (Character.isLowerCase(heading.charAt(0))) {
-                Stream.of(heading.split(", "))
-                        .filter(command -> !hasExample(section, command))
-                        .forEach(missing::add);
-            }
-        }
+  @Test
+  void argumentsOfEveryHaExampleAreAccepted() throws IOException {
+    List<String> examples =
+        Pattern.compile("(?m)^ *[a-z]+# ha ([^<|\n]+)")
+            .matcher(page())
+            .results()
+            .map(match -> match.group(1))
+            .toList();
 
-        assertEquals(List.of(), missing);
+    assertTrue(examples.size() >= Ha.commandLine().getSubcommands().size());
+    for (String example : examples) {
+      assertDoesNotThrow(() -> Ha.commandLine().parseArgs(example.split(" ")), example);
     }
+  }
 
-    @Test
-    void everyNestedSubCommandHasAnExample() throws IOException {
-        for (CommandLine command : Ha.commandLine().getSubcommands().values()) {
-            for (CommandLine nested : command.getSubcommands().values()) {
-                String name = nested.getCommandSpec().qualifiedName();
+  @Test
+  void pageNamesEveryExitCode() throws IOException {
+    String page = page();
 
-                assertTrue(hasExample(page(), name), name);
-            }
-        }
-    }
+    List<Integer> missing =
+        Arrays.stream(ExitCode.values())
+            .map(ExitCode::number)
+            .filter(number -> !page.contains("| " + number + " |"))
+            .toList();
 
-    /** An example follows a prompt, or names the program by its path in a configuration line. */
-    private static boolean hasExample(String text, String command) {
-        String example = "(?m)^( *[a-z]+# | {4}.*/)" + Pattern.quote(command) + "( |$)";
-        return Pattern.compile(example).matcher(text).find();
-    }
+    assertEquals(List.of(), missing);
+  }
 
-    @Test
-    void argumentsOfEveryHaExampleAreAccepted() throws IOException {
-        List<String> examples =
-                Pattern.compile("(?m)^ *[a-z]+# ha ([^<|\n]+)")
-                        .matcher(page())
-                        .results()
-                        .map(match -> match.group(1))
-                        .toList();
+  @Test
+  void pageNamesEverySubCommandOfClStatus() throws IOException {
+    String page = heartbeat3Page();
 
-        assertTrue(examples.size() >= Ha.commandLine().getSubcommands().size());
-        for (String example : examples) {
-            assertDoesNotThrow(() -> Ha.commandLine().parseArgs(example.split(" ")), example);
-        }
-    }
+    List<String> missing =
+        ClStatus.USAGE
+            .lines()
+            .filter(line -> line.matches("[a-z]+ ?.*"))
+            .map(line -> line.split(" ")[0])
+            .filter(name -> !page.contains("`" + name))
+            .toList();
 
-    @Test
-    void pageNamesEveryExitCode() throws IOException {
-        String page = page();
+    assertEquals(List.of(), missing);
+  }
 
-        List<Integer> missing =
-                Arrays.stream(ExitCode.values())
-                        .map(ExitCode::number)
-                        .filter(number -> !page.contains("| " + number + " |"))
-                        .toList();
+  @Test
+  void helpOfHeartbeatListsEveryOption() {
+    String names =
+        CommandSpecs.heartbeatCommand().getCommandSpec().optionsMap().keySet().toString();
 
-        assertEquals(List.of(), missing);
-    }
+    Heartbeat.OPTIONS
+        .replace(":", "")
+        .chars()
+        .mapToObj(letter -> "-" + (char) letter)
+        .forEach(name -> assertTrue(names.contains(name), name + " in " + names));
+  }
 
-    @Test
-    void pageNamesEverySubCommandOfClStatus() throws IOException {
-        String page = heartbeat3Page();
+  @Test
+  void helpOfClStatusListsTheOptionsOfItsSubCommands() {
+    CommandLine command =
+        CommandSpecs.all().stream()
+            .filter(each -> each.getCommandName().equals("cl_status"))
+            .findFirst()
+            .orElseThrow();
 
-        List<String> missing =
-                ClStatus.USAGE
-                        .lines()
-                        .filter(line -> line.matches("[a-z]+ ?.*"))
-                        .map(line -> line.split(" ")[0])
-                        .filter(name -> !page.contains("`" + name))
-                        .toList();
+    CommandLine listed = command.getSubcommands().get("listnodes");
 
-        assertEquals(List.of(), missing);
-    }
-
-    @Test
-    void helpOfHeartbeatListsEveryOption() {
-        String names =
-                CommandSpecs.heartbeatCommand().getCommandSpec().optionsMap().keySet().toString();
-
-        Heartbeat.OPTIONS
-                .replace(":", "")
-                .chars()
-                .mapToObj(letter -> "-" + (char) letter)
-                .forEach(name -> assertTrue(names.contains(name), name + " in " + names));
-    }
-
-    @Test
-    void helpOfClStatusListsTheOptionsOfItsSubCommands() {
-        CommandLine command =
-                CommandSpecs.all().stream()
-                        .filter(each -> each.getCommandName().equals("cl_status"))
-                        .findFirst()
-                        .orElseThrow();
-
-        CommandLine listed = command.getSubcommands().get("listnodes");
-
-        assertEquals(
-                List.of("-p", "-n", "-v"),
-                listed.getCommandSpec().options().stream().map(OptionSpec::longestName).toList());
-    }
+    assertEquals(
+        List.of("-p", "-n", "-v"),
+        listed.getCommandSpec().options().stream().map(OptionSpec::longestName).toList());
+  }
 }

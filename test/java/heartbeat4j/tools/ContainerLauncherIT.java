@@ -4,18 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.linux.Libc;
 import heartbeat4j.linux.address.ScriptCall;
-
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-
-import java.nio.file.Path;
 
 /** The launcher as process 1 of a PID namespace. */
 @Tag("lab")
 class ContainerLauncherIT extends LauncherLayout {
-    /** Like a JVM, Perl reaps only the processes that it has started. */
-    private static final String DAEMON =
-            """
+  /** Like a JVM, Perl reaps only the processes that it has started. */
+  private static final String DAEMON =
+      """
             exec perl -e '
                 $SIG{ALRM} = sub { die "timed out" };
                 alarm 50;
@@ -32,24 +30,24 @@ class ContainerLauncherIT extends LauncherLayout {
                 exit 70'
             """;
 
-    @Test
-    void orphansAreReapedAndSignalsAndTheExitCodeArePassedOn() throws Exception {
-        ScriptCall.assumeAvailable(Libc.effectiveUserId() == 0, "root, to create a PID namespace,");
-        installJava("jvm/new", "25", DAEMON);
-        String launcher = directory.resolve("home/bin/heartbeat").toString();
+  @Test
+  void orphansAreReapedAndSignalsAndTheExitCodeArePassedOn() throws Exception {
+    ScriptCall.assumeAvailable(Libc.effectiveUserId() == 0, "root, to create a PID namespace,");
+    installJava("jvm/new", "25", DAEMON);
+    String launcher = directory.resolve("home/bin/heartbeat").toString();
 
-        // A shell cannot trap a signal that the test's own caller ignores.
-        Outcome outcome =
-                run(
-                        Path.of("unshare"),
-                        "--pid",
-                        "--kill-child",
-                        "--mount-proc",
-                        "env",
-                        "--default-signal",
-                        launcher,
-                        "-f");
+    // A shell cannot trap a signal that the test's own caller ignores.
+    Outcome outcome =
+        run(
+            Path.of("unshare"),
+            "--pid",
+            "--kill-child",
+            "--mount-proc",
+            "env",
+            "--default-signal",
+            launcher,
+            "-f");
 
-        assertEquals(new Outcome(70, "HUP INT USR1 USR2 TERM "), outcome);
-    }
+    assertEquals(new Outcome(70, "HUP INT USR1 USR2 TERM "), outcome);
+  }
 }

@@ -4,11 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.model.status.StatusProblem;
-
-import org.junit.jupiter.api.Test;
-
-import picocli.CommandLine;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,177 +15,171 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 /** Checks the links and commands of the manual, and that the index links to every page. */
 class PagesTest {
-    private static final Path README = Path.of("README.md");
-    private static final Path DIRECTORY = Path.of("src/site/markdown");
-    private static final Pattern LINK = Pattern.compile("]\\(([^)#\\s]*)#?([^)\\s]*)\\)");
+  private static final Path README = Path.of("README.md");
+  private static final Path DIRECTORY = Path.of("src/site/markdown");
+  private static final Pattern LINK = Pattern.compile("]\\(([^)#\\s]*)#?([^)\\s]*)\\)");
 
-    /** Matches an ha command in inline code or at the start of a line, possibly after a prompt. */
-    private static final Pattern CALL =
-            Pattern.compile("(?:`|^ *|^[a-z]+# )ha ([a-z][^`\n]*)", Pattern.MULTILINE);
+  /** Matches an ha command in inline code or at the start of a line, possibly after a prompt. */
+  private static final Pattern CALL =
+      Pattern.compile("(?:`|^ *|^[a-z]+# )ha ([a-z][^`\n]*)", Pattern.MULTILINE);
 
-    /** The page "Testing" names the tests that check the blocks of these pages. */
-    private static final Set<String> TESTED_PAGES =
-            Set.of(
-                    "configuration-management.md",
-                    "stop-and-start-the-cluster.md",
-                    "back-up-and-undo.md",
-                    "commands.md",
-                    "compatibility-with-heartbeat-3.md",
-                    "change-the-configuration.md",
-                    "add-remove-or-replace-a-node.md",
-                    "authkeys.md",
-                    "write-a-resource-script.md",
-                    "monitoring.md",
-                    "operations-and-maintenance.md",
-                    "troubleshooting.md",
-                    "install.md",
-                    "migrate-from-heartbeat-3.md",
-                    "fencing.md",
-                    "postgresql-on-drbd.md");
+  /** The page "Testing" names the tests that check the blocks of these pages. */
+  private static final Set<String> TESTED_PAGES =
+      Set.of(
+          "configuration-management.md",
+          "stop-and-start-the-cluster.md",
+          "back-up-and-undo.md",
+          "commands.md",
+          "compatibility-with-heartbeat-3.md",
+          "change-the-configuration.md",
+          "add-remove-or-replace-a-node.md",
+          "authkeys.md",
+          "write-a-resource-script.md",
+          "monitoring.md",
+          "operations-and-maintenance.md",
+          "troubleshooting.md",
+          "install.md",
+          "migrate-from-heartbeat-3.md",
+          "fencing.md",
+          "postgresql-on-drbd.md");
 
-    /** Their blocks are a diagram and commands that would load a driver into the host's kernel. */
-    private static final Set<String> NOT_RUNNABLE =
-            Set.of("architecture.md", "watchdog-and-self-fencing.md");
+  /** Their blocks are a diagram and commands that would load a driver into the host's kernel. */
+  private static final Set<String> NOT_RUNNABLE =
+      Set.of("architecture.md", "watchdog-and-self-fencing.md");
 
-    private static final Pattern BLOCK =
-            Pattern.compile("^```(.*)\n((?s:.*?))^```$", Pattern.MULTILINE);
+  private static final Pattern BLOCK =
+      Pattern.compile("^```(.*)\n((?s:.*?))^```$", Pattern.MULTILINE);
 
-    /** Matches the configuration blocks that ManualTest validates. */
-    private static final Pattern VALIDATED_BLOCK =
-            Pattern.compile("text (ha\\.cf|haresources|authkeys)");
+  /** Matches the configuration blocks that ManualTest validates. */
+  private static final Pattern VALIDATED_BLOCK =
+      Pattern.compile("text (ha\\.cf|haresources|authkeys)");
 
-    private static final Pattern BUILD = Pattern.compile("(mvn|sudo test/).*");
+  private static final Pattern BUILD = Pattern.compile("(mvn|sudo test/).*");
 
-    private static List<Path> pages() throws IOException {
-        try (Stream<Path> files = Files.walk(DIRECTORY)) {
-            return files.filter(file -> file.toString().endsWith(".md")).sorted().toList();
+  private static List<Path> pages() throws IOException {
+    try (Stream<Path> files = Files.walk(DIRECTORY)) {
+      return files.filter(file -> file.toString().endsWith(".md")).sorted().toList();
+    }
+  }
+
+  @Test
+  void everyLinkTargetExists() throws IOException {
+    List<String> dead = new ArrayList<>();
+
+    for (Path page : Stream.concat(Stream.of(README), pages().stream()).toList()) {
+      Matcher link = LINK.matcher(Files.readString(page));
+      while (link.find()) {
+        if (!link.group(1).contains(":") && !isValidLink(page, link.group(1), link.group(2))) {
+          dead.add(page.getFileName() + ": " + link.group());
         }
+      }
     }
 
-    @Test
-    void everyLinkTargetExists() throws IOException {
-        List<String> dead = new ArrayList<>();
+    assertEquals(List.of(), dead);
+  }
 
-        for (Path page : Stream.concat(Stream.of(README), pages().stream()).toList()) {
-            Matcher link = LINK.matcher(Files.readString(page));
-            while (link.find()) {
-                if (!link.group(1).contains(":")
-                        && !isValidLink(page, link.group(1), link.group(2))) {
-                    dead.add(page.getFileName() + ": " + link.group());
-                }
-            }
+  private static boolean isValidLink(Path from, String file, String heading) throws IOException {
+    Path to = file.isEmpty() ? from : from.resolveSibling(file).normalize();
+    return Files.isRegularFile(to) && (heading.isEmpty() || headings(to).contains(heading));
+  }
+
+  /** Returns the link anchors of the page's headings. */
+  private static List<String> headings(Path page) throws IOException {
+    return Files.readAllLines(page).stream()
+        .filter(line -> line.matches("#+ .*"))
+        .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT))
+        .map(line -> line.replaceAll("[^a-z0-9 _-]", "").replace(' ', '-'))
+        .toList();
+  }
+
+  @Test
+  void everyHaCommandUsesExistingSubCommandsAndOptions() throws IOException {
+    List<String> wrong = new ArrayList<>();
+    int calls = 0;
+
+    for (Path page : Stream.concat(Stream.of(README), pages().stream()).toList()) {
+      Matcher call = CALL.matcher(Files.readString(page));
+      while (call.find()) {
+        calls++;
+        if (!isValidCommand(call.group(1).replaceFirst(" \\| .*", "").split("[\\s\\[\\]]+"))) {
+          wrong.add(page.getFileName() + ": ha " + call.group(1));
         }
-
-        assertEquals(List.of(), dead);
+      }
     }
 
-    private static boolean isValidLink(Path from, String file, String heading) throws IOException {
-        Path to = file.isEmpty() ? from : from.resolveSibling(file).normalize();
-        return Files.isRegularFile(to) && (heading.isEmpty() || headings(to).contains(heading));
+    assertEquals(List.of(), wrong);
+    assertTrue(calls > 100, calls + " calls");
+  }
+
+  private static boolean isValidCommand(String... words) {
+    CommandLine command = Ha.commandLine();
+    int used = 0;
+    while (used < words.length && command.getSubcommands().containsKey(words[used])) {
+      command = command.getSubcommands().get(words[used++]);
     }
+    Set<String> options = command.getCommandSpec().optionsMap().keySet();
+    return used > 0
+        && Arrays.stream(words).filter(word -> word.startsWith("-")).allMatch(options::contains);
+  }
 
-    /** Returns the link anchors of the page's headings. */
-    private static List<String> headings(Path page) throws IOException {
-        return Files.readAllLines(page).stream()
-                .filter(line -> line.matches("#+ .*"))
-                .map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT))
-                .map(line -> line.replaceAll("[^a-z0-9 _-]", "").replace(' ', '-'))
-                .toList();
-    }
+  @Test
+  void everyCodeBlockIsCoveredByATest() throws IOException {
+    List<String> untested = new ArrayList<>();
 
-    @Test
-    void everyHaCommandUsesExistingSubCommandsAndOptions() throws IOException {
-        List<String> wrong = new ArrayList<>();
-        int calls = 0;
-
-        for (Path page : Stream.concat(Stream.of(README), pages().stream()).toList()) {
-            Matcher call = CALL.matcher(Files.readString(page));
-            while (call.find()) {
-                calls++;
-                if (!isValidCommand(
-                        call.group(1).replaceFirst(" \\| .*", "").split("[\\s\\[\\]]+"))) {
-                    wrong.add(page.getFileName() + ": ha " + call.group(1));
-                }
-            }
+    for (Path page : pages()) {
+      String name = page.getFileName().toString();
+      Matcher block = BLOCK.matcher(Files.readString(page));
+      while (!TESTED_PAGES.contains(name) && !NOT_RUNNABLE.contains(name) && block.find()) {
+        String first = block.group(2).lines().findFirst().orElse("").strip();
+        if (!VALIDATED_BLOCK.matcher(block.group(1)).matches() && !BUILD.matcher(first).matches()) {
+          untested.add(name + ": " + first);
         }
-
-        assertEquals(List.of(), wrong);
-        assertTrue(calls > 100, calls + " calls");
+      }
     }
 
-    private static boolean isValidCommand(String... words) {
-        CommandLine command = Ha.commandLine();
-        int used = 0;
-        while (used < words.length && command.getSubcommands().containsKey(words[used])) {
-            command = command.getSubcommands().get(words[used++]);
-        }
-        Set<String> options = command.getCommandSpec().optionsMap().keySet();
-        return used > 0
-                && Arrays.stream(words)
-                        .filter(word -> word.startsWith("-"))
-                        .allMatch(options::contains);
+    assertEquals(List.of(), untested);
+  }
+
+  @Test
+  void everyPageIsNamedAfterItsTitle() throws IOException {
+    for (Path page : pages()) {
+      String name = page.getFileName().toString().replaceAll("\\.(md$)?", "");
+
+      assertEquals(headings(page).getFirst().replaceFirst("^the-", ""), name);
     }
+  }
 
-    @Test
-    void everyCodeBlockIsCoveredByATest() throws IOException {
-        List<String> untested = new ArrayList<>();
+  @Test
+  void tableOfProblemCodesListsExactlyThoseOfTheProduct() throws IOException {
+    List<String> listed =
+        Files.readAllLines(DIRECTORY.resolve("problem-codes.md")).stream()
+            .filter(line -> line.startsWith("| `"))
+            .map(row -> row.split("`")[1])
+            .toList();
 
-        for (Path page : pages()) {
-            String name = page.getFileName().toString();
-            Matcher block = BLOCK.matcher(Files.readString(page));
-            while (!TESTED_PAGES.contains(name) && !NOT_RUNNABLE.contains(name) && block.find()) {
-                String first = block.group(2).lines().findFirst().orElse("").strip();
-                if (!VALIDATED_BLOCK.matcher(block.group(1)).matches()
-                        && !BUILD.matcher(first).matches()) {
-                    untested.add(name + ": " + first);
-                }
-            }
-        }
+    assertEquals(
+        Arrays.stream(StatusProblem.Code.values()).map(StatusProblem.Code::id).sorted().toList(),
+        listed);
+  }
 
-        assertEquals(List.of(), untested);
-    }
+  @Test
+  void indexLinksToEveryPage() throws IOException {
+    Path index = DIRECTORY.resolve("index.md");
+    String text = Files.readString(index);
 
-    @Test
-    void everyPageIsNamedAfterItsTitle() throws IOException {
-        for (Path page : pages()) {
-            String name = page.getFileName().toString().replaceAll("\\.(md$)?", "");
+    assertTrue(pages().size() > 1);
+    List<String> missing =
+        pages().stream()
+            .filter(page -> !page.equals(index))
+            .map(page -> DIRECTORY.relativize(page).toString())
+            .filter(page -> !text.contains("(" + page + ")"))
+            .toList();
 
-            assertEquals(headings(page).getFirst().replaceFirst("^the-", ""), name);
-        }
-    }
-
-    @Test
-    void tableOfProblemCodesListsExactlyThoseOfTheProduct() throws IOException {
-        List<String> listed =
-                Files.readAllLines(DIRECTORY.resolve("problem-codes.md")).stream()
-                        .filter(line -> line.startsWith("| `"))
-                        .map(row -> row.split("`")[1])
-                        .toList();
-
-        assertEquals(
-                Arrays.stream(StatusProblem.Code.values())
-                        .map(StatusProblem.Code::id)
-                        .sorted()
-                        .toList(),
-                listed);
-    }
-
-    @Test
-    void indexLinksToEveryPage() throws IOException {
-        Path index = DIRECTORY.resolve("index.md");
-        String text = Files.readString(index);
-
-        assertTrue(pages().size() > 1);
-        List<String> missing =
-                pages().stream()
-                        .filter(page -> !page.equals(index))
-                        .map(page -> DIRECTORY.relativize(page).toString())
-                        .filter(page -> !text.contains("(" + page + ")"))
-                        .toList();
-
-        assertEquals(List.of(), missing);
-    }
+    assertEquals(List.of(), missing);
+  }
 }

@@ -11,18 +11,17 @@ import static heartbeat4j.vm.VmLab.run;
 import static heartbeat4j.vm.VmLab.succeeds;
 
 import heartbeat4j.live.ManualPage;
-
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** Sets up and inspects the cluster of the manual's page "PostgreSQL on DRBD". */
 final class DatabaseCluster {
-    private static final Path PAGE = Path.of("src/site/markdown/postgresql-on-drbd.md");
-    private static final Path RELEASE = Path.of("target/releases/8a47d4b.deb");
+  private static final Path PAGE = Path.of("src/site/markdown/postgresql-on-drbd.md");
+  private static final Path RELEASE = Path.of("target/releases/8a47d4b.deb");
 
-    /** That release has no Filesystem script, systemd units, fence agents or dopd. */
-    private static final String RELEASE_SETUP =
-            """
+  /** That release has no Filesystem script, systemd units, fence agents or dopd. */
+  private static final String RELEASE_SETUP =
+      """
             apt purge heartbeat4j
             mv /etc/ha.d/ha.cf ha.cf
             # Its AOT training has no time limit, and takes many minutes under emulation.
@@ -50,9 +49,9 @@ final class DatabaseCluster {
             chmod +x fence resource.d/db
             """;
 
-    /** Converts the existing cluster, because ha init cannot reach the {@link Witness} with ssh. */
-    private static final String SELF_FENCING_SETUP =
-            """
+  /** Converts the existing cluster, because ha init cannot reach the {@link Witness} with ssh. */
+  private static final String SELF_FENCING_SETUP =
+      """
             sed -Ei '/^(fence_agent|wait_for_all|ucast eth1)/d' /etc/ha.d/ha.cf
             cat >>/etc/ha.d/ha.cf <<'END'
             witness carol
@@ -61,75 +60,75 @@ final class DatabaseCluster {
             END
             """;
 
-    private DatabaseCluster() {}
+  private DatabaseCluster() {}
 
-    static void install() throws IOException {
-        VmLab.up();
-        Path built = GuestPackage.builtPackage();
-        copyToBoth(built);
-        ManualPage page = ManualPage.read(PAGE);
-        GuestPackage.skipAotTraining();
-        follow(page.section("Install"));
-        GuestPackage.speedUpTheJvm(built);
-        follow(page.section("Replicate the disk"));
-        follow(page.section("Configure the cluster"));
-        follow(page.section("Verify"));
-        run(
-                owner(),
-                """
+  static void install() throws IOException {
+    VmLab.up();
+    Path built = GuestPackage.builtPackage();
+    copyToBoth(built);
+    ManualPage page = ManualPage.read(PAGE);
+    GuestPackage.skipAotTraining();
+    follow(page.section("Install"));
+    GuestPackage.speedUpTheJvm(built);
+    follow(page.section("Replicate the disk"));
+    follow(page.section("Configure the cluster"));
+    follow(page.section("Verify"));
+    run(
+        owner(),
+        """
                 cd /
                 runuser -u postgres -- psql -c "CREATE USER writer PASSWORD 'writer'" \\
                     -c 'CREATE DATABASE ledger OWNER writer'
                 """);
-        awaitRedundancy();
-    }
+    awaitRedundancy();
+  }
 
-    /** Leaves both daemons stopped. */
-    static void configureSelfFencing() throws IOException {
-        stop();
-        onBoth(SELF_FENCING_SETUP.formatted(ManualPage.read(PAGE).blocks("text self-fencing")));
-    }
+  /** Leaves both daemons stopped. */
+  static void configureSelfFencing() throws IOException {
+    stop();
+    onBoth(SELF_FENCING_SETUP.formatted(ManualPage.read(PAGE).blocks("text self-fencing")));
+  }
 
-    /** Replaces the package and the configuration, keeps the data, leaves both daemons stopped. */
-    static void installRelease() {
-        stop();
-        copyToBoth(RELEASE);
-        onBoth(RELEASE_SETUP);
-    }
+  /** Replaces the package and the configuration, keeps the data, leaves both daemons stopped. */
+  static void installRelease() {
+    stop();
+    copyToBoth(RELEASE);
+    onBoth(RELEASE_SETUP);
+  }
 
-    /** The standby first, so that the database does not move. */
-    static void stop() {
-        String owner = serves(ALICE) ? ALICE : peerOf(ALICE);
-        run(peerOf(owner), "systemctl stop heartbeat");
-        run(owner, "systemctl stop heartbeat");
-    }
+  /** The standby first, so that the database does not move. */
+  static void stop() {
+    String owner = serves(ALICE) ? ALICE : peerOf(ALICE);
+    run(peerOf(owner), "systemctl stop heartbeat");
+    run(owner, "systemctl stop heartbeat");
+  }
 
-    static void start() {
-        onBoth("systemctl start heartbeat");
-        awaitOwner(ALICE);
-    }
+  static void start() {
+    onBoth("systemctl start heartbeat");
+    awaitOwner(ALICE);
+  }
 
-    static String owner() {
-        return HOSTS.stream().filter(DatabaseCluster::serves).findFirst().orElseThrow();
-    }
+  static String owner() {
+    return HOSTS.stream().filter(DatabaseCluster::serves).findFirst().orElseThrow();
+  }
 
-    static void awaitOwner(String host) {
-        await("PostgreSQL runs on " + host, () -> serves(host));
-    }
+  static void awaitOwner(String host) {
+    await("PostgreSQL runs on " + host, () -> serves(host));
+  }
 
-    private static boolean serves(String host) {
-        return succeeds(host, "systemctl is-active postgresql@15-main");
-    }
+  private static boolean serves(String host) {
+    return succeeds(host, "systemctl is-active postgresql@15-main");
+  }
 
-    /** Both disks are up to date, which rules out a split brain, and no daemon sees a problem. */
-    static void awaitRedundancy() {
-        for (String host : HOSTS) {
-            String replicated = "grep 'cs:Connected .* ds:UpToDate/UpToDate' /proc/drbd";
-            await("DRBD is in sync on " + host, () -> succeeds(host, replicated));
-        }
-        for (String host : HOSTS) {
-            String healthy = "systemctl is-active heartbeat; ha status";
-            await("ha status succeeds on " + host, () -> succeeds(host, healthy));
-        }
+  /** Both disks are up to date, which rules out a split brain, and no daemon sees a problem. */
+  static void awaitRedundancy() {
+    for (String host : HOSTS) {
+      String replicated = "grep 'cs:Connected .* ds:UpToDate/UpToDate' /proc/drbd";
+      await("DRBD is in sync on " + host, () -> succeeds(host, replicated));
     }
+    for (String host : HOSTS) {
+      String healthy = "systemctl is-active heartbeat; ha status";
+      await("ha status succeeds on " + host, () -> succeeds(host, healthy));
+    }
+  }
 }

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 
 /** The Debian package under test, and what makes it usable under emulation. */
 final class GuestPackage {
-    private static final String BUILD_CACHES =
-            """
+  private static final String BUILD_CACHES =
+      """
             root=$(mktemp -d)
             trap 'rm -r "$root"' EXIT
             dpkg-deb -x '%s' "$root"
@@ -17,9 +17,9 @@ final class GuestPackage {
             (cd "$root/usr/lib/heartbeat4j/lib" && tar -c ./*.aot*) >'%s'
             """;
 
-    /** The package calls make-archives through nice(1). */
-    private static final String SKIP_TRAINING =
-            """
+  /** The package calls make-archives through nice(1). */
+  private static final String SKIP_TRAINING =
+      """
             [ -e /usr/bin/nice.real ] || mv /usr/bin/nice /usr/bin/nice.real
             cat >/usr/bin/nice <<'END'
             #!/bin/sh
@@ -30,29 +30,29 @@ final class GuestPackage {
             sync
             """;
 
-    private GuestPackage() {}
+  private GuestPackage() {}
 
-    static Path builtPackage() {
-        return Path.of(run("client", "ls -t target/heartbeat4j_*.deb | head -n 1"));
-    }
+  static Path builtPackage() {
+    return Path.of(run("client", "ls -t target/heartbeat4j_*.deb | head -n 1"));
+  }
 
-    /**
-     * Makes the AOT training of later installations fail at once, because it takes many minutes
-     * under emulation. An upgrade then allows the daemon the longer time for its restart.
-     */
-    static void skipAotTraining() {
-        onBoth(SKIP_TRAINING);
-    }
+  /**
+   * Makes the AOT training of later installations fail at once, because it takes many minutes under
+   * emulation. An upgrade then allows the daemon the longer time for its restart.
+   */
+  static void skipAotTraining() {
+    onBoth(SKIP_TRAINING);
+  }
 
-    /** Installs AOT caches that were built here, which shows that they work on a different CPU. */
-    static void speedUpTheJvm(Path built) {
-        Path caches = VmLab.DIRECTORY.resolve("aot.tar");
-        run("client", BUILD_CACHES.formatted(built, caches));
-        copyToBoth(caches);
-        onBoth(
-                """
+  /** Installs AOT caches that were built here, which shows that they work on a different CPU. */
+  static void speedUpTheJvm(Path built) {
+    Path caches = VmLab.DIRECTORY.resolve("aot.tar");
+    run("client", BUILD_CACHES.formatted(built, caches));
+    copyToBoth(caches);
+    onBoth(
+        """
                 tar -xf aot.tar -C /usr/lib/heartbeat4j/lib
                 echo HEARTBEAT_LAZY_JIT=1 >/etc/default/heartbeat
                 """);
-    }
+  }
 }

@@ -5,7 +5,6 @@ import heartbeat4j.live.Await;
 import heartbeat4j.live.ManualPage;
 import heartbeat4j.live.ManualPage.Step;
 import heartbeat4j.live.Shell;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,115 +22,113 @@ import java.util.stream.Stream;
 
 /** The two virtual machines of {@code test/lab/vm.sh}, and the network between them. */
 final class VmLab {
-    static final String ALICE = "alice";
-    static final String BOB = "bob";
-    static final List<String> HOSTS = List.of(ALICE, BOB);
-    static final Path DIRECTORY = Path.of(System.getenv().getOrDefault("VM_DIR", "target/vm"));
+  static final String ALICE = "alice";
+  static final String BOB = "bob";
+  static final List<String> HOSTS = List.of(ALICE, BOB);
+  static final Path DIRECTORY = Path.of(System.getenv().getOrDefault("VM_DIR", "target/vm"));
 
-    private static final String SCRIPT = "test/lab/vm.sh";
+  private static final String SCRIPT = "test/lab/vm.sh";
 
-    /**
-     * For one command or state, under software emulation on a busy machine; then the test fails.
-     */
-    private static final Duration WAIT_MAX = Duration.ofMinutes(8);
+  /** For one command or state, under software emulation on a busy machine; then the test fails. */
+  private static final Duration WAIT_MAX = Duration.ofMinutes(8);
 
-    private VmLab() {}
+  private VmLab() {}
 
-    static void up() {
-        control("up");
-        HOSTS.forEach(VmLab::awaitBoot);
+  static void up() {
+    control("up");
+    HOSTS.forEach(VmLab::awaitBoot);
+  }
+
+  static void awaitBoot(String host) {
+    await(host + " has booted", () -> succeeds(host, "systemctl is-system-running --wait"));
+  }
+
+  static void control(String... arguments) {
+    log(String.join(" ", arguments));
+    execute(command(arguments)).mustSucceed();
+  }
+
+  /** Runs a shell script that must succeed, and returns its output. */
+  static String run(String host, String script) {
+    return attempt(host, script).mustSucceed().line();
+  }
+
+  static boolean succeeds(String host, String script) {
+    return attempt(host, script).exit() == 0;
+  }
+
+  /** The host "client" is this machine, seen from the guests' network. */
+  static Shell.Output attempt(String host, String script) {
+    return execute(
+        host.equals("client")
+            ? command("client", "sh", "-ec", script)
+            : command("run", host, "set -e\n" + script));
+  }
+
+  static void onBoth(String script) {
+    try (ExecutorService threads = Executors.newFixedThreadPool(HOSTS.size())) {
+      Parallel.map(threads, HOSTS.stream(), host -> run(host, script));
     }
+  }
 
-    static void awaitBoot(String host) {
-        await(host + " has booted", () -> succeeds(host, "systemctl is-system-running --wait"));
-    }
+  static void copyToBoth(Path file) {
+    HOSTS.forEach(host -> control("put", host, file.toString()));
+  }
 
-    static void control(String... arguments) {
-        log(String.join(" ", arguments));
-        execute(command(arguments)).mustSucceed();
-    }
+  static List<String> command(String... arguments) {
+    return Stream.concat(Stream.of(SCRIPT), Stream.of(arguments)).toList();
+  }
 
-    /** Runs a shell script that must succeed, and returns its output. */
-    static String run(String host, String script) {
-        return attempt(host, script).mustSucceed().line();
-    }
+  private static Shell.Output execute(List<String> command) {
+    return Shell.run(Map.of(), command, WAIT_MAX);
+  }
 
-    static boolean succeeds(String host, String script) {
-        return attempt(host, script).exit() == 0;
+  static void follow(ManualPage page) {
+    log(page.name());
+    for (Step step : page.steps()) {
+      if (step.machine().equals("both")) {
+        onBoth(step.command());
+      } else if (step.answer().isEmpty()) {
+        run(step.machine(), step.command());
+      } else {
+        await(
+            step.command() + " prints " + step.answer(),
+            () -> step.matchesOutput(attempt(step.machine(), step.command()).text()));
+      }
     }
+  }
 
-    /** The host "client" is this machine, seen from the guests' network. */
-    static Shell.Output attempt(String host, String script) {
-        return execute(
-                host.equals("client")
-                        ? command("client", "sh", "-ec", script)
-                        : command("run", host, "set -e\n" + script));
-    }
+  static String peerOf(String host) {
+    return host.equals(ALICE) ? BOB : ALICE;
+  }
 
-    static void onBoth(String script) {
-        try (ExecutorService threads = Executors.newFixedThreadPool(HOSTS.size())) {
-            Parallel.map(threads, HOSTS.stream(), host -> run(host, script));
-        }
-    }
+  static String bootId(String host) {
+    return run(host, "cat /proc/sys/kernel/random/boot_id");
+  }
 
-    static void copyToBoth(Path file) {
-        HOSTS.forEach(host -> control("put", host, file.toString()));
+  /** The hosts that a BMC has powered off, oldest first. */
+  static List<String> fencedHosts() {
+    try {
+      return Files.readAllLines(DIRECTORY.resolve("fenced"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    static List<String> command(String... arguments) {
-        return Stream.concat(Stream.of(SCRIPT), Stream.of(arguments)).toList();
-    }
+  static void await(String fact, BooleanSupplier holds) {
+    Await.until(fact, WAIT_MAX, VmLab::diagnostics, holds);
+    log(fact);
+  }
 
-    private static Shell.Output execute(List<String> command) {
-        return Shell.run(Map.of(), command, WAIT_MAX);
-    }
+  private static String diagnostics() {
+    String script =
+        "systemctl --failed; journalctl -n 120 -t heartbeat -t dopd -t kernel -t systemd";
+    return HOSTS.stream()
+        .map(host -> "--- " + host + "\n" + attempt(host, script).text())
+        .collect(Collectors.joining("\n"));
+  }
 
-    static void follow(ManualPage page) {
-        log(page.name());
-        for (Step step : page.steps()) {
-            if (step.machine().equals("both")) {
-                onBoth(step.command());
-            } else if (step.answer().isEmpty()) {
-                run(step.machine(), step.command());
-            } else {
-                await(
-                        step.command() + " prints " + step.answer(),
-                        () -> step.matchesOutput(attempt(step.machine(), step.command()).text()));
-            }
-        }
-    }
-
-    static String peerOf(String host) {
-        return host.equals(ALICE) ? BOB : ALICE;
-    }
-
-    static String bootId(String host) {
-        return run(host, "cat /proc/sys/kernel/random/boot_id");
-    }
-
-    /** The hosts that a BMC has powered off, oldest first. */
-    static List<String> fencedHosts() {
-        try {
-            return Files.readAllLines(DIRECTORY.resolve("fenced"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    static void await(String fact, BooleanSupplier holds) {
-        Await.until(fact, WAIT_MAX, VmLab::diagnostics, holds);
-        log(fact);
-    }
-
-    private static String diagnostics() {
-        String script =
-                "systemctl --failed; journalctl -n 120 -t heartbeat -t dopd -t kernel -t systemd";
-        return HOSTS.stream()
-                .map(host -> "--- " + host + "\n" + attempt(host, script).text())
-                .collect(Collectors.joining("\n"));
-    }
-
-    static void log(String progress) {
-        System.out.printf("%tT %s%n", LocalTime.now(ZoneOffset.UTC), progress);
-    }
+  static void log(String progress) {
+    System.out.printf("%tT %s%n", LocalTime.now(ZoneOffset.UTC), progress);
+  }
 }

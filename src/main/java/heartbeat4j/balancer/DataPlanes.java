@@ -8,7 +8,6 @@ import heartbeat4j.balancer.model.ServiceAddress;
 import heartbeat4j.balancer.model.TrafficDistribution;
 import heartbeat4j.balancer.model.VirtualService;
 import heartbeat4j.balancer.runtime.DirectorContext;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,175 +27,172 @@ import java.util.stream.Collectors;
  * only while a file uses it, so that a host that uses IPVS needs no nft.
  */
 final class DataPlanes implements DataPlane {
-    private final DirectorContext context;
-    private final Supplier<DataPlane> nftablesFactory;
-    private final Map<DataPlaneKind, DataPlane> planes = new EnumMap<>(DataPlaneKind.class);
+  private final DirectorContext context;
+  private final Supplier<DataPlane> nftablesFactory;
+  private final Map<DataPlaneKind, DataPlane> planes = new EnumMap<>(DataPlaneKind.class);
 
-    /** Exists while the kernel may have nftables state of this daemon or an earlier one. */
-    private final Path nftablesMarker;
+  /** Exists while the kernel may have nftables state of this daemon or an earlier one. */
+  private final Path nftablesMarker;
 
-    private Map<String, DirectorFile> files = Map.of();
-    private Set<ServiceAddress> ipvsServices = Set.of();
-    private final Set<String> active = new HashSet<>();
-    private List<String> notes = List.of();
+  private Map<String, DirectorFile> files = Map.of();
+  private Set<ServiceAddress> ipvsServices = Set.of();
+  private final Set<String> active = new HashSet<>();
+  private List<String> notes = List.of();
 
-    /** No file uses nftables, and the next {@link #applyDistributions} removes its state. */
-    private boolean nftablesObsolete;
+  /** No file uses nftables, and the next {@link #applyDistributions} removes its state. */
+  private boolean nftablesObsolete;
 
-    DataPlanes(DirectorContext context, Supplier<DataPlane> nftablesFactory) {
-        this(context, nftablesFactory, new IpvsDataPlane(context));
+  DataPlanes(DirectorContext context, Supplier<DataPlane> nftablesFactory) {
+    this(context, nftablesFactory, new IpvsDataPlane(context));
+  }
+
+  DataPlanes(DirectorContext context, Supplier<DataPlane> nftablesFactory, DataPlane ipvs) {
+    this.context = context;
+    this.nftablesFactory = nftablesFactory;
+    this.nftablesMarker = context.sysctlFile().resolveSibling("director.uses-nftables");
+    planes.put(DataPlaneKind.IPVS, ipvs);
+  }
+
+  @Override
+  public void configure(Map<String, DirectorFile> next) {
+    active.retainAll(next.keySet());
+    List<String> moved =
+        active.stream()
+            .filter(name -> files.get(name).dataPlane() != next.get(name).dataPlane())
+            .toList();
+    moved.forEach(name -> planeOf(name).deactivateFile(name));
+    logDataPlaneChoices(next);
+    files = next;
+    ipvsServices =
+        filesOf(DataPlaneKind.IPVS).values().stream()
+            .flatMap(file -> file.services().stream())
+            .map(VirtualService::virtual)
+            .collect(Collectors.toSet());
+    boolean used = !filesOf(DataPlaneKind.NFTABLES).isEmpty();
+    if (used && !planes.containsKey(DataPlaneKind.NFTABLES)) {
+      planes.put(DataPlaneKind.NFTABLES, nftablesFactory.get());
+      updateNftablesMarker(true);
     }
+    // Released versions wrote no marker, only the settings file.
+    nftablesObsolete =
+        !used
+            && (planes.containsKey(DataPlaneKind.NFTABLES)
+                || Files.exists(nftablesMarker)
+                || Files.exists(context.sysctlFile()));
+    planes.forEach((kind, plane) -> plane.configure(filesOf(kind)));
+    moved.forEach(name -> planeOf(name).activateFile(name));
+  }
 
-    DataPlanes(DirectorContext context, Supplier<DataPlane> nftablesFactory, DataPlane ipvs) {
-        this.context = context;
-        this.nftablesFactory = nftablesFactory;
-        this.nftablesMarker = context.sysctlFile().resolveSibling("director.uses-nftables");
-        planes.put(DataPlaneKind.IPVS, ipvs);
-    }
+  private void logDataPlaneChoices(Map<String, DirectorFile> next) {
+    List<String> fallbacks = new ArrayList<>();
+    next.forEach(
+        (name, file) -> {
+          DirectorFile before = files.get(name);
+          if (file.dataPlane() != (before == null ? DataPlaneKind.NFTABLES : before.dataPlane())) {
+            boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
+            context.log().info(name + " uses " + (ipvs ? "IPVS" : "nftables"));
+          }
+          file.fallbackNote().ifPresent(reason -> fallbacks.add(name + ": " + reason));
+        });
+    fallbacks.stream().filter(it -> !notes.contains(it)).forEach(context.log()::info);
+    notes = fallbacks;
+  }
 
-    @Override
-    public void configure(Map<String, DirectorFile> next) {
-        active.retainAll(next.keySet());
-        List<String> moved =
-                active.stream()
-                        .filter(name -> files.get(name).dataPlane() != next.get(name).dataPlane())
-                        .toList();
-        moved.forEach(name -> planeOf(name).deactivateFile(name));
-        logDataPlaneChoices(next);
-        files = next;
-        ipvsServices =
-                filesOf(DataPlaneKind.IPVS).values().stream()
-                        .flatMap(file -> file.services().stream())
-                        .map(VirtualService::virtual)
-                        .collect(Collectors.toSet());
-        boolean used = !filesOf(DataPlaneKind.NFTABLES).isEmpty();
-        if (used && !planes.containsKey(DataPlaneKind.NFTABLES)) {
-            planes.put(DataPlaneKind.NFTABLES, nftablesFactory.get());
-            updateNftablesMarker(true);
-        }
-        // Released versions wrote no marker, only the settings file.
-        nftablesObsolete =
-                !used
-                        && (planes.containsKey(DataPlaneKind.NFTABLES)
-                                || Files.exists(nftablesMarker)
-                                || Files.exists(context.sysctlFile()));
-        planes.forEach((kind, plane) -> plane.configure(filesOf(kind)));
-        moved.forEach(name -> planeOf(name).activateFile(name));
-    }
+  private Map<String, DirectorFile> filesOf(DataPlaneKind kind) {
+    Map<String, DirectorFile> matching = new LinkedHashMap<>(files);
+    matching.values().removeIf(file -> file.dataPlane() != kind);
+    return matching;
+  }
 
-    private void logDataPlaneChoices(Map<String, DirectorFile> next) {
-        List<String> fallbacks = new ArrayList<>();
-        next.forEach(
-                (name, file) -> {
-                    DirectorFile before = files.get(name);
-                    if (file.dataPlane()
-                            != (before == null ? DataPlaneKind.NFTABLES : before.dataPlane())) {
-                        boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
-                        context.log().info(name + " uses " + (ipvs ? "IPVS" : "nftables"));
-                    }
-                    file.fallbackNote().ifPresent(reason -> fallbacks.add(name + ": " + reason));
-                });
-        fallbacks.stream().filter(it -> !notes.contains(it)).forEach(context.log()::info);
-        notes = fallbacks;
-    }
+  private DataPlane planeOf(String file) {
+    return planes.get(files.get(file).dataPlane());
+  }
 
-    private Map<String, DirectorFile> filesOf(DataPlaneKind kind) {
-        Map<String, DirectorFile> matching = new LinkedHashMap<>(files);
-        matching.values().removeIf(file -> file.dataPlane() != kind);
-        return matching;
+  private void updateNftablesMarker(boolean used) {
+    try {
+      if (used) {
+        Files.writeString(nftablesMarker, "");
+      } else {
+        Files.deleteIfExists(nftablesMarker);
+      }
+    } catch (IOException e) {
+      context.log().warn("cannot update " + nftablesMarker + ": " + e);
     }
+  }
 
-    private DataPlane planeOf(String file) {
-        return planes.get(files.get(file).dataPlane());
-    }
+  @Override
+  public void applyDistributions(List<TrafficDistribution> distributions) {
+    // This must come first: removing the nftables state may turn off IP forwarding, which IPVS
+    // then turns on again.
+    removeObsoleteNftables();
+    Map<Boolean, List<TrafficDistribution>> byIpvs =
+        distributions.stream()
+            .collect(
+                Collectors.partitioningBy(it -> ipvsServices.contains(it.service().virtual())));
+    planes.forEach(
+        (kind, plane) -> plane.applyDistributions(byIpvs.get(kind == DataPlaneKind.IPVS)));
+  }
 
-    private void updateNftablesMarker(boolean used) {
-        try {
-            if (used) {
-                Files.writeString(nftablesMarker, "");
-            } else {
-                Files.deleteIfExists(nftablesMarker);
-            }
-        } catch (IOException e) {
-            context.log().warn("cannot update " + nftablesMarker + ": " + e);
-        }
+  private void removeObsoleteNftables() {
+    if (nftablesObsolete) {
+      nftablesObsolete = false;
+      try (DataPlane plane =
+          Optional.ofNullable(planes.remove(DataPlaneKind.NFTABLES)).orElseGet(nftablesFactory)) {
+        plane.removeKernelState();
+      }
+      updateNftablesMarker(false);
     }
+  }
 
-    @Override
-    public void applyDistributions(List<TrafficDistribution> distributions) {
-        // This must come first: removing the nftables state may turn off IP forwarding, which IPVS
-        // then turns on again.
-        removeObsoleteNftables();
-        Map<Boolean, List<TrafficDistribution>> byIpvs =
-                distributions.stream()
-                        .collect(
-                                Collectors.partitioningBy(
-                                        it -> ipvsServices.contains(it.service().virtual())));
-        planes.forEach(
-                (kind, plane) -> plane.applyDistributions(byIpvs.get(kind == DataPlaneKind.IPVS)));
-    }
+  @Override
+  public void reconcile() {
+    planes.values().forEach(DataPlane::reconcile);
+  }
 
-    private void removeObsoleteNftables() {
-        if (nftablesObsolete) {
-            nftablesObsolete = false;
-            try (DataPlane plane =
-                    Optional.ofNullable(planes.remove(DataPlaneKind.NFTABLES))
-                            .orElseGet(nftablesFactory)) {
-                plane.removeKernelState();
-            }
-            updateNftablesMarker(false);
-        }
-    }
+  @Override
+  public void adoptActiveFile(String file) {
+    active.add(file);
+    planeOf(file).adoptActiveFile(file);
+  }
 
-    @Override
-    public void reconcile() {
-        planes.values().forEach(DataPlane::reconcile);
-    }
+  @Override
+  public void prepareForTakeover() {
+    planes.values().forEach(DataPlane::prepareForTakeover);
+  }
 
-    @Override
-    public void adoptActiveFile(String file) {
-        active.add(file);
-        planeOf(file).adoptActiveFile(file);
-    }
+  @Override
+  public void activateFile(String file) {
+    active.add(file);
+    planeOf(file).activateFile(file);
+  }
 
-    @Override
-    public void prepareForTakeover() {
-        planes.values().forEach(DataPlane::prepareForTakeover);
-    }
+  @Override
+  public void deactivateFile(String file) {
+    active.remove(file);
+    planeOf(file).deactivateFile(file);
+  }
 
-    @Override
-    public void activateFile(String file) {
-        active.add(file);
-        planeOf(file).activateFile(file);
-    }
+  @Override
+  public Status status() {
+    List<Status> all = planes.values().stream().map(DataPlane::status).toList();
+    List<String> allNotes = new ArrayList<>(notes);
+    all.forEach(status -> allNotes.addAll(status.notes()));
+    return new Status(
+        all.stream().flatMap(it -> it.error().stream()).reduce((a, b) -> a + "; " + b),
+        all.stream().flatMap(it -> it.warnings().stream()).toList(),
+        allNotes,
+        all.stream().flatMap(it -> it.fullServers().stream()).collect(Collectors.toSet()));
+  }
 
-    @Override
-    public void deactivateFile(String file) {
-        active.remove(file);
-        planeOf(file).deactivateFile(file);
-    }
+  @Override
+  public void removeKernelState() {
+    removeObsoleteNftables();
+    planes.values().forEach(DataPlane::removeKernelState);
+    updateNftablesMarker(false);
+  }
 
-    @Override
-    public Status status() {
-        List<Status> all = planes.values().stream().map(DataPlane::status).toList();
-        List<String> allNotes = new ArrayList<>(notes);
-        all.forEach(status -> allNotes.addAll(status.notes()));
-        return new Status(
-                all.stream().flatMap(it -> it.error().stream()).reduce((a, b) -> a + "; " + b),
-                all.stream().flatMap(it -> it.warnings().stream()).toList(),
-                allNotes,
-                all.stream().flatMap(it -> it.fullServers().stream()).collect(Collectors.toSet()));
-    }
-
-    @Override
-    public void removeKernelState() {
-        removeObsoleteNftables();
-        planes.values().forEach(DataPlane::removeKernelState);
-        updateNftablesMarker(false);
-    }
-
-    @Override
-    public void close() {
-        planes.values().forEach(DataPlane::close);
-    }
+  @Override
+  public void close() {
+    planes.values().forEach(DataPlane::close);
+  }
 }

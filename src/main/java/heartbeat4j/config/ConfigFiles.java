@@ -1,5 +1,7 @@
 package heartbeat4j.config;
 
+import heartbeat4j.config.diagnostics.Problems;
+import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.hacf.ConfigDraft;
 import heartbeat4j.config.hacf.CrossChecks;
 import heartbeat4j.config.hacf.HaCfParser;
@@ -20,9 +22,6 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.policy.ResourceTimeout;
 import heartbeat4j.protocol.model.resource.Group;
-import heartbeat4j.config.diagnostics.Problems;
-import heartbeat4j.config.diagnostics.Problems.Place;
-
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -32,152 +31,151 @@ import java.util.Optional;
  * is empty.
  */
 public record ConfigFiles(
-        Optional<String> haCf, Optional<String> authkeys, Optional<String> haresources) {
-    public static final String HA_CF = "ha.cf";
-    public static final String AUTHKEYS = "authkeys";
-    public static final String HARESOURCES = "haresources";
+    Optional<String> haCf, Optional<String> authkeys, Optional<String> haresources) {
+  public static final String HA_CF = "ha.cf";
+  public static final String AUTHKEYS = "authkeys";
+  public static final String HARESOURCES = "haresources";
 
-    /** Larger files are refused: they are not configuration. */
-    public static final int BYTES_MAX = 1 << 20;
+  /** Larger files are refused: they are not configuration. */
+  public static final int BYTES_MAX = 1 << 20;
 
-    private static final int READABLE_BY_OTHERS = 0044;
-    private static final int WRITABLE_BY_OTHERS = 0022;
-    private static final int PERMISSIONS = 07777;
+  private static final int READABLE_BY_OTHERS = 0044;
+  private static final int WRITABLE_BY_OTHERS = 0022;
+  private static final int PERMISSIONS = 07777;
 
-    /** Decodes file contents to the representation that {@link ConfigFiles} expects. */
-    public static String decode(byte[] bytes) {
-        return new String(bytes, StandardCharsets.ISO_8859_1);
+  /** Decodes file contents to the representation that {@link ConfigFiles} expects. */
+  public static String decode(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1);
+  }
+
+  /** Validates all three files in one pass and reports all their problems. */
+  public ConfigResult check(HostFacts hostFacts) {
+    Problems problems = new Problems();
+    ConfigDraft draft =
+        new ConfigDraft(HA_CF, hostFacts, problems, localNodeName(hostFacts, problems));
+    validateAndNormalize(problems, HA_CF, haCf).ifPresent(text -> HaCfParser.parse(draft, text));
+    if (haCf.isPresent()) {
+      CrossChecks.run(draft);
     }
-
-    /** Validates all three files in one pass and reports all their problems. */
-    public ConfigResult check(HostFacts hostFacts) {
-        Problems problems = new Problems();
-        ConfigDraft draft =
-                new ConfigDraft(HA_CF, hostFacts, problems, localNodeName(hostFacts, problems));
-        validateAndNormalize(problems, HA_CF, haCf)
-                .ifPresent(text -> HaCfParser.parse(draft, text));
-        if (haCf.isPresent()) {
-            CrossChecks.run(draft);
-        }
-        haCf.ifPresent(_ -> checkPermissions(problems, hostFacts, HA_CF));
-        haresources.ifPresent(_ -> checkPermissions(problems, hostFacts, HARESOURCES));
-        Optional<AuthKeys> keys = parseKeys(problems, hostFacts);
-        List<Group> groups =
-                validateAndNormalize(problems, HARESOURCES, haresources)
-                        .map(text -> HaResourcesParser.parse(HARESOURCES, text, draft))
-                        .orElse(List.of());
-        checkGroupCount(draft, groups.size(), problems.at(HARESOURCES, 0));
-        HealthConfig health = HealthConfig.NONE;
-        List<ResourceTimeout> timeouts = List.of();
-        // Names in ha.cf cannot be resolved against an invalid haresources.
-        if (!problems.hasErrors(HARESOURCES)) {
-            HealthTargets targets = new HealthTargets(draft, groups);
-            health = targets.buildHealthConfig();
-            timeouts = draft.timeouts.resolve(targets);
-            MetricsDirectiveParser.validate(draft, groups);
-        }
-        if (problems.hasErrors() || keys.isEmpty()) {
-            return new ConfigResult.Rejected(problems.toSortedList());
-        }
-        Configuration configuration =
-                ConfigurationFactory.of(draft, keys.get(), groups, health, timeouts);
-        SerialChecks.run(draft, configuration);
-        return new ConfigResult.Accepted(
-                configuration, problems.toSortedList(), draft.addressFaults);
+    haCf.ifPresent(_ -> checkPermissions(problems, hostFacts, HA_CF));
+    haresources.ifPresent(_ -> checkPermissions(problems, hostFacts, HARESOURCES));
+    Optional<AuthKeys> keys = parseKeys(problems, hostFacts);
+    List<Group> groups =
+        validateAndNormalize(problems, HARESOURCES, haresources)
+            .map(text -> HaResourcesParser.parse(HARESOURCES, text, draft))
+            .orElse(List.of());
+    checkGroupCount(draft, groups.size(), problems.at(HARESOURCES, 0));
+    HealthConfig health = HealthConfig.NONE;
+    List<ResourceTimeout> timeouts = List.of();
+    // Names in ha.cf cannot be resolved against an invalid haresources.
+    if (!problems.hasErrors(HARESOURCES)) {
+      HealthTargets targets = new HealthTargets(draft, groups);
+      health = targets.buildHealthConfig();
+      timeouts = draft.timeouts.resolve(targets);
+      MetricsDirectiveParser.validate(draft, groups);
     }
-
-    /** A heartbeat carries a limited number of groups; further groups get no votes. */
-    private static void checkGroupCount(ConfigDraft draft, int groups, Problems.Place file) {
-        if (groups <= OwnershipReport.ENTRIES_MAX) {
-            return;
-        }
-        if (draft.nodes.size() > 2) {
-            file.warn(
-                    "%d groups exceed the voting limit of %d, and the rest never start; combine"
-                            + " resources into fewer lines",
-                    groups, OwnershipReport.ENTRIES_MAX);
-        } else if (draft.scalars.isSetTo(Directive.GROUPS_MOVE, "alone")) {
-            file.error(
-                    "%d groups, but at most %d can move alone; combine resources into fewer"
-                            + " lines, or set \"groups_move together\" in ha.cf",
-                    groups, OwnershipReport.ENTRIES_MAX);
-        }
+    if (problems.hasErrors() || keys.isEmpty()) {
+      return new ConfigResult.Rejected(problems.toSortedList());
     }
+    Configuration configuration =
+        ConfigurationFactory.of(draft, keys.get(), groups, health, timeouts);
+    SerialChecks.run(draft, configuration);
+    return new ConfigResult.Accepted(configuration, problems.toSortedList(), draft.addressFaults);
+  }
 
-    private static NodeName localNodeName(HostFacts hostFacts, Problems problems) {
-        String name = ConfigText.lowerCase(hostFacts.nodeName());
-        if (NodeName.isValid(name)) {
-            return new NodeName(name);
-        }
-        problems.at(HA_CF, 0)
-                .error("this host's name %s is not a valid node name", ConfigText.quoted(name));
-        return new NodeName("localhost");
+  /** A heartbeat carries a limited number of groups; further groups get no votes. */
+  private static void checkGroupCount(ConfigDraft draft, int groups, Problems.Place file) {
+    if (groups <= OwnershipReport.ENTRIES_MAX) {
+      return;
     }
+    if (draft.nodes.size() > 2) {
+      file.warn(
+          "%d groups exceed the voting limit of %d, and the rest never start; combine"
+              + " resources into fewer lines",
+          groups, OwnershipReport.ENTRIES_MAX);
+    } else if (draft.scalars.isSetTo(Directive.GROUPS_MOVE, "alone")) {
+      file.error(
+          "%d groups, but at most %d can move alone; combine resources into fewer"
+              + " lines, or set \"groups_move together\" in ha.cf",
+          groups, OwnershipReport.ENTRIES_MAX);
+    }
+  }
 
-    private static Optional<String> validateAndNormalize(
-            Problems problems, String file, Optional<String> text) {
-        if (text.isEmpty()) {
-            problems.at(file, 0)
-                    .error("the file is missing or cannot be read; %s", describePurpose(file));
-        } else if (text.get().length() > BYTES_MAX) {
-            problems.at(file, 0).error("the file is larger than %d bytes", BYTES_MAX);
-            return Optional.empty();
-        } else if (!PlainText.normalize(text.get()).equals(text.get())) {
-            problems.at(file, 0)
-                    .note(
-                            "the file has a byte order mark, UTF-16 encoding or CR line ends;"
-                                    + " heartbeat4j accepts that, but Heartbeat 3 does not");
-        }
-        return text.map(PlainText::normalize);
+  private static NodeName localNodeName(HostFacts hostFacts, Problems problems) {
+    String name = ConfigText.lowerCase(hostFacts.nodeName());
+    if (NodeName.isValid(name)) {
+      return new NodeName(name);
     }
+    problems
+        .at(HA_CF, 0)
+        .error("this host's name %s is not a valid node name", ConfigText.quoted(name));
+    return new NodeName("localhost");
+  }
 
-    /** Checks the permissions of ha.cf or haresources, which name programs that root runs. */
-    private static void checkPermissions(Problems problems, HostFacts host, String file) {
-        SafeFiles.warnIfUnsafe(
-                host, problems.at(file, 0), host.configDirectory() + "/" + file, false);
+  private static Optional<String> validateAndNormalize(
+      Problems problems, String file, Optional<String> text) {
+    if (text.isEmpty()) {
+      problems
+          .at(file, 0)
+          .error("the file is missing or cannot be read; %s", describePurpose(file));
+    } else if (text.get().length() > BYTES_MAX) {
+      problems.at(file, 0).error("the file is larger than %d bytes", BYTES_MAX);
+      return Optional.empty();
+    } else if (!PlainText.normalize(text.get()).equals(text.get())) {
+      problems
+          .at(file, 0)
+          .note(
+              "the file has a byte order mark, UTF-16 encoding or CR line ends;"
+                  + " heartbeat4j accepts that, but Heartbeat 3 does not");
     }
+    return text.map(PlainText::normalize);
+  }
 
-    private static String describePurpose(String file) {
-        return switch (file) {
-            case AUTHKEYS ->
-                    "it holds the packet signing keys and must be owned by root with mode 600";
-            case HARESOURCES -> "it lists the resources; an empty file means none";
-            default -> "it lists the nodes and the links between them";
-        };
-    }
+  /** Checks the permissions of ha.cf or haresources, which name programs that root runs. */
+  private static void checkPermissions(Problems problems, HostFacts host, String file) {
+    SafeFiles.warnIfUnsafe(host, problems.at(file, 0), host.configDirectory() + "/" + file, false);
+  }
 
-    private Optional<AuthKeys> parseKeys(Problems problems, HostFacts hostFacts) {
-        Optional<String> text = validateAndNormalize(problems, AUTHKEYS, authkeys);
-        if (text.isPresent()) {
-            hostFacts
-                    .authkeysEntry()
-                    .ifPresent(file -> checkPermissions(problems.at(AUTHKEYS, 0), hostFacts, file));
-        }
-        return text.flatMap(t -> AuthKeysParser.parse(AUTHKEYS, t, problems));
-    }
+  private static String describePurpose(String file) {
+    return switch (file) {
+      case AUTHKEYS -> "it holds the packet signing keys and must be owned by root with mode 600";
+      case HARESOURCES -> "it lists the resources; an empty file means none";
+      default -> "it lists the nodes and the links between them";
+    };
+  }
 
-    /** Anyone who can read or replace the keys controls the cluster. */
-    private static void checkPermissions(Place place, HostFacts host, Entry file) {
-        int mode = file.mode() & PERMISSIONS;
-        boolean readable = (mode & READABLE_BY_OTHERS) != 0;
-        if (readable || (mode & WRITABLE_BY_OTHERS) != 0) {
-            place.error(
-                    "other users can %s the file (mode %o); run \"chmod 600 authkeys\"",
-                    readable ? "read" : "write", mode);
-        }
-        boolean ownedByDaemonUser =
-                host.user(host.daemonUser()).filter(u -> u.id() == file.userId()).isPresent();
-        if (file.userId() != 0 && !ownedByDaemonUser) {
-            place.error(
-                    "the file is owned by user %s, who can read and change the keys; run \"chown"
-                            + " root authkeys\"",
-                    ConfigText.printable(file.owner()));
-        }
+  private Optional<AuthKeys> parseKeys(Problems problems, HostFacts hostFacts) {
+    Optional<String> text = validateAndNormalize(problems, AUTHKEYS, authkeys);
+    if (text.isPresent()) {
+      hostFacts
+          .authkeysEntry()
+          .ifPresent(file -> checkPermissions(problems.at(AUTHKEYS, 0), hostFacts, file));
     }
+    return text.flatMap(t -> AuthKeysParser.parse(AUTHKEYS, t, problems));
+  }
 
-    /** Omits the contents, which include keys. */
-    @Override
-    public String toString() {
-        return "ConfigFiles[" + HA_CF + ", " + AUTHKEYS + ", " + HARESOURCES + "]";
+  /** Anyone who can read or replace the keys controls the cluster. */
+  private static void checkPermissions(Place place, HostFacts host, Entry file) {
+    int mode = file.mode() & PERMISSIONS;
+    boolean readable = (mode & READABLE_BY_OTHERS) != 0;
+    if (readable || (mode & WRITABLE_BY_OTHERS) != 0) {
+      place.error(
+          "other users can %s the file (mode %o); run \"chmod 600 authkeys\"",
+          readable ? "read" : "write", mode);
     }
+    boolean ownedByDaemonUser =
+        host.user(host.daemonUser()).filter(u -> u.id() == file.userId()).isPresent();
+    if (file.userId() != 0 && !ownedByDaemonUser) {
+      place.error(
+          "the file is owned by user %s, who can read and change the keys; run \"chown"
+              + " root authkeys\"",
+          ConfigText.printable(file.owner()));
+    }
+  }
+
+  /** Omits the contents, which include keys. */
+  @Override
+  public String toString() {
+    return "ConfigFiles[" + HA_CF + ", " + AUTHKEYS + ", " + HARESOURCES + "]";
+  }
 }

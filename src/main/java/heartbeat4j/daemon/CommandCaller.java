@@ -9,14 +9,14 @@ import heartbeat4j.daemon.control.clientapi.InProcessCommands;
 
 /** Gives a command that runs inside the daemon access to the daemon, on behalf of its caller. */
 record CommandCaller(ClientCredentials caller, DaemonEndpoint endpoint, ClientApiAdapter clients)
-        implements InProcessCommands.Daemon {
-    @Override
-    public ControlResult send(ControlRequest request) {
-        return endpoint.send(request);
-    }
+    implements InProcessCommands.Daemon {
+  @Override
+  public ControlResult send(ControlRequest request) {
+    return endpoint.send(request);
+  }
 
-    @Override
-    public ClientConnection.SignOn signOn() {
-        return clients.signOn(caller);
-    }
+  @Override
+  public ClientConnection.SignOn signOn() {
+    return clients.signOn(caller);
+  }
 }

@@ -1,26 +1,25 @@
 package heartbeat4j.daemon;
 
+import heartbeat4j.config.diagnostics.Problem;
+import heartbeat4j.config.diagnostics.Severity;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.model.StartupSettings;
-import heartbeat4j.daemon.control.ControlAnswer;
-import heartbeat4j.daemon.control.RuntimePaths;
-import heartbeat4j.protocol.model.CommandResult;
-import heartbeat4j.protocol.model.NodeUuid;
-import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.config.ConfigProblemLog;
 import heartbeat4j.daemon.config.LoadedFiles;
-import heartbeat4j.config.diagnostics.Problem;
-import heartbeat4j.config.diagnostics.Severity;
+import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.engine.Engine;
 import heartbeat4j.daemon.engine.EngineConfig;
+import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.linux.link.LinkSet;
 import heartbeat4j.linux.log.Log;
-import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.linux.threads.WorkerPool;
-
+import heartbeat4j.protocol.model.CommandResult;
+import heartbeat4j.protocol.model.NodeUuid;
+import heartbeat4j.protocol.model.Notice;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -32,141 +31,141 @@ import java.util.stream.Stream;
  * valid one takes effect immediately, except for settings that need a restart, which are logged.
  */
 final class ConfigReloader {
-    private static final String NO_THREADS =
-            "the host is short of tasks or memory; reload again later";
+  private static final String NO_THREADS =
+      "the host is short of tasks or memory; reload again later";
 
-    /** A link has a monitor, a sender and a receiver. */
-    private static final int THREADS_PER_LINK = 3;
+  /** A link has a monitor, a sender and a receiver. */
+  private static final int THREADS_PER_LINK = 3;
 
-    /** Closing a link first sends its queued packets; the event loop must not wait for that. */
-    private final WorkerPool linkChanges = Threads.serial("link changes");
+  /** Closing a link first sends its queued packets; the event loop must not wait for that. */
+  private final WorkerPool linkChanges = Threads.serial("link changes");
 
-    private final DaemonContext context;
-    private final DaemonComponents components;
-    private final NodeUuid uuid;
+  private final DaemonContext context;
+  private final DaemonComponents components;
+  private final NodeUuid uuid;
 
-    ConfigReloader(DaemonContext context, DaemonComponents components, NodeUuid uuid) {
-        this.context = context;
-        this.components = components;
-        this.uuid = uuid;
+  ConfigReloader(DaemonContext context, DaemonComponents components, NodeUuid uuid) {
+    this.context = context;
+    this.components = components;
+    this.uuid = uuid;
+  }
+
+  /**
+   * Returns immediately, because reading the files may block on DNS.
+   *
+   * @param mayBegin called when the files have been read; false cancels the reload
+   */
+  void reload(BooleanSupplier mayBegin, Consumer<ControlAnswer> reply) {
+    if (Threads.tryStart("reload", () -> readAndApply(mayBegin, reply)).isEmpty()) {
+      reply.accept(refuse(NO_THREADS));
     }
+  }
 
-    /**
-     * Returns immediately, because reading the files may block on DNS.
-     *
-     * @param mayBegin called when the files have been read; false cancels the reload
-     */
-    void reload(BooleanSupplier mayBegin, Consumer<ControlAnswer> reply) {
-        if (Threads.tryStart("reload", () -> readAndApply(mayBegin, reply)).isEmpty()) {
-            reply.accept(refuse(NO_THREADS));
-        }
+  /** Runs on a thread of its own, which also keeps the copy of the files off the event loop. */
+  private void readAndApply(BooleanSupplier mayBegin, Consumer<ControlAnswer> reply) {
+    ConfigOnDisk disk = ConfigOnDisk.read(context);
+    if (!disk.usableConfiguration().map(this::hasThreadsForLinks).orElse(true)) {
+      context.eventLoop().post(_ -> reply.accept(refuse(NO_THREADS)));
+      return;
     }
+    CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
+    context
+        .eventLoop()
+        .post(
+            engine -> {
+              answer.complete(
+                  mayBegin.getAsBoolean()
+                      ? applyOrRefuse(engine, disk)
+                      : new ControlAnswer.Refused("cancelled"));
+              reply.accept(answer.join());
+            });
+    if (answer.join() instanceof ControlAnswer.Ok) {
+      RuntimePaths paths = context.options().paths();
+      new LoadedFiles(paths.configuration(), paths.state()).saveAfterReload();
+    }
+  }
 
-    /** Runs on a thread of its own, which also keeps the copy of the files off the event loop. */
-    private void readAndApply(BooleanSupplier mayBegin, Consumer<ControlAnswer> reply) {
-        ConfigOnDisk disk = ConfigOnDisk.read(context);
-        if (!disk.usableConfiguration().map(this::hasThreadsForLinks).orElse(true)) {
-            context.eventLoop().post(_ -> reply.accept(refuse(NO_THREADS)));
-            return;
-        }
-        CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
-        context.eventLoop()
-                .post(
-                        engine -> {
-                            answer.complete(
-                                    mayBegin.getAsBoolean()
-                                            ? applyOrRefuse(engine, disk)
-                                            : new ControlAnswer.Refused("cancelled"));
-                            reply.accept(answer.join());
-                        });
-        if (answer.join() instanceof ControlAnswer.Ok) {
-            RuntimePaths paths = context.options().paths();
-            new LoadedFiles(paths.configuration(), paths.state()).saveAfterReload();
-        }
-    }
+  /** Without threads for the links that replace the current ones, heartbeats would stop. */
+  private boolean hasThreadsForLinks(Configuration changed) {
+    return changed.media().equals(context.configuration().media())
+        || (linkChanges.prestarted().getPoolSize() > 0
+            && Threads.areAvailable(THREADS_PER_LINK * changed.media().size()));
+  }
 
-    /** Without threads for the links that replace the current ones, heartbeats would stop. */
-    private boolean hasThreadsForLinks(Configuration changed) {
-        return changed.media().equals(context.configuration().media())
-                || (linkChanges.prestarted().getPoolSize() > 0
-                        && Threads.areAvailable(THREADS_PER_LINK * changed.media().size()));
-    }
+  private ControlAnswer applyOrRefuse(Engine engine, ConfigOnDisk disk) {
+    List<Problem> problems = disk.files().problems();
+    ConfigProblemLog.log(
+        problems,
+        engine.peers().stream().anyMatch(it -> Heartbeat3Notes.areRelevantTo(it.version())));
+    ControlAnswer answer =
+        disk.usableConfiguration()
+            .map(changed -> applyConfiguration(engine, changed))
+            .orElseGet(() -> refuse(disk.error().orElseThrow().toString()));
+    components.configFileMonitor().recordReload(disk, answer);
+    // Otherwise the peers would still warn after the command has completed a change.
+    components.hostProblemRelay().relayWorstProblem(engine);
+    return answer instanceof ControlAnswer.Ok ? successReply(problems) : answer;
+  }
 
-    private ControlAnswer applyOrRefuse(Engine engine, ConfigOnDisk disk) {
-        List<Problem> problems = disk.files().problems();
-        ConfigProblemLog.log(
-                problems,
-                engine.peers().stream()
-                        .anyMatch(it -> Heartbeat3Notes.areRelevantTo(it.version())));
-        ControlAnswer answer =
-                disk.usableConfiguration()
-                        .map(changed -> applyConfiguration(engine, changed))
-                        .orElseGet(() -> refuse(disk.error().orElseThrow().toString()));
-        components.configFileMonitor().recordReload(disk, answer);
-        // Otherwise the peers would still warn after the command has completed a change.
-        components.hostProblemRelay().relayWorstProblem(engine);
-        return answer instanceof ControlAnswer.Ok ? successReply(problems) : answer;
-    }
+  /** The success reply, with the warnings that {@code ha check} would print. */
+  private static ControlAnswer successReply(List<Problem> problems) {
+    return new ControlAnswer.Ok(
+        Stream.concat(
+                Stream.of("configuration reloaded"),
+                problems.stream()
+                    .filter(it -> it.severity() == Severity.WARNING)
+                    .map(Problem::toString))
+            .toList());
+  }
 
-    /** The success reply, with the warnings that {@code ha check} would print. */
-    private static ControlAnswer successReply(List<Problem> problems) {
-        return new ControlAnswer.Ok(
-                Stream.concat(
-                                Stream.of("configuration reloaded"),
-                                problems.stream()
-                                        .filter(it -> it.severity() == Severity.WARNING)
-                                        .map(Problem::toString))
-                        .toList());
-    }
+  private ControlAnswer refuse(String reason) {
+    Log.write(
+        new Notice(
+            Notice.Level.ERROR,
+            "Configuration not reloaded; the previous one remains in effect",
+            reason));
+    return new ControlAnswer.Refused(reason);
+  }
 
-    private ControlAnswer refuse(String reason) {
-        Log.write(
-                new Notice(
-                        Notice.Level.ERROR,
-                        "Configuration not reloaded; the previous one remains in effect",
-                        reason));
-        return new ControlAnswer.Refused(reason);
+  private ControlAnswer applyConfiguration(Engine engine, Configuration changed) {
+    Configuration old = context.configuration();
+    StartupSettings startup = StartupSettings.of(old);
+    EngineConfig engineConfig =
+        ConfigMapper.engineConfig(changed, uuid, context.options().manageResources());
+    CommandResult prepared =
+        CommandResult.runUnless(
+            startup.reloadRefusal(changed, components.auxiliaryServices().watchdog().isOpen()),
+            () -> engine.prepareNodeListChange(context.now(), engineConfig.policy()));
+    if (prepared instanceof CommandResult.Refused(String reason)) {
+      return refuse(reason);
     }
-
-    private ControlAnswer applyConfiguration(Engine engine, Configuration changed) {
-        Configuration old = context.configuration();
-        StartupSettings startup = StartupSettings.of(old);
-        EngineConfig engineConfig =
-                ConfigMapper.engineConfig(changed, uuid, context.options().manageResources());
-        CommandResult prepared =
-                CommandResult.runUnless(
-                        startup.reloadRefusal(
-                                changed, components.auxiliaryServices().watchdog().isOpen()),
-                        () -> engine.prepareNodeListChange(context.now(), engineConfig.policy()));
-        if (prepared instanceof CommandResult.Refused(String reason)) {
-            return refuse(reason);
-        }
-        LinkSet links = components.links();
-        PingLinks pings = components.pingLinks();
-        if (!changed.media().equals(old.media())) {
-            LinkSet before = links;
-            LinkSet after = components.createLinks(changed);
-            links = after;
-            PingLinks pingsBefore = pings;
-            PingLinks pingsAfter = components.createPingLinks(changed);
-            pings = pingsAfter;
-            linkChanges.execute(
-                    () -> {
-                        pingsAfter.start();
-                        before.close();
-                        after.start();
-                        pingsBefore.close();
-                    });
-        }
-        startup.restartRequiredWarnings(changed)
-                .forEach(warning -> context.log(Notice.Level.WARN, warning));
-        components.applyConfiguration(changed, links, pings);
-        components.auxiliaryServices().applyConfiguration(old);
-        components.vipManager().onConfigurationChanged();
-        components.health().onConfigurationChanged();
-        components.director().applyConfiguration();
-        components.metrics().applyConfiguration();
-        engine.reload(context.now(), engineConfig);
-        return ControlAnswer.Ok.of("configuration reloaded");
+    LinkSet links = components.links();
+    PingLinks pings = components.pingLinks();
+    if (!changed.media().equals(old.media())) {
+      LinkSet before = links;
+      LinkSet after = components.createLinks(changed);
+      links = after;
+      PingLinks pingsBefore = pings;
+      PingLinks pingsAfter = components.createPingLinks(changed);
+      pings = pingsAfter;
+      linkChanges.execute(
+          () -> {
+            pingsAfter.start();
+            before.close();
+            after.start();
+            pingsBefore.close();
+          });
     }
+    startup
+        .restartRequiredWarnings(changed)
+        .forEach(warning -> context.log(Notice.Level.WARN, warning));
+    components.applyConfiguration(changed, links, pings);
+    components.auxiliaryServices().applyConfiguration(old);
+    components.vipManager().onConfigurationChanged();
+    components.health().onConfigurationChanged();
+    components.director().applyConfiguration();
+    components.metrics().applyConfiguration();
+    engine.reload(context.now(), engineConfig);
+    return ControlAnswer.Ok.of("configuration reloaded");
+  }
 }

@@ -8,17 +8,16 @@ import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.DaemonEndpoint;
 import heartbeat4j.daemon.control.Version;
 import heartbeat4j.daemon.control.status.StatusJson;
+import heartbeat4j.daemon.engine.Engine;
+import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.linux.SocketHangup;
+import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.RequestId;
-import heartbeat4j.daemon.engine.Engine;
-import heartbeat4j.linux.SocketHangup;
-import heartbeat4j.daemon.runtime.DaemonContext;
-import heartbeat4j.linux.threads.Threads;
-
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
@@ -31,271 +30,252 @@ import java.util.function.Consumer;
 
 /** Passes control socket requests to the event loop and returns the answers. */
 final class ControlDispatcher implements ControlHandler {
-    private static final Duration CLIENT_CHECK_INTERVAL = Duration.ofMillis(50);
+  private static final Duration CLIENT_CHECK_INTERVAL = Duration.ofMillis(50);
 
-    private final DaemonContext context;
-    private final DaemonComponents components;
-    private final RealEffects effects;
-    private final SnapshotHandler snapshots;
-    private final StatusRequests statusRequests = new StatusRequests();
-    private final Executor statusWriter = Threads.serial("status");
-    private final BuildInfo build = BuildInfo.read();
-    private final ReloadCommandHandler reloadHandler;
+  private final DaemonContext context;
+  private final DaemonComponents components;
+  private final RealEffects effects;
+  private final SnapshotHandler snapshots;
+  private final StatusRequests statusRequests = new StatusRequests();
+  private final Executor statusWriter = Threads.serial("status");
+  private final BuildInfo build = BuildInfo.read();
+  private final ReloadCommandHandler reloadHandler;
 
-    ControlDispatcher(
-            DaemonContext context,
-            DaemonComponents components,
-            RealEffects effects,
-            ConfigReloader reloader) {
-        this.context = context;
-        this.components = components;
-        this.effects = effects;
-        this.snapshots = new SnapshotHandler(context, components);
-        this.reloadHandler = new ReloadCommandHandler(context, reloader);
+  ControlDispatcher(
+      DaemonContext context,
+      DaemonComponents components,
+      RealEffects effects,
+      ConfigReloader reloader) {
+    this.context = context;
+    this.components = components;
+    this.effects = effects;
+    this.snapshots = new SnapshotHandler(context, components);
+    this.reloadHandler = new ReloadCommandHandler(context, reloader);
+  }
+
+  @Override
+  public void handle(ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
+    if (request instanceof ControlRequest.History query) {
+      reply.accept(components.historyService().answerQuery(query, SocketUser.isPrivileged(client)));
+    } else if (request instanceof ControlRequest.RestartCheck
+        || request instanceof ControlRequest.RemovalCheck) {
+      // It changes nothing, so the history does not record it.
+      handle(request, reply);
+    } else {
+      dispatch(
+          request,
+          () -> SocketHangup.isClosed(client),
+          components.historyService().recordCommand(request, client, reply));
     }
+  }
 
-    @Override
-    public void handle(
-            ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
-        if (request instanceof ControlRequest.History query) {
-            reply.accept(
-                    components
-                            .historyService()
-                            .answerQuery(query, SocketUser.isPrivileged(client)));
-        } else if (request instanceof ControlRequest.RestartCheck
-                || request instanceof ControlRequest.RemovalCheck) {
-            // It changes nothing, so the history does not record it.
-            handle(request, reply);
-        } else {
-            dispatch(
-                    request,
-                    () -> SocketHangup.isClosed(client),
-                    components.historyService().recordCommand(request, client, reply));
-        }
-    }
+  @Override
+  public void handle(ControlRequest request, Consumer<ControlAnswer> reply) {
+    dispatch(request, () -> false, reply);
+  }
 
-    @Override
-    public void handle(ControlRequest request, Consumer<ControlAnswer> reply) {
-        dispatch(request, () -> false, reply);
+  /** Queries use the reply directly; every change goes through {@link PendingRequest}. */
+  private void dispatch(
+      ControlRequest request, BooleanSupplier clientGone, Consumer<ControlAnswer> reply) {
+    PendingRequest pending = new PendingRequest(request, context::now, clientGone, reply);
+    switch (request) {
+      case ControlRequest.Status _ -> requestStatus(reply);
+      case ControlRequest.Standby standby ->
+          submitCommand(new Event.OperatorCommand.Standby(standby.scope().toHoldings()), pending);
+      case ControlRequest.Takeover takeover ->
+          submitCommand(new Event.OperatorCommand.Takeover(takeover.scope().keyword()), pending);
+      case ControlRequest.Stop _ -> requestStop(pending);
+      case ControlRequest.Restart(int seconds) -> requestRestart(seconds, pending);
+      case ControlRequest.RestartCheck _ -> checkRestart(reply);
+      case ControlRequest.RemovalCheck _ ->
+          context.eventLoop().post(engine -> reply.accept(removalCheckAnswer(engine)));
+      case ControlRequest.Snapshot _ -> reply.accept(snapshots.answerRequest());
+      case ControlRequest.ScriptErrors _ ->
+          reply.accept(new ControlAnswer.Ok(effects.resourceExecutor().failedScriptOutput()));
+      case ControlRequest.Reload _ -> reloadHandler.handle(pending);
+      case ControlRequest.AcceptMembers _ ->
+          submitCommand(new Event.OperatorCommand.AcceptMembers(), pending);
+      case ControlRequest.ConfirmFence(String node) ->
+          submitCommand(new Event.OperatorCommand.ConfirmFence(NodeName.of(node)), pending);
+      case ControlRequest.Fence(String node, boolean dryRun) ->
+          handleFenceRequest(NodeName.of(node), dryRun, pending);
+      case ControlRequest.Move(String group, String node, long seconds, String reason) ->
+          submitCommand(
+              new Event.OperatorCommand.Move(
+                  new GroupName(group), NodeName.of(node), Duration.ofSeconds(seconds), reason),
+              pending);
+      case ControlRequest.Clear(String group) ->
+          submitCommand(new Event.OperatorCommand.Clear(new GroupName(group)), pending);
+      case ControlRequest.Administer command ->
+          submitCommand(toAdministerCommand(command), pending);
+      case ControlRequest.Balancer _ -> components.director().replyWithStatus(reply);
+      case ControlRequest.Weigh operatorCommand ->
+          components.director().overrideWeight(operatorCommand, pending::tryBegin, pending::reply);
+      case ControlRequest.Parameter(String name) ->
+          context.eventLoop().post(_ -> reply.accept(parameterAnswer(name)));
+      case ControlRequest.History query ->
+          reply.accept(components.historyService().answerQuery(query, false));
+      case ControlRequest.Debug(int step) -> adjustDebugLevel(step, pending);
+      case ControlRequest.Version _ -> reply.accept(ControlAnswer.Ok.of(Version.text()));
+      case ControlRequest.Build _ -> reply.accept(ControlAnswer.Ok.of(build.describe()));
+      case ControlRequest.Ping _ ->
+          context.eventLoop().post(_ -> reply.accept(ControlAnswer.Ok.of("pong")));
     }
+  }
 
-    /** Queries use the reply directly; every change goes through {@link PendingRequest}. */
-    private void dispatch(
-            ControlRequest request, BooleanSupplier clientGone, Consumer<ControlAnswer> reply) {
-        PendingRequest pending = new PendingRequest(request, context::now, clientGone, reply);
-        switch (request) {
-            case ControlRequest.Status _ -> requestStatus(reply);
-            case ControlRequest.Standby standby ->
-                    submitCommand(
-                            new Event.OperatorCommand.Standby(standby.scope().toHoldings()),
-                            pending);
-            case ControlRequest.Takeover takeover ->
-                    submitCommand(
-                            new Event.OperatorCommand.Takeover(takeover.scope().keyword()),
-                            pending);
-            case ControlRequest.Stop _ -> requestStop(pending);
-            case ControlRequest.Restart(int seconds) -> requestRestart(seconds, pending);
-            case ControlRequest.RestartCheck _ -> checkRestart(reply);
-            case ControlRequest.RemovalCheck _ ->
-                    context.eventLoop().post(engine -> reply.accept(removalCheckAnswer(engine)));
-            case ControlRequest.Snapshot _ -> reply.accept(snapshots.answerRequest());
-            case ControlRequest.ScriptErrors _ ->
-                    reply.accept(
-                            new ControlAnswer.Ok(effects.resourceExecutor().failedScriptOutput()));
-            case ControlRequest.Reload _ -> reloadHandler.handle(pending);
-            case ControlRequest.AcceptMembers _ ->
-                    submitCommand(new Event.OperatorCommand.AcceptMembers(), pending);
-            case ControlRequest.ConfirmFence(String node) ->
-                    submitCommand(
-                            new Event.OperatorCommand.ConfirmFence(NodeName.of(node)), pending);
-            case ControlRequest.Fence(String node, boolean dryRun) ->
-                    handleFenceRequest(NodeName.of(node), dryRun, pending);
-            case ControlRequest.Move(String group, String node, long seconds, String reason) ->
-                    submitCommand(
-                            new Event.OperatorCommand.Move(
-                                    new GroupName(group),
-                                    NodeName.of(node),
-                                    Duration.ofSeconds(seconds),
-                                    reason),
-                            pending);
-            case ControlRequest.Clear(String group) ->
-                    submitCommand(new Event.OperatorCommand.Clear(new GroupName(group)), pending);
-            case ControlRequest.Administer command ->
-                    submitCommand(toAdministerCommand(command), pending);
-            case ControlRequest.Balancer _ -> components.director().replyWithStatus(reply);
-            case ControlRequest.Weigh operatorCommand ->
-                    components
-                            .director()
-                            .overrideWeight(operatorCommand, pending::tryBegin, pending::reply);
-            case ControlRequest.Parameter(String name) ->
-                    context.eventLoop().post(_ -> reply.accept(parameterAnswer(name)));
-            case ControlRequest.History query ->
-                    reply.accept(components.historyService().answerQuery(query, false));
-            case ControlRequest.Debug(int step) -> adjustDebugLevel(step, pending);
-            case ControlRequest.Version _ -> reply.accept(ControlAnswer.Ok.of(Version.text()));
-            case ControlRequest.Build _ -> reply.accept(ControlAnswer.Ok.of(build.describe()));
-            case ControlRequest.Ping _ ->
-                    context.eventLoop().post(_ -> reply.accept(ControlAnswer.Ok.of("pong")));
-        }
-    }
+  @Override
+  public Optional<List<String>> runCommandInProcess(
+      CommandInvocation call, SocketChannel client, DaemonEndpoint endpoint) throws IOException {
+    CommandCaller caller =
+        new CommandCaller(ClientApiAdapter.readCredentials(client), endpoint, effects.clientApi());
+    return context.options().commands().run(call, caller);
+  }
 
-    @Override
-    public Optional<List<String>> runCommandInProcess(
-            CommandInvocation call, SocketChannel client, DaemonEndpoint endpoint)
-            throws IOException {
-        CommandCaller caller =
-                new CommandCaller(
-                        ClientApiAdapter.readCredentials(client), endpoint, effects.clientApi());
-        return context.options().commands().run(call, caller);
-    }
+  private Event.OperatorCommand toAdministerCommand(ControlRequest.Administer command) {
+    return new Event.OperatorCommand.Administer(
+        AdminSetting.Kind.parse(command.kind()).orElseThrow(),
+        command.target(),
+        command.on(),
+        Optional.of(Duration.ofSeconds(command.seconds())).filter(Duration::isPositive),
+        command.user(),
+        effects.wallSeconds());
+  }
 
-    private Event.OperatorCommand toAdministerCommand(ControlRequest.Administer command) {
-        return new Event.OperatorCommand.Administer(
-                AdminSetting.Kind.parse(command.kind()).orElseThrow(),
-                command.target(),
-                command.on(),
-                Optional.of(Duration.ofSeconds(command.seconds())).filter(Duration::isPositive),
-                command.user(),
-                effects.wallSeconds());
+  private void handleFenceRequest(NodeName node, boolean dryRun, PendingRequest pending) {
+    if (dryRun) {
+      context
+          .eventLoop()
+          .post(
+              engine ->
+                  components
+                      .auxiliaryServices()
+                      .fencer()
+                      .dryRun(
+                          node, engine.explainFenceDecision(context.now(), node), pending::reply));
+    } else {
+      submitCommand(new Event.OperatorCommand.Fence(node), pending);
     }
+  }
 
-    private void handleFenceRequest(NodeName node, boolean dryRun, PendingRequest pending) {
-        if (dryRun) {
-            context.eventLoop()
-                    .post(
-                            engine ->
-                                    components
-                                            .auxiliaryServices()
-                                            .fencer()
-                                            .dryRun(
-                                                    node,
-                                                    engine.explainFenceDecision(
-                                                            context.now(), node),
-                                                    pending::reply));
-        } else {
-            submitCommand(new Event.OperatorCommand.Fence(node), pending);
-        }
-    }
+  private void submitCommand(Event.OperatorCommand operatorCommand, PendingRequest pending) {
+    carryOut(
+        pending,
+        engine ->
+            engine.onOperatorCommand(
+                context.now(), effects.registerReplyCallback(pending::reply), operatorCommand));
+  }
 
-    private void submitCommand(Event.OperatorCommand operatorCommand, PendingRequest pending) {
-        carryOut(
-                pending,
-                engine ->
-                        engine.onOperatorCommand(
-                                context.now(),
-                                effects.registerReplyCallback(pending::reply),
-                                operatorCommand));
-    }
+  /** Makes the change on the event loop, unless it is too late by then. */
+  private void carryOut(PendingRequest pending, Consumer<Engine> change) {
+    context
+        .eventLoop()
+        .post(
+            engine -> {
+              if (pending.tryBegin()) {
+                change.accept(engine);
+              }
+            });
+  }
 
-    /** Makes the change on the event loop, unless it is too late by then. */
-    private void carryOut(PendingRequest pending, Consumer<Engine> change) {
-        context.eventLoop()
-                .post(
-                        engine -> {
-                            if (pending.tryBegin()) {
-                                change.accept(engine);
-                            }
-                        });
-    }
+  private void requestStop(PendingRequest pending) {
+    carryOut(
+        pending,
+        engine -> {
+          components.beginShutdown(engine, "requested by an operator");
+          pending.reply(ControlAnswer.Ok.of("stopping"));
+        });
+  }
 
-    private void requestStop(PendingRequest pending) {
-        carryOut(
-                pending,
-                engine -> {
-                    components.beginShutdown(engine, "requested by an operator");
-                    pending.reply(ControlAnswer.Ok.of("stopping"));
-                });
+  private void requestRestart(int seconds, PendingRequest pending) {
+    Optional<String> obstacle =
+        RestartPrecheck.hostRefusalReason(context)
+            .or(() -> RestartPrecheck.configRefusalReason(context));
+    if (obstacle.isPresent()) {
+      pending.reply(new ControlAnswer.Refused(obstacle.get()));
+      return;
     }
+    carryOut(
+        pending,
+        engine -> {
+          RequestId id = effects.registerReplyCallback(pending::reply);
+          engine.requestRestart(context.now(), id, seconds);
+          watchRestartClient(engine, id, pending);
+        });
+  }
 
-    private void requestRestart(int seconds, PendingRequest pending) {
-        Optional<String> obstacle =
-                RestartPrecheck.hostRefusalReason(context)
-                        .or(() -> RestartPrecheck.configRefusalReason(context));
-        if (obstacle.isPresent()) {
-            pending.reply(new ControlAnswer.Refused(obstacle.get()));
-            return;
-        }
-        carryOut(
-                pending,
-                engine -> {
-                    RequestId id = effects.registerReplyCallback(pending::reply);
-                    engine.requestRestart(context.now(), id, seconds);
-                    watchRestartClient(engine, id, pending);
-                });
+  /** While a restart waits for the peers, its client may end, and then starts no next daemon. */
+  private void watchRestartClient(Engine engine, RequestId id, PendingRequest pending) {
+    if (pending.isAnswered()) {
+      return;
     }
+    if (pending.isClientGone()) {
+      engine.withdrawRestart(context.now(), id);
+    } else {
+      context
+          .eventLoop()
+          .schedule(CLIENT_CHECK_INTERVAL, later -> watchRestartClient(later, id, pending));
+    }
+  }
 
-    /** While a restart waits for the peers, its client may end, and then starts no next daemon. */
-    private void watchRestartClient(Engine engine, RequestId id, PendingRequest pending) {
-        if (pending.isAnswered()) {
-            return;
-        }
-        if (pending.isClientGone()) {
-            engine.withdrawRestart(context.now(), id);
-        } else {
-            context.eventLoop()
-                    .schedule(
-                            CLIENT_CHECK_INTERVAL, later -> watchRestartClient(later, id, pending));
-        }
-    }
+  /** The files are examined here, so that a slow disk does not delay the event loop. */
+  private void checkRestart(Consumer<ControlAnswer> reply) {
+    Optional<String> hostObstacle = RestartPrecheck.hostRefusalReason(context);
+    Optional<String> configObstacle = RestartPrecheck.configRefusalReason(context);
+    context
+        .eventLoop()
+        .post(engine -> reply.accept(restartCheckAnswer(engine, hostObstacle, configObstacle)));
+  }
 
-    /** The files are examined here, so that a slow disk does not delay the event loop. */
-    private void checkRestart(Consumer<ControlAnswer> reply) {
-        Optional<String> hostObstacle = RestartPrecheck.hostRefusalReason(context);
-        Optional<String> configObstacle = RestartPrecheck.configRefusalReason(context);
-        context.eventLoop()
-                .post(
-                        engine ->
-                                reply.accept(
-                                        restartCheckAnswer(engine, hostObstacle, configObstacle)));
+  /** Changed or invalid files only require a failover first, if another node can take over. */
+  private ControlAnswer restartCheckAnswer(
+      Engine engine, Optional<String> hostObstacle, Optional<String> configObstacle) {
+    boolean lastOwner = engine.restartRules().isLastPossibleOwner(context.now());
+    Optional<String> obstacle =
+        hostObstacle
+            .or(() -> engine.restartRules().refusalReason(context.now()))
+            .or(() -> configObstacle.filter(_ -> lastOwner));
+    if (obstacle.isPresent()) {
+      return new ControlAnswer.Refused(obstacle.get());
     }
+    return ControlAnswer.Ok.of(lastOwner ? ControlRequest.RestartCheck.LAST_OWNER : "ok");
+  }
 
-    /** Changed or invalid files only require a failover first, if another node can take over. */
-    private ControlAnswer restartCheckAnswer(
-            Engine engine, Optional<String> hostObstacle, Optional<String> configObstacle) {
-        boolean lastOwner = engine.restartRules().isLastPossibleOwner(context.now());
-        Optional<String> obstacle =
-                hostObstacle
-                        .or(() -> engine.restartRules().refusalReason(context.now()))
-                        .or(() -> configObstacle.filter(_ -> lastOwner));
-        if (obstacle.isPresent()) {
-            return new ControlAnswer.Refused(obstacle.get());
-        }
-        return ControlAnswer.Ok.of(lastOwner ? ControlRequest.RestartCheck.LAST_OWNER : "ok");
-    }
+  private ControlAnswer removalCheckAnswer(Engine engine) {
+    return engine
+        .restartRules()
+        .removalRefusalReason(context.now())
+        .<ControlAnswer>map(ControlAnswer.Refused::new)
+        .orElse(ControlAnswer.Ok.of("ok"));
+  }
 
-    private ControlAnswer removalCheckAnswer(Engine engine) {
-        return engine.restartRules()
-                .removalRefusalReason(context.now())
-                .<ControlAnswer>map(ControlAnswer.Refused::new)
-                .orElse(ControlAnswer.Ok.of("ok"));
+  private void requestStatus(Consumer<ControlAnswer> reply) {
+    if (statusRequests.add(reply)) {
+      statusWriter.execute(() -> statusRequests.answerAll(this::statusAnswer));
     }
+  }
 
-    private void requestStatus(Consumer<ControlAnswer> reply) {
-        if (statusRequests.add(reply)) {
-            statusWriter.execute(() -> statusRequests.answerAll(this::statusAnswer));
-        }
-    }
+  /** Waits for the event loop, which builds the status but does not write its JSON. */
+  private ControlAnswer statusAnswer() {
+    CompletableFuture<StatusDocument> status = new CompletableFuture<>();
+    // This must not use post(): an interrupt would lose the event, and all later requests
+    // wait for it.
+    context
+        .eventLoop()
+        .postWithoutBlocking(engine -> status.complete(components.buildStatus(engine)));
+    return ControlAnswer.Ok.of(StatusJson.write(status.join()));
+  }
 
-    /** Waits for the event loop, which builds the status but does not write its JSON. */
-    private ControlAnswer statusAnswer() {
-        CompletableFuture<StatusDocument> status = new CompletableFuture<>();
-        // This must not use post(): an interrupt would lose the event, and all later requests
-        // wait for it.
-        context.eventLoop()
-                .postWithoutBlocking(engine -> status.complete(components.buildStatus(engine)));
-        return ControlAnswer.Ok.of(StatusJson.write(status.join()));
-    }
+  private ControlAnswer parameterAnswer(String name) {
+    return context
+        .directiveValue(name)
+        .<ControlAnswer>map(ControlAnswer.Ok::of)
+        .orElseGet(() -> new ControlAnswer.Refused("parameter " + name + " is not set"));
+  }
 
-    private ControlAnswer parameterAnswer(String name) {
-        return context.directiveValue(name)
-                .<ControlAnswer>map(ControlAnswer.Ok::of)
-                .orElseGet(() -> new ControlAnswer.Refused("parameter " + name + " is not set"));
+  private void adjustDebugLevel(int step, PendingRequest pending) {
+    if (pending.tryBegin()) {
+      int level = context.journal().setDebugLevel(context.journal().debugLevel() + step);
+      pending.reply(ControlAnswer.Ok.of("debug now set to " + level));
     }
-
-    private void adjustDebugLevel(int step, PendingRequest pending) {
-        if (pending.tryBegin()) {
-            int level = context.journal().setDebugLevel(context.journal().debugLevel() + step);
-            pending.reply(ControlAnswer.Ok.of("debug now set to " + level));
-        }
-    }
+  }
 }

@@ -1,19 +1,18 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.diagnostics.Problem;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.config.model.StartupSettings;
+import heartbeat4j.daemon.config.WriteProbe;
 import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.daemon.resource.DirectorManager;
+import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.status.HelperStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
-import heartbeat4j.daemon.config.WriteProbe;
-import heartbeat4j.daemon.resource.DirectorManager;
-import heartbeat4j.config.diagnostics.Problem;
-import heartbeat4j.daemon.runtime.DaemonContext;
-import heartbeat4j.linux.threads.Threads;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,175 +31,165 @@ import java.util.concurrent.atomic.AtomicInteger;
  * on ownership. The disk is examined on a thread of its own; the findings belong to the event loop.
  */
 final class DiskCheck implements AutoCloseable {
-    private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    /** Unchanged files are validated too, because a script or user that they name may vanish. */
-    private static final int ROUNDS_PER_FULL_CHECK = 12;
+  /** Unchanged files are validated too, because a script or user that they name may vanish. */
+  private static final int ROUNDS_PER_FULL_CHECK = 12;
 
-    private static final List<String> FILES =
-            List.of(ConfigFiles.HA_CF, ConfigFiles.AUTHKEYS, ConfigFiles.HARESOURCES, "nodeinfo");
+  private static final List<String> FILES =
+      List.of(ConfigFiles.HA_CF, ConfigFiles.AUTHKEYS, ConfigFiles.HARESOURCES, "nodeinfo");
 
-    private final DaemonContext context;
-    private final DirectorManager director;
-    private final ScheduledExecutorService executor =
-            Threads.scheduler(Threads.factory("disk check"));
+  private final DaemonContext context;
+  private final DirectorManager director;
+  private final ScheduledExecutorService executor =
+      Threads.scheduler(Threads.factory("disk check"));
 
-    // Used only by that thread. The first round validates, as a key rotation may be unfinished.
-    private List<Map<String, Object>> validatedAttributes = List.of();
-    private long rounds;
+  // Used only by that thread. The first round validates, as a key rotation may be unfinished.
+  private List<Map<String, Object>> validatedAttributes = List.of();
+  private long rounds;
 
-    // Written only by the event loop.
-    private final AtomicInteger reloads = new AtomicInteger();
-    private volatile Optional<String> configurationFinding = Optional.empty();
-    private volatile Optional<String> stateFinding = Optional.empty();
+  // Written only by the event loop.
+  private final AtomicInteger reloads = new AtomicInteger();
+  private volatile Optional<String> configurationFinding = Optional.empty();
+  private volatile Optional<String> stateFinding = Optional.empty();
 
-    private volatile List<StatusDocument.Helper> unfinishedChanges = List.of();
+  private volatile List<StatusDocument.Helper> unfinishedChanges = List.of();
 
-    /** Why the last reload was refused although the files have no error. */
-    private Optional<String> refusedChange = Optional.empty();
+  /** Why the last reload was refused although the files have no error. */
+  private Optional<String> refusedChange = Optional.empty();
 
-    DiskCheck(DaemonContext context, DirectorManager director) {
-        this.context = context;
-        this.director = director;
+  DiskCheck(DaemonContext context, DirectorManager director) {
+    this.context = context;
+    this.director = director;
+  }
+
+  void start() {
+    long seconds = INTERVAL.toSeconds();
+    var _ =
+        executor.scheduleWithFixedDelay(
+            this::checkFilesAndStateDirectory, seconds, seconds, TimeUnit.SECONDS);
+  }
+
+  private void checkFilesAndStateDirectory() {
+    rounds++;
+    boolean full = rounds % ROUNDS_PER_FULL_CHECK == 0;
+    Optional<String> unwritable =
+        WriteProbe.stateUnwritableReason(
+            context.options().paths(), full || stateFinding.isPresent());
+    context.eventLoop().post(_ -> updateStateDirectoryFinding(unwritable));
+    director.validateChangedFiles();
+    List<Map<String, Object>> attributes = readConfigFileAttributes();
+    if (full || configurationFinding.isPresent() || !attributes.equals(validatedAttributes)) {
+      validateConfigFiles(attributes);
     }
+  }
 
-    void start() {
-        long seconds = INTERVAL.toSeconds();
-        var _ =
-                executor.scheduleWithFixedDelay(
-                        this::checkFilesAndStateDirectory, seconds, seconds, TimeUnit.SECONDS);
-    }
+  private List<Map<String, Object>> readConfigFileAttributes() {
+    Path directory = context.options().paths().configuration();
+    return FILES.stream().map(directory::resolve).map(DiskCheck::attributesOf).toList();
+  }
 
-    private void checkFilesAndStateDirectory() {
-        rounds++;
-        boolean full = rounds % ROUNDS_PER_FULL_CHECK == 0;
-        Optional<String> unwritable =
-                WriteProbe.stateUnwritableReason(
-                        context.options().paths(), full || stateFinding.isPresent());
-        context.eventLoop().post(_ -> updateStateDirectoryFinding(unwritable));
-        director.validateChangedFiles();
-        List<Map<String, Object>> attributes = readConfigFileAttributes();
-        if (full || configurationFinding.isPresent() || !attributes.equals(validatedAttributes)) {
-            validateConfigFiles(attributes);
-        }
+  /** The change time also covers the owner and the permissions. */
+  private static Map<String, Object> attributesOf(Path file) {
+    try {
+      return Files.readAttributes(file, "unix:ino,size,ctime");
+    } catch (IOException _) {
+      return Map.of();
     }
+  }
 
-    private List<Map<String, Object>> readConfigFileAttributes() {
-        Path directory = context.options().paths().configuration();
-        return FILES.stream().map(directory::resolve).map(DiskCheck::attributesOf).toList();
+  /** Discards the result if the files were edited or reloaded meanwhile. */
+  private void validateConfigFiles(List<Map<String, Object>> attributes) {
+    int reloadsBefore = reloads.get();
+    ConfigOnDisk disk = ConfigOnDisk.read(context);
+    if (attributes.equals(readConfigFileAttributes())) {
+      validatedAttributes = attributes;
+      context
+          .eventLoop()
+          .post(
+              _ -> {
+                if (reloads.get() == reloadsBefore) {
+                  updateConfigurationFinding(disk);
+                }
+              });
     }
+  }
 
-    /** The change time also covers the owner and the permissions. */
-    private static Map<String, Object> attributesOf(Path file) {
-        try {
-            return Files.readAttributes(file, "unix:ino,size,ctime");
-        } catch (IOException _) {
-            return Map.of();
-        }
-    }
+  /** Takes the outcome of a reload, so that the status shows it at once. */
+  void recordReload(ConfigOnDisk disk, ControlAnswer answer) {
+    reloads.incrementAndGet();
+    refusedChange =
+        disk.error().isEmpty() && answer instanceof ControlAnswer.Refused(String reason)
+            ? Optional.of("the reload was refused: " + reason)
+            : Optional.empty();
+    updateConfigurationFinding(disk);
+  }
 
-    /** Discards the result if the files were edited or reloaded meanwhile. */
-    private void validateConfigFiles(List<Map<String, Object>> attributes) {
-        int reloadsBefore = reloads.get();
-        ConfigOnDisk disk = ConfigOnDisk.read(context);
-        if (attributes.equals(readConfigFileAttributes())) {
-            validatedAttributes = attributes;
-            context.eventLoop()
-                    .post(
-                            _ -> {
-                                if (reloads.get() == reloadsBefore) {
-                                    updateConfigurationFinding(disk);
-                                }
-                            });
-        }
+  private void updateConfigurationFinding(ConfigOnDisk disk) {
+    if (disk.usableConfiguration().filter(this::isAlwaysReloadable).isPresent()) {
+      refusedChange = Optional.empty();
     }
+    Optional<String> found =
+        disk.error().map(DiskCheck::describeErrorLocation).or(() -> refusedChange);
+    if (found.isPresent() && !found.equals(configurationFinding)) {
+      String cause = disk.error().map(Problem::toString).orElse(found.get());
+      context.log(Notice.Level.WARN, "The configuration on disk is unusable: " + cause);
+    } else if (found.isEmpty() && configurationFinding.isPresent()) {
+      context.log(Notice.Level.INFO, "The configuration on disk is usable again");
+    }
+    configurationFinding = found;
+    unfinishedChanges =
+        disk.usableConfiguration()
+            .map(it -> UnfinishedChanges.find(context.configuration(), it, disk.authkeys()))
+            .orElse(List.of());
+  }
 
-    /** Takes the outcome of a reload, so that the status shows it at once. */
-    void recordReload(ConfigOnDisk disk, ControlAnswer answer) {
-        reloads.incrementAndGet();
-        refusedChange =
-                disk.error().isEmpty() && answer instanceof ControlAnswer.Refused(String reason)
-                        ? Optional.of("the reload was refused: " + reason)
-                        : Optional.empty();
-        updateConfigurationFinding(disk);
-    }
+  /** Valid files are refused only for a change of the members or of a startup setting. */
+  private boolean isAlwaysReloadable(Configuration changed) {
+    Configuration running = context.configuration();
+    return changed.nodes().equals(running.nodes())
+        && StartupSettings.of(running).reloadRefusal(changed, true).isEmpty();
+  }
 
-    private void updateConfigurationFinding(ConfigOnDisk disk) {
-        if (disk.usableConfiguration().filter(this::isAlwaysReloadable).isPresent()) {
-            refusedChange = Optional.empty();
-        }
-        Optional<String> found =
-                disk.error().map(DiskCheck::describeErrorLocation).or(() -> refusedChange);
-        if (found.isPresent() && !found.equals(configurationFinding)) {
-            String cause = disk.error().map(Problem::toString).orElse(found.get());
-            context.log(Notice.Level.WARN, "The configuration on disk is unusable: " + cause);
-        } else if (found.isEmpty() && configurationFinding.isPresent()) {
-            context.log(Notice.Level.INFO, "The configuration on disk is usable again");
-        }
-        configurationFinding = found;
-        unfinishedChanges =
-                disk.usableConfiguration()
-                        .map(
-                                it ->
-                                        UnfinishedChanges.find(
-                                                context.configuration(), it, disk.authkeys()))
-                        .orElse(List.of());
-    }
+  /** Any user may read the status, and the text of an error may quote a password. */
+  private static String describeErrorLocation(Problem error) {
+    return error.file() + " has an error" + (error.line() == 0 ? "" : " in line " + error.line());
+  }
 
-    /** Valid files are refused only for a change of the members or of a startup setting. */
-    private boolean isAlwaysReloadable(Configuration changed) {
-        Configuration running = context.configuration();
-        return changed.nodes().equals(running.nodes())
-                && StartupSettings.of(running).reloadRefusal(changed, true).isEmpty();
+  private void updateStateDirectoryFinding(Optional<String> found) {
+    if (found.isPresent() && stateFinding.isEmpty()) {
+      context.log(Notice.Level.WARN, "The state directory is not writable: " + found.get());
+    } else if (found.isEmpty() && stateFinding.isPresent()) {
+      context.log(Notice.Level.INFO, "The state directory is writable again");
     }
+    stateFinding = found;
+  }
 
-    /** Any user may read the status, and the text of an error may quote a password. */
-    private static String describeErrorLocation(Problem error) {
-        return error.file()
-                + " has an error"
-                + (error.line() == 0 ? "" : " in line " + error.line());
-    }
+  /** One row for each finding. */
+  List<StatusDocument.Helper> statusRows() {
+    List<StatusDocument.Helper> rows = new ArrayList<>();
+    configurationFinding
+        .or(() -> director.firstUnloadableFile().map(file -> "the load balancer refuses " + file))
+        .map(
+            reason ->
+                StatusDocument.Helper.failed(
+                    Code.CONFIGURATION_INVALID,
+                    "configuration on disk",
+                    HelperStatus.UNUSABLE,
+                    reason))
+        .ifPresent(rows::add);
+    rows.addAll(unfinishedChanges);
+    stateFinding
+        .map(
+            reason ->
+                StatusDocument.Helper.failed(
+                    Code.STATE_UNWRITABLE, "state directory", HelperStatus.NOT_WRITABLE, reason))
+        .ifPresent(rows::add);
+    return rows;
+  }
 
-    private void updateStateDirectoryFinding(Optional<String> found) {
-        if (found.isPresent() && stateFinding.isEmpty()) {
-            context.log(Notice.Level.WARN, "The state directory is not writable: " + found.get());
-        } else if (found.isEmpty() && stateFinding.isPresent()) {
-            context.log(Notice.Level.INFO, "The state directory is writable again");
-        }
-        stateFinding = found;
-    }
-
-    /** One row for each finding. */
-    List<StatusDocument.Helper> statusRows() {
-        List<StatusDocument.Helper> rows = new ArrayList<>();
-        configurationFinding
-                .or(
-                        () ->
-                                director.firstUnloadableFile()
-                                        .map(file -> "the load balancer refuses " + file))
-                .map(
-                        reason ->
-                                StatusDocument.Helper.failed(
-                                        Code.CONFIGURATION_INVALID,
-                                        "configuration on disk",
-                                        HelperStatus.UNUSABLE,
-                                        reason))
-                .ifPresent(rows::add);
-        rows.addAll(unfinishedChanges);
-        stateFinding
-                .map(
-                        reason ->
-                                StatusDocument.Helper.failed(
-                                        Code.STATE_UNWRITABLE,
-                                        "state directory",
-                                        HelperStatus.NOT_WRITABLE,
-                                        reason))
-                .ifPresent(rows::add);
-        return rows;
-    }
-
-    @Override
-    public void close() {
-        executor.shutdownNow();
-    }
+  @Override
+  public void close() {
+    executor.shutdownNow();
+  }
 }

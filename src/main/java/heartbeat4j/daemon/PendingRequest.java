@@ -2,10 +2,9 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.linux.log.Log;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.Notice;
-import heartbeat4j.linux.log.Log;
-
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -16,60 +15,60 @@ import java.util.function.Supplier;
  * queue, and must not be carried out after its command has reported a failure.
  */
 final class PendingRequest {
-    private final ControlRequest request;
-    private final Supplier<Moment> clock;
-    private final BooleanSupplier clientGone;
-    private final Consumer<ControlAnswer> replyTarget;
+  private final ControlRequest request;
+  private final Supplier<Moment> clock;
+  private final BooleanSupplier clientGone;
+  private final Consumer<ControlAnswer> replyTarget;
 
-    /** A request that began later might be answered after the client's timeout. */
-    private final Moment beginBy;
+  /** A request that began later might be answered after the client's timeout. */
+  private final Moment beginBy;
 
-    /** Set by the first reply, on any thread. */
-    private final AtomicBoolean answered = new AtomicBoolean();
+  /** Set by the first reply, on any thread. */
+  private final AtomicBoolean answered = new AtomicBoolean();
 
-    PendingRequest(
-            ControlRequest request,
-            Supplier<Moment> clock,
-            BooleanSupplier clientGone,
-            Consumer<ControlAnswer> replyTarget) {
-        this.request = request;
-        this.clock = clock;
-        this.clientGone = clientGone;
-        this.replyTarget = replyTarget;
-        beginBy = clock.get().plus(request.timeout().minus(request.completionTime()));
+  PendingRequest(
+      ControlRequest request,
+      Supplier<Moment> clock,
+      BooleanSupplier clientGone,
+      Consumer<ControlAnswer> replyTarget) {
+    this.request = request;
+    this.clock = clock;
+    this.clientGone = clientGone;
+    this.replyTarget = replyTarget;
+    beginBy = clock.get().plus(request.timeout().minus(request.completionTime()));
+  }
+
+  /**
+   * Must be called right before the request takes effect, on the thread that carries it out.
+   * Returns false if it is too late for that; the request has then been answered.
+   */
+  boolean tryBegin() {
+    if (isClientGone()) {
+      cancel("the command has timed out or was interrupted");
+    } else if (clock.get().hasReached(beginBy)) {
+      cancel("the daemon was too busy to begin it in time; try again");
     }
+    return !isAnswered();
+  }
 
-    /**
-     * Must be called right before the request takes effect, on the thread that carries it out.
-     * Returns false if it is too late for that; the request has then been answered.
-     */
-    boolean tryBegin() {
-        if (isClientGone()) {
-            cancel("the command has timed out or was interrupted");
-        } else if (clock.get().hasReached(beginBy)) {
-            cancel("the daemon was too busy to begin it in time; try again");
-        }
-        return !isAnswered();
-    }
+  private void cancel(String reason) {
+    String line = "Request \"%s\" was not carried out".formatted(request.toLine());
+    Log.write(new Notice(Notice.Level.WARN, line, reason));
+    reply(new ControlAnswer.Refused(reason));
+  }
 
-    private void cancel(String reason) {
-        String line = "Request \"%s\" was not carried out".formatted(request.toLine());
-        Log.write(new Notice(Notice.Level.WARN, line, reason));
-        reply(new ControlAnswer.Refused(reason));
+  /** Only the first answer is passed on. */
+  void reply(ControlAnswer answer) {
+    if (!answered.getAndSet(true)) {
+      replyTarget.accept(answer);
     }
+  }
 
-    /** Only the first answer is passed on. */
-    void reply(ControlAnswer answer) {
-        if (!answered.getAndSet(true)) {
-            replyTarget.accept(answer);
-        }
-    }
+  boolean isAnswered() {
+    return answered.get();
+  }
 
-    boolean isAnswered() {
-        return answered.get();
-    }
-
-    boolean isClientGone() {
-        return clientGone.getAsBoolean();
-    }
+  boolean isClientGone() {
+    return clientGone.getAsBoolean();
+  }
 }

@@ -3,14 +3,32 @@ package heartbeat4j.daemon;
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.Version;
+import heartbeat4j.daemon.engine.AddressEffects;
+import heartbeat4j.daemon.engine.DropReason;
+import heartbeat4j.daemon.engine.Effects;
+import heartbeat4j.daemon.history.ClockReading;
+import heartbeat4j.daemon.resource.ResourceExecutor;
+import heartbeat4j.daemon.runtime.DaemonContext;
+import heartbeat4j.linux.LoadAverage;
+import heartbeat4j.linux.Outcome;
+import heartbeat4j.linux.link.SerialQueue;
+import heartbeat4j.linux.log.Log;
+import heartbeat4j.linux.process.HookRunner;
+import heartbeat4j.linux.state.AdminStateFile;
+import heartbeat4j.linux.state.GenerationFile;
+import heartbeat4j.linux.state.MembersFile;
+import heartbeat4j.linux.state.PeerGenerationsFile;
+import heartbeat4j.linux.state.RestartStateFile;
+import heartbeat4j.linux.state.TakeoverWaitFile;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.PeerVersion;
+import heartbeat4j.protocol.membership.RestartState;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.Notice;
-import heartbeat4j.protocol.membership.Peer;
-import heartbeat4j.protocol.membership.PeerVersion;
-import heartbeat4j.protocol.membership.RestartState;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.resource.Group;
@@ -25,26 +43,7 @@ import heartbeat4j.protocol.model.step.MemberState;
 import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.model.step.StateChange;
 import heartbeat4j.protocol.model.step.TakeoverWaits;
-import heartbeat4j.daemon.resource.ResourceExecutor;
-import heartbeat4j.daemon.engine.AddressEffects;
-import heartbeat4j.daemon.engine.DropReason;
-import heartbeat4j.daemon.engine.Effects;
-import heartbeat4j.daemon.history.ClockReading;
-import heartbeat4j.linux.LoadAverage;
-import heartbeat4j.linux.Outcome;
-import heartbeat4j.linux.process.HookRunner;
-import heartbeat4j.linux.state.AdminStateFile;
-import heartbeat4j.linux.state.GenerationFile;
-import heartbeat4j.linux.state.MembersFile;
-import heartbeat4j.linux.state.PeerGenerationsFile;
-import heartbeat4j.linux.state.RestartStateFile;
-import heartbeat4j.linux.state.TakeoverWaitFile;
-import heartbeat4j.linux.link.SerialQueue;
-import heartbeat4j.linux.log.Log;
-import heartbeat4j.daemon.runtime.DaemonContext;
-import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.wire.Field;
-
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -61,379 +60,376 @@ import java.util.stream.Stream;
 
 /** Performs the engine's actions on this host; called on the event loop's thread only. */
 final class RealEffects implements Effects {
-    /**
-     * Message types that the daemon answers itself. Heartbeat leaves them to rc.d handlers, whose
-     * replies through the FIFO would be duplicates and are discarded.
-     */
-    private static final List<String> ANSWERED_BY_DAEMON =
-            List.of("hb_takeover", "ask_resources", "ip-request", "ip-request-resp");
+  /**
+   * Message types that the daemon answers itself. Heartbeat leaves them to rc.d handlers, whose
+   * replies through the FIFO would be duplicates and are discarded.
+   */
+  private static final List<String> ANSWERED_BY_DAEMON =
+      List.of("hb_takeover", "ask_resources", "ip-request", "ip-request-resp");
 
-    private final DaemonContext context;
-    private final DaemonComponents components;
-    private final ClientApiAdapter clients;
-    private final Map<RequestId, Consumer<ControlAnswer>> pendingReplies = new LinkedHashMap<>();
-    private final RealAddressEffects addresses;
-    private final ResourceExecutor resources;
-    private final PeerGenerationsFile peerGenerations;
-    private final AdminStateFile adminState;
-    private final MembersFile members;
-    private final Message.Text version = PeerVersion.toMessageField(Version.text());
-    private long lastRequest;
-    private long lastGeneration;
+  private final DaemonContext context;
+  private final DaemonComponents components;
+  private final ClientApiAdapter clients;
+  private final Map<RequestId, Consumer<ControlAnswer>> pendingReplies = new LinkedHashMap<>();
+  private final RealAddressEffects addresses;
+  private final ResourceExecutor resources;
+  private final PeerGenerationsFile peerGenerations;
+  private final AdminStateFile adminState;
+  private final MembersFile members;
+  private final Message.Text version = PeerVersion.toMessageField(Version.text());
+  private long lastRequest;
+  private long lastGeneration;
 
-    /** The load average, read at most once a second however frequent the heartbeats are. */
-    private String load = "";
+  /** The load average, read at most once a second however frequent the heartbeats are. */
+  private String load = "";
 
-    private long loadReadAt;
+  private long loadReadAt;
 
-    RealEffects(DaemonContext context, DaemonComponents components) {
-        this.context = context;
-        this.components = components;
-        Path state = context.options().paths().state();
-        Executor writer = Threads.serial("state-files").prestarted();
-        Consumer<String> errors = reason -> context.log(Notice.Level.ERROR, reason);
-        this.peerGenerations = new PeerGenerationsFile(state, writer, errors);
-        this.adminState = new AdminStateFile(state, writer, errors);
-        this.members = new MembersFile(state, writer, errors);
-        this.clients = new ClientApiAdapter(context, components::buildStatus);
-        this.resources =
-                new ResourceExecutor(
-                        context,
-                        components.scriptRunner(),
-                        components.vipManager(),
-                        components.leases(),
-                        components.director());
-        this.addresses = new RealAddressEffects(context, components, resources);
+  RealEffects(DaemonContext context, DaemonComponents components) {
+    this.context = context;
+    this.components = components;
+    Path state = context.options().paths().state();
+    Executor writer = Threads.serial("state-files").prestarted();
+    Consumer<String> errors = reason -> context.log(Notice.Level.ERROR, reason);
+    this.peerGenerations = new PeerGenerationsFile(state, writer, errors);
+    this.adminState = new AdminStateFile(state, writer, errors);
+    this.members = new MembersFile(state, writer, errors);
+    this.clients = new ClientApiAdapter(context, components::buildStatus);
+    this.resources =
+        new ResourceExecutor(
+            context,
+            components.scriptRunner(),
+            components.vipManager(),
+            components.leases(),
+            components.director());
+    this.addresses = new RealAddressEffects(context, components, resources);
+  }
+
+  ClientApiAdapter clientApi() {
+    return clients;
+  }
+
+  ResourceExecutor resourceExecutor() {
+    return resources;
+  }
+
+  @Override
+  public void transmit(byte[] packet) {
+    components.sendOnUdpLinks(packet);
+    components.silentPeerDiagnosis().onPacketSent(packet);
+  }
+
+  @Override
+  public void transmitToUnlisted(LinkName link, String address, byte[] packet) {
+    components.sendToUnlisted(link, address, packet);
+  }
+
+  @Override
+  public void transmitSerial(byte[] body, boolean heartbeat, boolean background) {
+    SerialQueue.Kind kind = heartbeat ? SerialQueue.Kind.HEARTBEAT : SerialQueue.Kind.MESSAGE;
+    components.serialLinks().send(background ? SerialQueue.Kind.BACKGROUND : kind, body);
+  }
+
+  @Override
+  public void ping(NodeName node, byte[] packet) {
+    components.pingLinks().send(node, packet);
+  }
+
+  @Override
+  public void runScript(Action.RunScript job) {
+    resources.run(job);
+  }
+
+  @Override
+  public void abortScript(JobId job) {
+    resources.abort(job);
+  }
+
+  private void warn(String text) {
+    log(new Notice(Notice.Level.WARN, text, ""));
+  }
+
+  @Override
+  public void markGroupHeld(Group line) {
+    components.groupMarkers().write(line).ifPresent(this::warn);
+  }
+
+  @Override
+  public void markGroupReleased(GroupName group) {
+    components.groupMarkers().remove(group);
+  }
+
+  @Override
+  public void expectTakeover(List<GroupName> groups, Moment from) {
+    components.director().prepareForTakeover();
+  }
+
+  @Override
+  public void expectHandover(List<GroupName> groups) {
+    components.director().prepareForTakeover();
+  }
+
+  @Override
+  public void fence(Action.Fence attempt) {
+    components.auxiliaryServices().fencer().fence(attempt);
+  }
+
+  @Override
+  public void cancelFence(FenceId attempt) {
+    components.auxiliaryServices().fencer().cancel(attempt);
+  }
+
+  @Override
+  public Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
+    return components.auxiliaryServices().watchdog().feedForSelfFence(feed);
+  }
+
+  @Override
+  public void endSelfFence() {
+    components.auxiliaryServices().watchdog().endSelfFence();
+  }
+
+  @Override
+  public void keepWatchdogArmed() {
+    components.auxiliaryServices().watchdog().keepArmedOnExit();
+  }
+
+  @Override
+  public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {
+    peerGenerations.storeAsync(generations);
+  }
+
+  @Override
+  public SortedMap<NodeName, Generation> storedPeerGenerations() {
+    return peerGenerations.lastStored();
+  }
+
+  @Override
+  public void storeAdminState(AdminState state) {
+    adminState.storeAsync(state, wallSeconds());
+  }
+
+  @Override
+  public AdminState storedAdminState() {
+    return adminState.stateAt(wallSeconds());
+  }
+
+  @Override
+  public void storeTakeoverWait(TakeoverWaits waits) {
+    if (takeoverWaitFile().write(waits) instanceof Outcome.Failed(String reason)) {
+      context.log(Notice.Level.ERROR, reason);
     }
+  }
 
-    ClientApiAdapter clientApi() {
-        return clients;
+  @Override
+  public TakeoverWaits storedTakeoverWait() {
+    return takeoverWaitFile().read();
+  }
+
+  @Override
+  public void storeMembers(MemberState state, boolean promised) {
+    if (promised) {
+      members.store(state);
+    } else {
+      members.storeAsync(state);
     }
+  }
 
-    ResourceExecutor resourceExecutor() {
-        return resources;
+  @Override
+  public MemberState storedMembers() {
+    return members.lastStoredState();
+  }
+
+  private TakeoverWaitFile takeoverWaitFile() {
+    return new TakeoverWaitFile(context.options().paths().state());
+  }
+
+  @Override
+  public void storeRestartState(RestartState state) {
+    if (restartStateFile().write(new Generation(lastGeneration), state)
+        instanceof Outcome.Failed(String reason)) {
+      context.log(Notice.Level.ERROR, reason);
     }
+  }
 
-    @Override
-    public void transmit(byte[] packet) {
-        components.sendOnUdpLinks(packet);
-        components.silentPeerDiagnosis().onPacketSent(packet);
+  @Override
+  public Optional<RestartState> takeRestartState() {
+    return restartStateFile()
+        .readAndDelete(writer -> usesClockGenerations() || writer.number() + 1 == lastGeneration);
+  }
+
+  private RestartStateFile restartStateFile() {
+    Path run = context.options().paths().controlSocket().toAbsolutePath().getParent();
+    return new RestartStateFile(run, ClockReading.system().get().boot());
+  }
+
+  private boolean usesClockGenerations() {
+    return context.configuration().daemon().generationFrom() == Configuration.Source.TIME;
+  }
+
+  @Override
+  public void reboot(String reason) {
+    components.auxiliaryServices().rebootAndHalt(reason);
+  }
+
+  @Override
+  public List<Message.Text> extraHeartbeatFields() {
+    return Stream.concat(
+            components.vipManager().macHeartbeatFields().stream(),
+            Stream.of(version, components.linkExpectations().heartbeatField()))
+        .toList();
+  }
+
+  @Override
+  public void onHeartbeatSent(OptionalInt lease) {
+    components.leases().onHeartbeatSent(context.now(), lease);
+    components.vipManager().onHeartbeatSent();
+    components.auxiliaryServices().watchdog().feed();
+    Moment now = context.now();
+    members.retryFailedWrite(now);
+    adminState.retryFailedWrite(now);
+    peerGenerations.retryFailedWrite(now);
+  }
+
+  @Override
+  public AddressEffects addressEffects() {
+    return addresses;
+  }
+
+  @Override
+  public void observePeers(List<Peer> peers) {
+    components.vipManager().recordLivePeerAddresses(peers);
+    components.silentPeerDiagnosis().probeIfDue(peers);
+    components.linkExpectations().observe(peers);
+  }
+
+  @Override
+  public void onJoined() {
+    // Open the socket before starting the programs that may sign on to it.
+    clients.open();
+    components.auxiliaryServices().onJoined();
+    components.health().onJoined();
+    // All long-lived threads exist by now.
+    context.prioritizeOtherThreads();
+  }
+
+  @Override
+  public void runHandler(String type, List<Message.Text> fields, String ownState) {
+    Map<String, String> texts = new LinkedHashMap<>();
+    fields.forEach(field -> texts.put(field.name(), field.value()));
+    components.director().onMessage(type, texts);
+    Map<String, String> variables = new LinkedHashMap<>();
+    variables.put("HA_OSTATUS", ownState);
+    if (context.configuration().failback() != Failback.LEGACY) {
+      variables.put("HA_NICEFAILBACK", "yes");
     }
-
-    @Override
-    public void transmitToUnlisted(LinkName link, String address, byte[] packet) {
-        components.sendToUnlisted(link, address, packet);
+    if (ANSWERED_BY_DAEMON.contains(type)) {
+      variables.put("HA_FIFO", "/dev/null");
     }
-
-    @Override
-    public void transmitSerial(byte[] body, boolean heartbeat, boolean background) {
-        SerialQueue.Kind kind = heartbeat ? SerialQueue.Kind.HEARTBEAT : SerialQueue.Kind.MESSAGE;
-        components.serialLinks().send(background ? SerialQueue.Kind.BACKGROUND : kind, body);
-    }
-
-    @Override
-    public void ping(NodeName node, byte[] packet) {
-        components.pingLinks().send(node, packet);
-    }
-
-    @Override
-    public void runScript(Action.RunScript job) {
-        resources.run(job);
-    }
-
-    @Override
-    public void abortScript(JobId job) {
-        resources.abort(job);
-    }
-
-    private void warn(String text) {
-        log(new Notice(Notice.Level.WARN, text, ""));
-    }
-
-    @Override
-    public void markGroupHeld(Group line) {
-        components.groupMarkers().write(line).ifPresent(this::warn);
-    }
-
-    @Override
-    public void markGroupReleased(GroupName group) {
-        components.groupMarkers().remove(group);
-    }
-
-    @Override
-    public void expectTakeover(List<GroupName> groups, Moment from) {
-        components.director().prepareForTakeover();
-    }
-
-    @Override
-    public void expectHandover(List<GroupName> groups) {
-        components.director().prepareForTakeover();
-    }
-
-    @Override
-    public void fence(Action.Fence attempt) {
-        components.auxiliaryServices().fencer().fence(attempt);
-    }
-
-    @Override
-    public void cancelFence(FenceId attempt) {
-        components.auxiliaryServices().fencer().cancel(attempt);
-    }
-
-    @Override
-    public Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
-        return components.auxiliaryServices().watchdog().feedForSelfFence(feed);
-    }
-
-    @Override
-    public void endSelfFence() {
-        components.auxiliaryServices().watchdog().endSelfFence();
-    }
-
-    @Override
-    public void keepWatchdogArmed() {
-        components.auxiliaryServices().watchdog().keepArmedOnExit();
-    }
-
-    @Override
-    public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {
-        peerGenerations.storeAsync(generations);
-    }
-
-    @Override
-    public SortedMap<NodeName, Generation> storedPeerGenerations() {
-        return peerGenerations.lastStored();
-    }
-
-    @Override
-    public void storeAdminState(AdminState state) {
-        adminState.storeAsync(state, wallSeconds());
-    }
-
-    @Override
-    public AdminState storedAdminState() {
-        return adminState.stateAt(wallSeconds());
-    }
-
-    @Override
-    public void storeTakeoverWait(TakeoverWaits waits) {
-        if (takeoverWaitFile().write(waits) instanceof Outcome.Failed(String reason)) {
-            context.log(Notice.Level.ERROR, reason);
+    switch (components
+        .hooks()
+        .queueHook(type, context.scriptEnvironment().forMessageHook(texts, variables))) {
+      case HookRunner.Answer.Queued(Path _, CompletionStage<ScriptResult> ended) -> {
+        if (type.equals("status") && "dead".equals(texts.get("st"))) {
+          addresses.trackStatusHook(ended);
         }
+      }
+      case HookRunner.Answer.NoHandler() -> {}
+      case HookRunner.Answer.Refused(String reason) -> warn(reason);
     }
+  }
 
-    @Override
-    public TakeoverWaits storedTakeoverWait() {
-        return takeoverWaitFile().read();
-    }
+  @Override
+  public void notifyClients(Supplier<List<Field>> message, boolean changed) {
+    clients.publish(message, changed);
+  }
 
-    @Override
-    public void storeMembers(MemberState state, boolean promised) {
-        if (promised) {
-            members.store(state);
-        } else {
-            members.storeAsync(state);
-        }
-    }
+  @Override
+  public void notifyRole(Action.NotifyRole role) {
+    components.health().notifyRole(role);
+  }
 
-    @Override
-    public MemberState storedMembers() {
-        return members.lastStoredState();
-    }
+  @Override
+  public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
+    components.historyService().recorder().onStep(now, input, changes, actions);
+  }
 
-    private TakeoverWaitFile takeoverWaitFile() {
-        return new TakeoverWaitFile(context.options().paths().state());
-    }
+  @Override
+  public void onOutOfBandMessage(Message message) {
+    components.historyService().onOutOfBandMessage(message);
+  }
 
-    @Override
-    public void storeRestartState(RestartState state) {
-        if (restartStateFile().write(new Generation(lastGeneration), state)
-                instanceof Outcome.Failed(String reason)) {
-            context.log(Notice.Level.ERROR, reason);
-        }
-    }
+  /** Registers the callback for a request that the engine answers later. */
+  RequestId registerReplyCallback(Consumer<ControlAnswer> callback) {
+    RequestId request = new RequestId(++lastRequest);
+    pendingReplies.put(request, callback);
+    return request;
+  }
 
-    @Override
-    public Optional<RestartState> takeRestartState() {
-        return restartStateFile()
-                .readAndDelete(
-                        writer -> usesClockGenerations() || writer.number() + 1 == lastGeneration);
+  @Override
+  public void replyToOperator(RequestId request, boolean accepted, String text) {
+    Consumer<ControlAnswer> callback = pendingReplies.remove(request);
+    if (callback != null) {
+      callback.accept(accepted ? ControlAnswer.Ok.of(text) : new ControlAnswer.Refused(text));
     }
+  }
 
-    private RestartStateFile restartStateFile() {
-        Path run = context.options().paths().controlSocket().toAbsolutePath().getParent();
-        return new RestartStateFile(run, ClockReading.system().get().boot());
-    }
+  @Override
+  public void log(Notice notice) {
+    Log.write(notice);
+  }
 
-    private boolean usesClockGenerations() {
-        return context.configuration().daemon().generationFrom() == Configuration.Source.TIME;
-    }
+  @Override
+  public void onPacketDropped(LinkName link, DropReason reason, String text) {
+    components.onPacketDropped(link, reason, text);
+  }
 
-    @Override
-    public void reboot(String reason) {
-        components.auxiliaryServices().rebootAndHalt(reason);
+  @Override
+  public Optional<Generation> allocateNextGeneration(Generation floor) {
+    if (usesClockGenerations()) {
+      lastGeneration = Math.max(wallSeconds(), Math.max(lastGeneration, floor.number()) + 1);
+      return Optional.of(new Generation(lastGeneration));
     }
+    return switch (components.generationFile().allocateNext(wallSeconds(), floor)) {
+      case GenerationFile.Next.Stored(Generation generation, Optional<String> notice) -> {
+        notice.ifPresent(this::warn);
+        lastGeneration = generation.number();
+        yield Optional.of(generation);
+      }
+      case GenerationFile.Next.Failed(String reason) -> {
+        log(new Notice(Notice.Level.CRIT, reason, ""));
+        yield Optional.empty();
+      }
+    };
+  }
 
-    @Override
-    public List<Message.Text> extraHeartbeatFields() {
-        return Stream.concat(
-                        components.vipManager().macHeartbeatFields().stream(),
-                        Stream.of(version, components.linkExpectations().heartbeatField()))
-                .toList();
-    }
+  @Override
+  public long wallSeconds() {
+    return Instant.now().getEpochSecond();
+  }
 
-    @Override
-    public void onHeartbeatSent(OptionalInt lease) {
-        components.leases().onHeartbeatSent(context.now(), lease);
-        components.vipManager().onHeartbeatSent();
-        components.auxiliaryServices().watchdog().feed();
-        Moment now = context.now();
-        members.retryFailedWrite(now);
-        adminState.retryFailedWrite(now);
-        peerGenerations.retryFailedWrite(now);
+  @Override
+  public String loadAverage() {
+    long second = wallSeconds();
+    if (second != loadReadAt) {
+      loadReadAt = second;
+      load = LoadAverage.read();
     }
+    return load;
+  }
 
-    @Override
-    public AddressEffects addressEffects() {
-        return addresses;
-    }
+  @Override
+  public void exitLeavingResourcesRunning(Moment until) {
+    components.auxiliaryServices().beginShutdown();
+    components.health().beginShutdown();
+    components.director().keepRulesOnClose();
+    log(
+        new Notice(
+            Notice.Level.INFO, "Heartbeat exits for a restart; resources keep running.", ""));
+  }
 
-    @Override
-    public void observePeers(List<Peer> peers) {
-        components.vipManager().recordLivePeerAddresses(peers);
-        components.silentPeerDiagnosis().probeIfDue(peers);
-        components.linkExpectations().observe(peers);
-    }
-
-    @Override
-    public void onJoined() {
-        // Open the socket before starting the programs that may sign on to it.
-        clients.open();
-        components.auxiliaryServices().onJoined();
-        components.health().onJoined();
-        // All long-lived threads exist by now.
-        context.prioritizeOtherThreads();
-    }
-
-    @Override
-    public void runHandler(String type, List<Message.Text> fields, String ownState) {
-        Map<String, String> texts = new LinkedHashMap<>();
-        fields.forEach(field -> texts.put(field.name(), field.value()));
-        components.director().onMessage(type, texts);
-        Map<String, String> variables = new LinkedHashMap<>();
-        variables.put("HA_OSTATUS", ownState);
-        if (context.configuration().failback() != Failback.LEGACY) {
-            variables.put("HA_NICEFAILBACK", "yes");
-        }
-        if (ANSWERED_BY_DAEMON.contains(type)) {
-            variables.put("HA_FIFO", "/dev/null");
-        }
-        switch (components
-                .hooks()
-                .queueHook(type, context.scriptEnvironment().forMessageHook(texts, variables))) {
-            case HookRunner.Answer.Queued(Path _, CompletionStage<ScriptResult> ended) -> {
-                if (type.equals("status") && "dead".equals(texts.get("st"))) {
-                    addresses.trackStatusHook(ended);
-                }
-            }
-            case HookRunner.Answer.NoHandler() -> {}
-            case HookRunner.Answer.Refused(String reason) -> warn(reason);
-        }
-    }
-
-    @Override
-    public void notifyClients(Supplier<List<Field>> message, boolean changed) {
-        clients.publish(message, changed);
-    }
-
-    @Override
-    public void notifyRole(Action.NotifyRole role) {
-        components.health().notifyRole(role);
-    }
-
-    @Override
-    public void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
-        components.historyService().recorder().onStep(now, input, changes, actions);
-    }
-
-    @Override
-    public void onOutOfBandMessage(Message message) {
-        components.historyService().onOutOfBandMessage(message);
-    }
-
-    /** Registers the callback for a request that the engine answers later. */
-    RequestId registerReplyCallback(Consumer<ControlAnswer> callback) {
-        RequestId request = new RequestId(++lastRequest);
-        pendingReplies.put(request, callback);
-        return request;
-    }
-
-    @Override
-    public void replyToOperator(RequestId request, boolean accepted, String text) {
-        Consumer<ControlAnswer> callback = pendingReplies.remove(request);
-        if (callback != null) {
-            callback.accept(accepted ? ControlAnswer.Ok.of(text) : new ControlAnswer.Refused(text));
-        }
-    }
-
-    @Override
-    public void log(Notice notice) {
-        Log.write(notice);
-    }
-
-    @Override
-    public void onPacketDropped(LinkName link, DropReason reason, String text) {
-        components.onPacketDropped(link, reason, text);
-    }
-
-    @Override
-    public Optional<Generation> allocateNextGeneration(Generation floor) {
-        if (usesClockGenerations()) {
-            lastGeneration = Math.max(wallSeconds(), Math.max(lastGeneration, floor.number()) + 1);
-            return Optional.of(new Generation(lastGeneration));
-        }
-        return switch (components.generationFile().allocateNext(wallSeconds(), floor)) {
-            case GenerationFile.Next.Stored(Generation generation, Optional<String> notice) -> {
-                notice.ifPresent(this::warn);
-                lastGeneration = generation.number();
-                yield Optional.of(generation);
-            }
-            case GenerationFile.Next.Failed(String reason) -> {
-                log(new Notice(Notice.Level.CRIT, reason, ""));
-                yield Optional.empty();
-            }
-        };
-    }
-
-    @Override
-    public long wallSeconds() {
-        return Instant.now().getEpochSecond();
-    }
-
-    @Override
-    public String loadAverage() {
-        long second = wallSeconds();
-        if (second != loadReadAt) {
-            loadReadAt = second;
-            load = LoadAverage.read();
-        }
-        return load;
-    }
-
-    @Override
-    public void exitLeavingResourcesRunning(Moment until) {
-        components.auxiliaryServices().beginShutdown();
-        components.health().beginShutdown();
-        components.director().keepRulesOnClose();
-        log(
-                new Notice(
-                        Notice.Level.INFO,
-                        "Heartbeat exits for a restart; resources keep running.",
-                        ""));
-    }
-
-    @Override
-    public void exit(String reason) {
-        log(new Notice(Notice.Level.INFO, "Heartbeat stops: " + reason, ""));
-    }
+  @Override
+  public void exit(String reason) {
+    log(new Notice(Notice.Level.INFO, "Heartbeat stops: " + reason, ""));
+  }
 }

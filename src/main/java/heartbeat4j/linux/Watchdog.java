@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import heartbeat4j.protocol.model.Durations;
-
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -28,285 +27,271 @@ import java.util.function.IntFunction;
  * timeout as a line such as {@code T10}.
  */
 public final class Watchdog {
-    private static final int O_WRONLY = 1;
-    private static final int O_NONBLOCK = 0x800;
-    private static final int O_CLOEXEC = 0x80000;
-    private static final long WDIOC_SETTIMEOUT = 0xC0045706L;
-    private static final long WDIOC_GETTIMEOUT = 0x80045707L;
-    private static final long WDIOC_GETSUPPORT = 0x80285700L;
-    private static final int WDIOF_MAGICCLOSE = 0x100;
-    private static final int WDIOF_ALARMONLY = 0x400;
+  private static final int O_WRONLY = 1;
+  private static final int O_NONBLOCK = 0x800;
+  private static final int O_CLOEXEC = 0x80000;
+  private static final long WDIOC_SETTIMEOUT = 0xC0045706L;
+  private static final long WDIOC_GETTIMEOUT = 0x80045707L;
+  private static final long WDIOC_GETSUPPORT = 0x80285700L;
+  private static final int WDIOF_MAGICCLOSE = 0x100;
+  private static final int WDIOF_ALARMONLY = 0x400;
 
-    /** The size of struct watchdog_info, which begins with the WDIOF flags. */
-    private static final int INFO_INTS = 10;
+  /** The size of struct watchdog_info, which begins with the WDIOF flags. */
+  private static final int INFO_INTS = 10;
 
-    private static final int IDENTITY_OFFSET = 2 * Integer.BYTES;
+  private static final int IDENTITY_OFFSET = 2 * Integer.BYTES;
 
-    /** The identity of ipmi_watchdog, which implements magic close but reports no flags. */
-    private static final String IPMI = "IPMI";
+  /** The identity of ipmi_watchdog, which implements magic close but reports no flags. */
+  private static final String IPMI = "IPMI";
 
-    /** The device number of /dev/watchdog, which is a second name for watchdog0. */
-    private static final String LEGACY_DEVICE = "10:130";
+  /** The device number of /dev/watchdog, which is a second name for watchdog0. */
+  private static final String LEGACY_DEVICE = "10:130";
 
-    private static final int S_IFMT = 0xF000;
-    private static final int S_IFIFO = 0x1000;
-    private static final byte KEEPALIVE = '\0';
+  private static final int S_IFMT = 0xF000;
+  private static final int S_IFIFO = 0x1000;
+  private static final byte KEEPALIVE = '\0';
 
-    /** The "magic close" character: written before closing, it disarms the device. */
-    private static final byte DISARM = 'V';
+  /** The "magic close" character: written before closing, it disarms the device. */
+  private static final byte DISARM = 'V';
 
-    /** The minimum difference between the watchdog timeout and deadtime. */
-    private static final Duration MARGIN = Duration.ofMillis(10);
+  /** The minimum difference between the watchdog timeout and deadtime. */
+  private static final Duration MARGIN = Duration.ofMillis(10);
 
-    private static final MethodHandle OPEN =
-            NativeCalls.bindWithErrno(
-                    "open",
-                    FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
-                    Linker.Option.firstVariadicArg(2));
-    private static final MethodHandle IOCTL =
-            NativeCalls.bindWithErrno(
-                    "ioctl",
-                    FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS),
-                    Linker.Option.firstVariadicArg(2));
-    private static final MethodHandle WRITE =
-            NativeCalls.bindWithErrno(
-                    "write", NativeCalls.descriptorReturningLong(JAVA_INT, ADDRESS, JAVA_LONG));
+  private static final MethodHandle OPEN =
+      NativeCalls.bindWithErrno(
+          "open",
+          FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
+          Linker.Option.firstVariadicArg(2));
+  private static final MethodHandle IOCTL =
+      NativeCalls.bindWithErrno(
+          "ioctl",
+          FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS),
+          Linker.Option.firstVariadicArg(2));
+  private static final MethodHandle WRITE =
+      NativeCalls.bindWithErrno(
+          "write", NativeCalls.descriptorReturningLong(JAVA_INT, ADDRESS, JAVA_LONG));
 
-    private final String device;
-    private final int descriptor;
-    private final Optional<String> defect;
+  private final String device;
+  private final int descriptor;
+  private final Optional<String> defect;
 
-    private Watchdog(String device, int descriptor, Optional<String> defect) {
-        this.device = device;
-        this.descriptor = descriptor;
-        this.defect = defect;
-    }
+  private Watchdog(String device, int descriptor, Optional<String> defect) {
+    this.device = device;
+    this.descriptor = descriptor;
+    this.defect = defect;
+  }
 
-    /** The result of opening the device. */
-    public sealed interface Opened {
-        /** It must be fed from now on. */
-        record Armed(Watchdog watchdog) implements Opened {}
-
-        /**
-         * The device could not be opened, so no watchdog protects this host.
-         *
-         * @param reason cause and fix
-         */
-        record Failed(String reason) implements Opened {}
-    }
-
-    /** The result of setting the timeout. */
-    public sealed interface Limit {
-        /** The machine is reset when it was not fed for this long. */
-        record Set(int seconds) implements Limit {}
-
-        /** The device neither accepts a timeout nor reports its own. */
-        record Unchanged(String reason) implements Limit {}
-    }
-
-    /** What a driver reports about itself in struct watchdog_info. */
-    public record Driver(int flags, String identity) {}
-
-    public static Opened open(String device) {
-        return open(device, Watchdog::queryDriver, Path.of("/sys"));
-    }
-
-    /** As above, with the sources of the driver's properties, which tests replace. */
-    public static Opened open(String device, IntFunction<Driver> driverOfDescriptor, Path sysfs) {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment path = arena.allocateFrom(device);
-            long descriptor =
-                    NativeCalls.callChecked(
-                            errno ->
-                                    (int)
-                                            OPEN.invokeExact(
-                                                    errno,
-                                                    path,
-                                                    O_WRONLY | O_NONBLOCK | O_CLOEXEC));
-            Driver driver = driverOfDescriptor.apply((int) descriptor);
-            return new Opened.Armed(
-                    new Watchdog(
-                            device, (int) descriptor, findUnreliableReason(device, driver, sysfs)));
-        } catch (NativeCallException e) {
-            return new Opened.Failed(describeOpenFailure(e));
-        }
-    }
-
-    /** This query does not restart the timer. */
-    private static Driver queryDriver(int descriptor) {
-        try (Arena arena = Arena.ofConfined()) {
-            // The extra zeros terminate an identity that fills its field.
-            MemorySegment info = arena.allocate(JAVA_INT, INFO_INTS + 1);
-            NativeCalls.callChecked(
-                    errno -> (int) IOCTL.invokeExact(errno, descriptor, WDIOC_GETSUPPORT, info));
-            return new Driver(info.get(JAVA_INT, 0), info.getString(IDENTITY_OFFSET));
-        } catch (NativeCallException e) {
-            // ENOTTY means a named pipe that stands in for the device, or another kind of file,
-            // which setTimeout() reports.
-            return new Driver(e.errno() == NativeCallException.ENOTTY ? WDIOF_MAGICCLOSE : 0, "");
-        }
-    }
-
-    private static Optional<String> findUnreliableReason(String device, Driver driver, Path sysfs) {
-        if (driver.identity().equals(IPMI)) {
-            return readAttribute(sysfs.resolve("module/ipmi_watchdog/parameters/action"))
-                            .equals("none")
-                    ? Optional.of(
-                            device + " never resets the host; load ipmi_watchdog with action=reset")
-                    : Optional.empty();
-        }
-        String fix = "; use another device, for example softdog";
-        if ((driver.flags() & WDIOF_ALARMONLY) != 0) {
-            return Optional.of(device + " only raises an alarm and never resets the host" + fix);
-        }
-        if ((driver.flags() & WDIOF_MAGICCLOSE) == 0 && !hasNowayout(device, driver, sysfs)) {
-            return Optional.of(device + " lacks magic close, so a daemon crash disarms it" + fix);
-        }
-        return Optional.empty();
-    }
-
-    /** With nowayout, closing never stops the timer. */
-    private static boolean hasNowayout(String device, Driver driver, Path sysfs) {
-        try {
-            long rdev = (long) Files.getAttribute(Path.of(device), "unix:rdev");
-            // Watchdogs have minor numbers below 256.
-            String number = (rdev >> 8) + ":" + (rdev & 0xff);
-            Path entry =
-                    sysfs.resolve(
-                            number.equals(LEGACY_DEVICE)
-                                    ? "class/watchdog/watchdog0"
-                                    : "dev/char/" + number);
-            // If a driver outside the watchdog core has /dev/watchdog, watchdog0 is another device.
-            return readAttribute(entry.resolve("identity")).equals(driver.identity().strip())
-                    && readAttribute(entry.resolve("nowayout")).equals("1");
-        } catch (IOException _) {
-            return false;
-        }
-    }
-
-    /** Empty if sysfs does not have it. */
-    private static String readAttribute(Path file) {
-        try {
-            return Files.readString(file).strip();
-        } catch (IOException _) {
-            return "";
-        }
-    }
-
-    /** Why the device may not reset the host when the daemon fails. It must still be fed. */
-    public Optional<String> unreliableReason() {
-        return defect;
-    }
-
-    private static String describeOpenFailure(NativeCallException cause) {
-        String fix =
-                switch (cause.errno()) {
-                    case NativeCallException.EBUSY ->
-                            "; another program is using it (systemd's RuntimeWatchdogSec, the"
-                                    + " watchdog package)";
-                    case NativeCallException.ENOENT ->
-                            "; load a driver, for example: modprobe softdog";
-                    default -> "";
-                };
-        return cause.getMessage() + fix;
-    }
+  /** The result of opening the device. */
+  public sealed interface Opened {
+    /** It must be fed from now on. */
+    record Armed(Watchdog watchdog) implements Opened {}
 
     /**
-     * The timeout of a device that is fed with each heartbeat. It expires before the peers declare
-     * this node dead, if possible even when they missed its last heartbeat. Where whole seconds
-     * would leave a healthy daemon too little time, it expires just after deadtime.
+     * The device could not be opened, so no watchdog protects this host.
+     *
+     * @param reason cause and fix
      */
-    public static int timeoutSecondsFor(Duration keepalive, Duration deadtime) {
-        long minMillis = Math.max(keepalive.toMillis() * 3, deadtime.toMillis()) / 2;
-        for (int missed = 1; missed >= 0; missed--) {
-            long seconds =
-                    deadtime.minus(Durations.multiply(keepalive, missed)).minus(MARGIN).toSeconds();
-            if (seconds * 1000 >= minMillis) {
-                return Math.toIntExact(seconds);
-            }
-        }
-        return timeoutSecondsAbove(deadtime);
-    }
+    record Failed(String reason) implements Opened {}
+  }
 
-    /** The shortest timeout that is longer than that time. */
-    public static int timeoutSecondsAbove(Duration time) {
-        return Math.toIntExact(time.plus(MARGIN).plusSeconds(1).minusNanos(1).toSeconds());
-    }
+  /** The result of setting the timeout. */
+  public sealed interface Limit {
+    /** The machine is reset when it was not fed for this long. */
+    record Set(int seconds) implements Limit {}
 
-    /** Requests a timeout, which also feeds the device. It may choose or keep another one. */
-    public Limit setTimeout(int seconds) {
-        if (isPipe()) {
-            byte[] line = ("T" + seconds + "\n").getBytes(StandardCharsets.US_ASCII);
-            return write(line) instanceof Outcome.Failed(String reason)
-                    ? new Limit.Unchanged(reason)
-                    : new Limit.Set(seconds);
-        }
-        Limit set = timeoutIoctl(WDIOC_SETTIMEOUT, seconds);
-        return set instanceof Limit.Set ? set : timeoutIoctl(WDIOC_GETTIMEOUT, 0);
-    }
+    /** The device neither accepts a timeout nor reports its own. */
+    record Unchanged(String reason) implements Limit {}
+  }
 
-    private boolean isPipe() {
-        try {
-            return ((int) Files.getAttribute(Path.of(device), "unix:mode") & S_IFMT) == S_IFIFO;
-        } catch (IOException _) {
-            return false;
-        }
-    }
+  /** What a driver reports about itself in struct watchdog_info. */
+  public record Driver(int flags, String identity) {}
 
-    private Limit timeoutIoctl(long request, int value) {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment seconds = arena.allocateFrom(JAVA_INT, value);
-            NativeCalls.callChecked(
-                    errno -> (int) IOCTL.invokeExact(errno, descriptor, request, seconds));
-            return new Limit.Set(seconds.get(JAVA_INT, 0));
-        } catch (NativeCallException e) {
-            return new Limit.Unchanged(
-                    e.errno() == NativeCallException.ENOTTY
-                            ? device + " is not a watchdog device"
-                            : "cannot read the timeout of " + device + ": " + e.getMessage());
-        }
-    }
+  public static Opened open(String device) {
+    return open(device, Watchdog::queryDriver, Path.of("/sys"));
+  }
 
-    public Outcome feed() {
-        return write(KEEPALIVE);
+  /** As above, with the sources of the driver's properties, which tests replace. */
+  public static Opened open(String device, IntFunction<Driver> driverOfDescriptor, Path sysfs) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment path = arena.allocateFrom(device);
+      long descriptor =
+          NativeCalls.callChecked(
+              errno -> (int) OPEN.invokeExact(errno, path, O_WRONLY | O_NONBLOCK | O_CLOEXEC));
+      Driver driver = driverOfDescriptor.apply((int) descriptor);
+      return new Opened.Armed(
+          new Watchdog(device, (int) descriptor, findUnreliableReason(device, driver, sysfs)));
+    } catch (NativeCallException e) {
+      return new Opened.Failed(describeOpenFailure(e));
     }
+  }
 
-    private Outcome write(byte... values) {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, values);
-            long written =
-                    NativeCalls.callChecked(
-                            errno ->
-                                    (long)
-                                            WRITE.invokeExact(
-                                                    errno, descriptor, bytes, bytes.byteSize()));
-            return written == values.length
-                    ? new Outcome.Done()
-                    : failureOutcome("write to", "short write");
-        } catch (NativeCallException e) {
-            return failureOutcome("write to", e.getMessage());
-        }
+  /** This query does not restart the timer. */
+  private static Driver queryDriver(int descriptor) {
+    try (Arena arena = Arena.ofConfined()) {
+      // The extra zeros terminate an identity that fills its field.
+      MemorySegment info = arena.allocate(JAVA_INT, INFO_INTS + 1);
+      NativeCalls.callChecked(
+          errno -> (int) IOCTL.invokeExact(errno, descriptor, WDIOC_GETSUPPORT, info));
+      return new Driver(info.get(JAVA_INT, 0), info.getString(IDENTITY_OFFSET));
+    } catch (NativeCallException e) {
+      // ENOTTY means a named pipe that stands in for the device, or another kind of file,
+      // which setTimeout() reports.
+      return new Driver(e.errno() == NativeCallException.ENOTTY ? WDIOF_MAGICCLOSE : 0, "");
     }
+  }
 
-    private Outcome failureOutcome(String operation, String cause) {
-        return new Outcome.Failed(
-                "cannot %s watchdog device %s: %s".formatted(operation, device, cause));
+  private static Optional<String> findUnreliableReason(String device, Driver driver, Path sysfs) {
+    if (driver.identity().equals(IPMI)) {
+      return readAttribute(sysfs.resolve("module/ipmi_watchdog/parameters/action")).equals("none")
+          ? Optional.of(device + " never resets the host; load ipmi_watchdog with action=reset")
+          : Optional.empty();
     }
+    String fix = "; use another device, for example softdog";
+    if ((driver.flags() & WDIOF_ALARMONLY) != 0) {
+      return Optional.of(device + " only raises an alarm and never resets the host" + fix);
+    }
+    if ((driver.flags() & WDIOF_MAGICCLOSE) == 0 && !hasNowayout(device, driver, sysfs)) {
+      return Optional.of(device + " lacks magic close, so a daemon crash disarms it" + fix);
+    }
+    return Optional.empty();
+  }
 
-    /** Disarms and closes the device; a driver with nowayout stays armed. */
-    public Outcome disarm() {
-        Outcome magicClose = write(DISARM);
-        Outcome closed = close();
-        return magicClose instanceof Outcome.Failed ? magicClose : closed;
+  /** With nowayout, closing never stops the timer. */
+  private static boolean hasNowayout(String device, Driver driver, Path sysfs) {
+    try {
+      long rdev = (long) Files.getAttribute(Path.of(device), "unix:rdev");
+      // Watchdogs have minor numbers below 256.
+      String number = (rdev >> 8) + ":" + (rdev & 0xff);
+      Path entry =
+          sysfs.resolve(
+              number.equals(LEGACY_DEVICE) ? "class/watchdog/watchdog0" : "dev/char/" + number);
+      // If a driver outside the watchdog core has /dev/watchdog, watchdog0 is another device.
+      return readAttribute(entry.resolve("identity")).equals(driver.identity().strip())
+          && readAttribute(entry.resolve("nowayout")).equals("1");
+    } catch (IOException _) {
+      return false;
     }
+  }
 
-    /** Closes the device without disarming: it resets the host unless it is reopened in time. */
-    public Outcome close() {
-        try {
-            Libc.close(descriptor);
-            return new Outcome.Done();
-        } catch (NativeCallException e) {
-            return failureOutcome("close", e.getMessage());
-        }
+  /** Empty if sysfs does not have it. */
+  private static String readAttribute(Path file) {
+    try {
+      return Files.readString(file).strip();
+    } catch (IOException _) {
+      return "";
     }
+  }
+
+  /** Why the device may not reset the host when the daemon fails. It must still be fed. */
+  public Optional<String> unreliableReason() {
+    return defect;
+  }
+
+  private static String describeOpenFailure(NativeCallException cause) {
+    String fix =
+        switch (cause.errno()) {
+          case NativeCallException.EBUSY ->
+              "; another program is using it (systemd's RuntimeWatchdogSec, the"
+                  + " watchdog package)";
+          case NativeCallException.ENOENT -> "; load a driver, for example: modprobe softdog";
+          default -> "";
+        };
+    return cause.getMessage() + fix;
+  }
+
+  /**
+   * The timeout of a device that is fed with each heartbeat. It expires before the peers declare
+   * this node dead, if possible even when they missed its last heartbeat. Where whole seconds would
+   * leave a healthy daemon too little time, it expires just after deadtime.
+   */
+  public static int timeoutSecondsFor(Duration keepalive, Duration deadtime) {
+    long minMillis = Math.max(keepalive.toMillis() * 3, deadtime.toMillis()) / 2;
+    for (int missed = 1; missed >= 0; missed--) {
+      long seconds =
+          deadtime.minus(Durations.multiply(keepalive, missed)).minus(MARGIN).toSeconds();
+      if (seconds * 1000 >= minMillis) {
+        return Math.toIntExact(seconds);
+      }
+    }
+    return timeoutSecondsAbove(deadtime);
+  }
+
+  /** The shortest timeout that is longer than that time. */
+  public static int timeoutSecondsAbove(Duration time) {
+    return Math.toIntExact(time.plus(MARGIN).plusSeconds(1).minusNanos(1).toSeconds());
+  }
+
+  /** Requests a timeout, which also feeds the device. It may choose or keep another one. */
+  public Limit setTimeout(int seconds) {
+    if (isPipe()) {
+      byte[] line = ("T" + seconds + "\n").getBytes(StandardCharsets.US_ASCII);
+      return write(line) instanceof Outcome.Failed(String reason)
+          ? new Limit.Unchanged(reason)
+          : new Limit.Set(seconds);
+    }
+    Limit set = timeoutIoctl(WDIOC_SETTIMEOUT, seconds);
+    return set instanceof Limit.Set ? set : timeoutIoctl(WDIOC_GETTIMEOUT, 0);
+  }
+
+  private boolean isPipe() {
+    try {
+      return ((int) Files.getAttribute(Path.of(device), "unix:mode") & S_IFMT) == S_IFIFO;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private Limit timeoutIoctl(long request, int value) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment seconds = arena.allocateFrom(JAVA_INT, value);
+      NativeCalls.callChecked(
+          errno -> (int) IOCTL.invokeExact(errno, descriptor, request, seconds));
+      return new Limit.Set(seconds.get(JAVA_INT, 0));
+    } catch (NativeCallException e) {
+      return new Limit.Unchanged(
+          e.errno() == NativeCallException.ENOTTY
+              ? device + " is not a watchdog device"
+              : "cannot read the timeout of " + device + ": " + e.getMessage());
+    }
+  }
+
+  public Outcome feed() {
+    return write(KEEPALIVE);
+  }
+
+  private Outcome write(byte... values) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, values);
+      long written =
+          NativeCalls.callChecked(
+              errno -> (long) WRITE.invokeExact(errno, descriptor, bytes, bytes.byteSize()));
+      return written == values.length
+          ? new Outcome.Done()
+          : failureOutcome("write to", "short write");
+    } catch (NativeCallException e) {
+      return failureOutcome("write to", e.getMessage());
+    }
+  }
+
+  private Outcome failureOutcome(String operation, String cause) {
+    return new Outcome.Failed(
+        "cannot %s watchdog device %s: %s".formatted(operation, device, cause));
+  }
+
+  /** Disarms and closes the device; a driver with nowayout stays armed. */
+  public Outcome disarm() {
+    Outcome magicClose = write(DISARM);
+    Outcome closed = close();
+    return magicClose instanceof Outcome.Failed ? magicClose : closed;
+  }
+
+  /** Closes the device without disarming: it resets the host unless it is reopened in time. */
+  public Outcome close() {
+    try {
+      Libc.close(descriptor);
+      return new Outcome.Done();
+    } catch (NativeCallException e) {
+      return failureOutcome("close", e.getMessage());
+    }
+  }
 }

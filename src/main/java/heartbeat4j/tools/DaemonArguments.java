@@ -11,8 +11,4 @@ import heartbeat4j.daemon.control.RuntimePaths;
  * @param realtime false with -l: without realtime priority
  */
 record DaemonArguments(
-        int debug,
-        boolean verbose,
-        boolean manageResources,
-        boolean realtime,
-        RuntimePaths paths) {}
+    int debug, boolean verbose, boolean manageResources, boolean realtime, RuntimePaths paths) {}

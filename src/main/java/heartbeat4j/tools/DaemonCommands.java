@@ -1,5 +1,9 @@
 package heartbeat4j.tools;
 
+import heartbeat4j.daemon.control.CommandInvocation;
+import heartbeat4j.daemon.control.ControlRequest;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.clientapi.InProcessCommands;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.common.HaLog;
 import heartbeat4j.tools.common.OperatorRequest;
@@ -7,11 +11,6 @@ import heartbeat4j.tools.common.RequestSender;
 import heartbeat4j.tools.common.SimpleArguments;
 import heartbeat4j.tools.status.StatusOptions;
 import heartbeat4j.tools.status.StatusQuery;
-import heartbeat4j.daemon.control.CommandInvocation;
-import heartbeat4j.daemon.control.ControlRequest;
-import heartbeat4j.daemon.control.ControlResult;
-import heartbeat4j.daemon.control.clientapi.InProcessCommands;
-
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -22,114 +21,110 @@ import java.util.concurrent.Semaphore;
  * of starting a JVM. Command lines that need picocli are left to the caller.
  */
 final class DaemonCommands implements InProcessCommands {
-    /** Limits the load on the daemon; further callers start their own JVM. */
-    static final int CONCURRENT_MAX = 3;
+  /** Limits the load on the daemon; further callers start their own JVM. */
+  static final int CONCURRENT_MAX = 3;
 
-    /**
-     * A longer status (several hundred groups) is formatted by the caller, because the daemon's
-     * heap is small.
-     */
-    static final int STATUS_CHARS_MAX = 256 * 1024;
+  /**
+   * A longer status (several hundred groups) is formatted by the caller, because the daemon's heap
+   * is small.
+   */
+  static final int STATUS_CHARS_MAX = 256 * 1024;
 
-    private final Semaphore slots = new Semaphore(CONCURRENT_MAX);
+  private final Semaphore slots = new Semaphore(CONCURRENT_MAX);
 
-    @Override
-    public Optional<List<String>> run(CommandInvocation invocation, Daemon daemon) {
-        if (!slots.tryAcquire()) {
-            return Optional.empty();
-        }
-        try {
-            CapturedOutput output = new CapturedOutput();
-            return run(invocation, daemon, output).map(output::closeAndCollect);
-        } finally {
-            slots.release();
-        }
+  @Override
+  public Optional<List<String>> run(CommandInvocation invocation, Daemon daemon) {
+    if (!slots.tryAcquire()) {
+      return Optional.empty();
     }
-
-    private static Optional<ExitCode> run(
-            CommandInvocation invocation, Daemon daemon, CapturedOutput output) {
-        if (invocation.arguments().contains(HandOverCommand.WAIT)) {
-            // With --wait the output must appear step by step, but here it is returned only at the
-            // end.
-            return Optional.empty();
-        }
-        HandOverCommand handOver =
-                new HandOverCommand(invocation.program(), daemon, output.out, output.err);
-        return switch (invocation.name()) {
-            case "cl_status" -> {
-                HaLog log =
-                        new HaLog("cl_status", daemon.caller().pid(), invocation::date, output.err);
-                ClStatus command = new ClStatus(daemon::signOn, output.out, log);
-                yield Optional.of(command.runWithoutTimeout(invocation.arguments()));
-            }
-            case "hb_standby" -> {
-                String date = invocation.timestamped() ? invocation.date() : "";
-                yield Optional.of(HbStandby.run(handOver, invocation.arguments(), date));
-            }
-            case "hb_takeover" -> Optional.of(HbTakeover.run(handOver, invocation.arguments()));
-            case "ha" -> {
-                PrintWriter out = CapturedOutput.autoFlushingWriter(output.out);
-                PrintWriter err = CapturedOutput.autoFlushingWriter(output.err);
-                yield runHa(invocation, daemon, out, err);
-            }
-            default -> Optional.empty();
-        };
+    try {
+      CapturedOutput output = new CapturedOutput();
+      return run(invocation, daemon, output).map(output::closeAndCollect);
+    } finally {
+      slots.release();
     }
+  }
 
-    private static Optional<ExitCode> runHa(
-            CommandInvocation invocation, Daemon daemon, PrintWriter out, PrintWriter err) {
-        if (invocation.arguments().isEmpty()) {
-            return Optional.empty();
-        }
-        String name = invocation.arguments().getFirst();
-        List<String> arguments = invocation.arguments().subList(1, invocation.arguments().size());
-        if (!name.equals("status")) {
-            return parseRequest(name, arguments)
-                    .map(request -> RequestSender.send(request, daemon, out, err));
-        }
-        return StatusOptions.parse(arguments, invocation.coloured())
-                .flatMap(
-                        options ->
-                                queryStatusUnlessTooLarge(daemon)
-                                        .map(it -> StatusQuery.show(_ -> it, out, err, options)));
+  private static Optional<ExitCode> run(
+      CommandInvocation invocation, Daemon daemon, CapturedOutput output) {
+    if (invocation.arguments().contains(HandOverCommand.WAIT)) {
+      // With --wait the output must appear step by step, but here it is returned only at the
+      // end.
+      return Optional.empty();
     }
+    HandOverCommand handOver =
+        new HandOverCommand(invocation.program(), daemon, output.out, output.err);
+    return switch (invocation.name()) {
+      case "cl_status" -> {
+        HaLog log = new HaLog("cl_status", daemon.caller().pid(), invocation::date, output.err);
+        ClStatus command = new ClStatus(daemon::signOn, output.out, log);
+        yield Optional.of(command.runWithoutTimeout(invocation.arguments()));
+      }
+      case "hb_standby" -> {
+        String date = invocation.timestamped() ? invocation.date() : "";
+        yield Optional.of(HbStandby.run(handOver, invocation.arguments(), date));
+      }
+      case "hb_takeover" -> Optional.of(HbTakeover.run(handOver, invocation.arguments()));
+      case "ha" -> {
+        PrintWriter out = CapturedOutput.autoFlushingWriter(output.out);
+        PrintWriter err = CapturedOutput.autoFlushingWriter(output.err);
+        yield runHa(invocation, daemon, out, err);
+      }
+      default -> Optional.empty();
+    };
+  }
 
-    /** Empty if the status exceeds {@link #STATUS_CHARS_MAX}. */
-    private static Optional<ControlResult> queryStatusUnlessTooLarge(Daemon daemon) {
-        ControlResult result = daemon.send(new ControlRequest.Status());
-        boolean large =
-                result instanceof ControlResult.Answered(List<String> lines)
-                        && lines.stream().mapToInt(String::length).sum() > STATUS_CHARS_MAX;
-        return large ? Optional.empty() : Optional.of(result);
+  private static Optional<ExitCode> runHa(
+      CommandInvocation invocation, Daemon daemon, PrintWriter out, PrintWriter err) {
+    if (invocation.arguments().isEmpty()) {
+      return Optional.empty();
     }
+    String name = invocation.arguments().getFirst();
+    List<String> arguments = invocation.arguments().subList(1, invocation.arguments().size());
+    if (!name.equals("status")) {
+      return parseRequest(name, arguments)
+          .map(request -> RequestSender.send(request, daemon, out, err));
+    }
+    return StatusOptions.parse(arguments, invocation.coloured())
+        .flatMap(
+            options ->
+                queryStatusUnlessTooLarge(daemon)
+                    .map(it -> StatusQuery.show(_ -> it, out, err, options)));
+  }
 
-    /** Empty for other subcommands, and for arguments that need picocli. */
-    private static Optional<OperatorRequest> parseRequest(String name, List<String> arguments) {
-        return switch (name) {
-            case "move" ->
-                    SimpleArguments.parse(arguments, 2, "--until=", "--reason=")
-                            .map(
-                                    parsed ->
-                                            OperatorRequest.move(
-                                                    parsed.operand(0),
-                                                    parsed.operand(1),
-                                                    parsed.optionValue("--until"),
-                                                    parsed.optionValue("--reason")));
-            case "clear" ->
-                    SimpleArguments.parse(arguments, 1)
-                            .map(parsed -> OperatorRequest.clearFailures(parsed.operand(0)));
-            // --dry-run is left to the caller, because the fence device may take longer to respond
-            // than the launcher waits for the daemon.
-            case "fence" ->
-                    SimpleArguments.parse(arguments, 1, "--yes")
-                            .map(
-                                    parsed ->
-                                            OperatorRequest.fence(
-                                                    parsed.operand(0), false, parsed.has("--yes")));
-            case "fence-confirm" ->
-                    SimpleArguments.parse(arguments, 1)
-                            .map(parsed -> OperatorRequest.confirmFence(parsed.operand(0)));
-            default -> Optional.empty();
-        };
-    }
+  /** Empty if the status exceeds {@link #STATUS_CHARS_MAX}. */
+  private static Optional<ControlResult> queryStatusUnlessTooLarge(Daemon daemon) {
+    ControlResult result = daemon.send(new ControlRequest.Status());
+    boolean large =
+        result instanceof ControlResult.Answered(List<String> lines)
+            && lines.stream().mapToInt(String::length).sum() > STATUS_CHARS_MAX;
+    return large ? Optional.empty() : Optional.of(result);
+  }
+
+  /** Empty for other subcommands, and for arguments that need picocli. */
+  private static Optional<OperatorRequest> parseRequest(String name, List<String> arguments) {
+    return switch (name) {
+      case "move" ->
+          SimpleArguments.parse(arguments, 2, "--until=", "--reason=")
+              .map(
+                  parsed ->
+                      OperatorRequest.move(
+                          parsed.operand(0),
+                          parsed.operand(1),
+                          parsed.optionValue("--until"),
+                          parsed.optionValue("--reason")));
+      case "clear" ->
+          SimpleArguments.parse(arguments, 1)
+              .map(parsed -> OperatorRequest.clearFailures(parsed.operand(0)));
+      // --dry-run is left to the caller, because the fence device may take longer to respond
+      // than the launcher waits for the daemon.
+      case "fence" ->
+          SimpleArguments.parse(arguments, 1, "--yes")
+              .map(parsed -> OperatorRequest.fence(parsed.operand(0), false, parsed.has("--yes")));
+      case "fence-confirm" ->
+          SimpleArguments.parse(arguments, 1)
+              .map(parsed -> OperatorRequest.confirmFence(parsed.operand(0)));
+      default -> Optional.empty();
+    };
+  }
 }

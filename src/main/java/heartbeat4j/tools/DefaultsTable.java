@@ -2,10 +2,10 @@ package heartbeat4j.tools;
 
 /** The output of {@code heartbeat -D}: the default values of ha.cf directives. */
 final class DefaultsTable {
-    private DefaultsTable() {}
+  private DefaultsTable() {}
 
-    static final String TEXT =
-            """
+  static final String TEXT =
+      """
             Directive                Default   Description
             --------------------------------------------------------------------------------
             cluster                  linux-ha  name of the cluster

@@ -1,5 +1,7 @@
 package heartbeat4j.tools;
 
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.daemon.control.Version;
 import heartbeat4j.tools.admin.AcceptMembersCommand;
 import heartbeat4j.tools.admin.ClearCommand;
 import heartbeat4j.tools.admin.DirectorCommand;
@@ -35,134 +37,130 @@ import heartbeat4j.tools.report.NodeReports;
 import heartbeat4j.tools.report.ReportCommand;
 import heartbeat4j.tools.status.ExplainCommand;
 import heartbeat4j.tools.status.StatusCommand;
-import heartbeat4j.daemon.control.RuntimePaths;
-import heartbeat4j.daemon.control.Version;
-
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.util.List;
-
 /** {@code ha}: the cluster administration command. */
 @Command(
-        name = "ha",
-        description = "Inspect and manage a high availability cluster.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Ha.VersionText.class,
-        footer = {
-            "",
-            "Directories: HA_DIR (default /etc/ha.d), HA_RUN_DIR (/run/heartbeat), HA_LIB_DIR"
-                    + " (/var/lib/heartbeat)."
-        })
+    name = "ha",
+    description = "Inspect and manage a high availability cluster.",
+    mixinStandardHelpOptions = true,
+    versionProvider = Ha.VersionText.class,
+    footer = {
+      "",
+      "Directories: HA_DIR (default /etc/ha.d), HA_RUN_DIR (/run/heartbeat), HA_LIB_DIR"
+          + " (/var/lib/heartbeat)."
+    })
 public final class Ha implements Runnable, Services.Provider {
-    /** In the order of the help text. */
-    private static final List<Class<?>> SUBCOMMANDS =
-            List.of(
-                    StatusCommand.class,
-                    ExplainCommand.class,
-                    HistoryCommand.class,
-                    ReportCommand.class,
-                    PlanCommand.class,
-                    CheckCommand.class,
-                    InitCommand.class,
-                    ApplyCommand.class,
-                    NodeCommand.class,
-                    KeyCommand.class,
-                    DecodeCommand.class,
-                    DemoCommand.class,
-                    DirectorCommand.class,
-                    ImportCommand.class,
-                    MoveCommand.class,
-                    SettingCommands.Maintenance.class,
-                    SettingCommands.Standby.class,
-                    SettingCommands.Online.class,
-                    SettingCommands.Disable.class,
-                    SettingCommands.Enable.class,
-                    ClearCommand.class,
-                    ReloadCommand.class,
-                    RestartCommand.class,
-                    FenceCommand.class,
-                    FenceConfirmCommand.class,
-                    AcceptMembersCommand.class,
-                    VersionCommand.class);
+  /** In the order of the help text. */
+  private static final List<Class<?>> SUBCOMMANDS =
+      List.of(
+          StatusCommand.class,
+          ExplainCommand.class,
+          HistoryCommand.class,
+          ReportCommand.class,
+          PlanCommand.class,
+          CheckCommand.class,
+          InitCommand.class,
+          ApplyCommand.class,
+          NodeCommand.class,
+          KeyCommand.class,
+          DecodeCommand.class,
+          DemoCommand.class,
+          DirectorCommand.class,
+          ImportCommand.class,
+          MoveCommand.class,
+          SettingCommands.Maintenance.class,
+          SettingCommands.Standby.class,
+          SettingCommands.Online.class,
+          SettingCommands.Disable.class,
+          SettingCommands.Enable.class,
+          ClearCommand.class,
+          ReloadCommand.class,
+          RestartCommand.class,
+          FenceCommand.class,
+          FenceConfirmCommand.class,
+          AcceptMembersCommand.class,
+          VersionCommand.class);
 
-    @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
-    public static void main(String[] arguments) {
-        System.exit(execute(arguments));
+  public static void main(String[] arguments) {
+    System.exit(execute(arguments));
+  }
+
+  /**
+   * Builds the picocli model of the named subcommand only, because building all models takes longer
+   * than most commands take to run.
+   */
+  static int execute(String... arguments) {
+    return commandLineFor(arguments).execute(arguments);
+  }
+
+  private static CommandLine commandLineFor(String... arguments) {
+    String name = arguments.length == 0 ? "" : arguments[0];
+    // ha serve is not for people, so help, man pages and completion do not list it.
+    if (name.equals("serve")) {
+      return commandLine(List.of(ServeCommand.class));
     }
-
-    /**
-     * Builds the picocli model of the named subcommand only, because building all models takes
-     * longer than most commands take to run.
-     */
-    static int execute(String... arguments) {
-        return commandLineFor(arguments).execute(arguments);
+    for (Class<?> subcommand : SUBCOMMANDS) {
+      if (subcommand.getAnnotation(Command.class).name().equals(name)) {
+        return commandLine(List.of(subcommand));
+      }
     }
+    return commandLine();
+  }
 
-    private static CommandLine commandLineFor(String... arguments) {
-        String name = arguments.length == 0 ? "" : arguments[0];
-        // ha serve is not for people, so help, man pages and completion do not list it.
-        if (name.equals("serve")) {
-            return commandLine(List.of(ServeCommand.class));
-        }
-        for (Class<?> subcommand : SUBCOMMANDS) {
-            if (subcommand.getAnnotation(Command.class).name().equals(name)) {
-                return commandLine(List.of(subcommand));
-            }
-        }
-        return commandLine();
-    }
+  @Override
+  public Services newServices() {
+    Services services = new Services();
+    services.with(NodeReports.class, new LocalReports(Ha::executeCaptured));
+    RuntimePaths paths = RuntimePaths.of(System.getenv());
+    services.with(NodeFiles.class, new LocalNodeFiles(paths));
+    services.with(NodeControl.class, new LocalNodeControl(paths));
+    services.with(HostInspection.class, new LocalHostInspection(paths));
+    services.with(UdpProbe.class, new LocalUdpProbe());
+    services.with(HaCommands.class, Ha::executeCaptured);
+    return services;
+  }
 
+  private static HaCommands.Output executeCaptured(List<String> arguments) {
+    String[] words = arguments.toArray(String[]::new);
+    StringWriter text = new StringWriter();
+    PrintWriter writer = new PrintWriter(text);
+    int exit = commandLineFor(words).setOut(writer).setErr(writer).execute(words);
+    return new HaCommands.Output(exit, text.toString());
+  }
+
+  public static CommandLine commandLine() {
+    return commandLine(SUBCOMMANDS);
+  }
+
+  private static CommandLine commandLine(List<Class<?>> subcommands) {
+    CommandLine command = new CommandLine(new Ha());
+    subcommands.forEach(command::addSubcommand);
+    boolean coloured = Terminal.isColourEnabled();
+    command.setColorScheme(
+        CommandLine.Help.defaultColorScheme(
+            coloured ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF));
+    return command;
+  }
+
+  @Override
+  public void run() {
+    throw new CommandLine.ParameterException(spec.commandLine(), "Missing subcommand.");
+  }
+
+  /** Supplies the output of {@code --version}. */
+  static final class VersionText implements CommandLine.IVersionProvider {
     @Override
-    public Services newServices() {
-        Services services = new Services();
-        services.with(NodeReports.class, new LocalReports(Ha::executeCaptured));
-        RuntimePaths paths = RuntimePaths.of(System.getenv());
-        services.with(NodeFiles.class, new LocalNodeFiles(paths));
-        services.with(NodeControl.class, new LocalNodeControl(paths));
-        services.with(HostInspection.class, new LocalHostInspection(paths));
-        services.with(UdpProbe.class, new LocalUdpProbe());
-        services.with(HaCommands.class, Ha::executeCaptured);
-        return services;
+    public String[] getVersion() {
+      return new String[] {"ha " + Version.text()};
     }
-
-    private static HaCommands.Output executeCaptured(List<String> arguments) {
-        String[] words = arguments.toArray(String[]::new);
-        StringWriter text = new StringWriter();
-        PrintWriter writer = new PrintWriter(text);
-        int exit = commandLineFor(words).setOut(writer).setErr(writer).execute(words);
-        return new HaCommands.Output(exit, text.toString());
-    }
-
-    public static CommandLine commandLine() {
-        return commandLine(SUBCOMMANDS);
-    }
-
-    private static CommandLine commandLine(List<Class<?>> subcommands) {
-        CommandLine command = new CommandLine(new Ha());
-        subcommands.forEach(command::addSubcommand);
-        boolean coloured = Terminal.isColourEnabled();
-        command.setColorScheme(
-                CommandLine.Help.defaultColorScheme(
-                        coloured ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF));
-        return command;
-    }
-
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "Missing subcommand.");
-    }
-
-    /** Supplies the output of {@code --version}. */
-    static final class VersionText implements CommandLine.IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            return new String[] {"ha " + Version.text()};
-        }
-    }
+  }
 }

@@ -1,2 +1,5 @@
-/** The layer of the commands and the import. This package has the programs {@code heartbeat}, {@code ha}, {@code cl_status}, {@code hb_standby} and {@code hb_takeover}. */
+/**
+ * The layer of the commands and the import. This package has the programs {@code heartbeat}, {@code
+ * ha}, {@code cl_status}, {@code hb_standby} and {@code hb_takeover}.
+ */
 package heartbeat4j.tools;

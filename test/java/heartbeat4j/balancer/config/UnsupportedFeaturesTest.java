@@ -3,86 +3,84 @@ package heartbeat4j.balancer.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.config.diagnostics.Problem;
 import heartbeat4j.balancer.model.DataPlaneKind;
 import heartbeat4j.balancer.model.DirectorFile;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
+import heartbeat4j.config.diagnostics.Problem;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A file gets the right data plane, and every difference from what it says is reported. */
 class UnsupportedFeaturesTest {
-    /** A host that has every file and module but one. */
-    private record HostWithout(String missing) implements HostResolver {
-        @Override
-        public String localHostName() {
-            return "alice";
-        }
-
-        @Override
-        public Optional<InetAddress> resolve(String host, boolean v6) {
-            return Optional.empty();
-        }
-
-        @Override
-        public OptionalInt resolveServicePort(String service, String protocol) {
-            return OptionalInt.empty();
-        }
-
-        @Override
-        public boolean fileExists(String file) {
-            return !file.endsWith("/" + missing);
-        }
-
-        @Override
-        public String didYouMean(String word, Collection<String> cache) {
-            return "";
-        }
+  /** A host that has every file and module but one. */
+  private record HostWithout(String missing) implements HostResolver {
+    @Override
+    public String localHostName() {
+      return "alice";
     }
 
-    /**
-     * @param service a port or {@code mark}, the end of a real line, and directives, separated by
-     *     semicolons
-     */
-    private static String text(String dataPlane, String service) {
-        String[] parts = service.split("; ", 2);
-        return (dataPlane.equals("-") ? "" : "dataplane = " + dataPlane + "\n")
-                + (parts[0].equals("mark") ? "virtual = 7" : "virtual = 198.51.100.100:" + parts[0])
-                + "\n\treal = 192.0.2.7 "
-                + parts[1].replace("; ", "\n\t")
-                + "\n\tchecktype = on\n";
+    @Override
+    public Optional<InetAddress> resolve(String host, boolean v6) {
+      return Optional.empty();
     }
 
-    private static DirectorFile read(String text, String missing, ServiceCache cache) {
-        return ((DirectorFile.Read.Accepted)
-                        DirectorFileParser.parse(text, new HostWithout(missing), cache))
-                .file();
+    @Override
+    public OptionalInt resolveServicePort(String service, String protocol) {
+      return OptionalInt.empty();
     }
 
-    /** Expects exactly one finding, as its severity and a part of its text, or none. */
-    private static void assertFinding(String expected, DirectorFile file) {
-        List<Problem> limits = file.limits();
-        assertEquals(expected == null ? 0 : 1, limits.size(), limits::toString);
-        if (expected != null) {
-            String[] parts = expected.split(" ", 2);
-            assertEquals(parts[0], limits.getFirst().severity().name(), limits::toString);
-            assertTrue(limits.getFirst().text().contains(parts[1]), limits::toString);
-            assertEquals(!parts[0].equals("ERROR"), file.isSupported());
-        }
+    @Override
+    public boolean fileExists(String file) {
+      return !file.endsWith("/" + missing);
     }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @Override
+    public String didYouMean(String word, Collection<String> cache) {
+      return "";
+    }
+  }
+
+  /**
+   * @param service a port or {@code mark}, the end of a real line, and directives, separated by
+   *     semicolons
+   */
+  private static String text(String dataPlane, String service) {
+    String[] parts = service.split("; ", 2);
+    return (dataPlane.equals("-") ? "" : "dataplane = " + dataPlane + "\n")
+        + (parts[0].equals("mark") ? "virtual = 7" : "virtual = 198.51.100.100:" + parts[0])
+        + "\n\treal = 192.0.2.7 "
+        + parts[1].replace("; ", "\n\t")
+        + "\n\tchecktype = on\n";
+  }
+
+  private static DirectorFile read(String text, String missing, ServiceCache cache) {
+    return ((DirectorFile.Read.Accepted)
+            DirectorFileParser.parse(text, new HostWithout(missing), cache))
+        .file();
+  }
+
+  /** Expects exactly one finding, as its severity and a part of its text, or none. */
+  private static void assertFinding(String expected, DirectorFile file) {
+    List<Problem> limits = file.limits();
+    assertEquals(expected == null ? 0 : 1, limits.size(), limits::toString);
+    if (expected != null) {
+      String[] parts = expected.split(" ", 2);
+      assertEquals(parts[0], limits.getFirst().severity().name(), limits::toString);
+      assertTrue(limits.getFirst().text().contains(parts[1]), limits::toString);
+      assertEquals(!parts[0].equals("ERROR"), file.isSupported());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
                     - | 80; masq | - | NFTABLES |
                     - | 80; ipip | - | IPVS |
                     - | 80; masq; fallback = 192.0.2.9 ipip | - | IPVS |
@@ -100,19 +98,19 @@ class UnsupportedFeaturesTest {
                     nftables | 80; ipip | - | NFTABLES | ERROR set dataplane = ipvs
                     nftables | 80; masq; scheduler = lblc | - | NFTABLES | ERROR lblc needs IPVS
                     """)
-    void dataPlaneDependsOnTheFileAndTheHost(
-            String directive, String service, String missing, DataPlaneKind plane, String finding) {
-        DirectorFile file = read(text(directive, service), missing, new ServiceCache());
+  void dataPlaneDependsOnTheFileAndTheHost(
+      String directive, String service, String missing, DataPlaneKind plane, String finding) {
+    DirectorFile file = read(text(directive, service), missing, new ServiceCache());
 
-        assertEquals(plane, file.dataPlane());
-        assertFinding(finding, file);
-    }
+    assertEquals(plane, file.dataPlane());
+    assertFinding(finding, file);
+  }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
                     80; masq; scheduler = wrrr | ERROR unknown scheduler | ERROR unknown scheduler
                     80; masq; scheduler = random | | ERROR only nftables has it
                     80; masq; scheduler = ovf | WARNING never overflows |
@@ -140,24 +138,24 @@ class UnsupportedFeaturesTest {
                     21; gate | WARNING data connection | WARNING persistent = 600
                     mark; gate | WARNING fragmentation needed |
                     """)
-    void findingsForAServiceDependOnItsDataPlane(String service, String nftables, String ipvs) {
-        assertFinding(nftables, read(text("nftables", service), "-", new ServiceCache()));
-        assertFinding(ipvs, read(text("ipvs", service), "-", new ServiceCache()));
-    }
+  void findingsForAServiceDependOnItsDataPlane(String service, String nftables, String ipvs) {
+    assertFinding(nftables, read(text("nftables", service), "-", new ServiceCache()));
+    assertFinding(ipvs, read(text("ipvs", service), "-", new ServiceCache()));
+  }
 
-    @Test
-    void findingSharedBySeveralServicesIsReportedOnce() {
-        String text = text("-", "mark; gate") + text("-", "mark; gate").replace("= 7", "= 8");
+  @Test
+  void findingSharedBySeveralServicesIsReportedOnce() {
+    String text = text("-", "mark; gate") + text("-", "mark; gate").replace("= 7", "= 8");
 
-        assertFinding("WARNING (also line 4)", read(text, "-", new ServiceCache()));
-    }
+    assertFinding("WARNING (also line 4)", read(text, "-", new ServiceCache()));
+  }
 
-    @Test
-    void unchangedServiceIsValidatedAgainWhenAnotherOneChangesTheDataPlane() {
-        ServiceCache cache = new ServiceCache();
-        String text = text("-", "80; masq; scheduler = random");
-        assertFinding(null, read(text, "-", cache));
+  @Test
+  void unchangedServiceIsValidatedAgainWhenAnotherOneChangesTheDataPlane() {
+    ServiceCache cache = new ServiceCache();
+    String text = text("-", "80; masq; scheduler = random");
+    assertFinding(null, read(text, "-", cache));
 
-        assertFinding("ERROR only nftables", read(text + text("-", "81; ipip"), "-", cache));
-    }
+    assertFinding("ERROR only nftables", read(text + text("-", "81; ipip"), "-", cache));
+  }
 }

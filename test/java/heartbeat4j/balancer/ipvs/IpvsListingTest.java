@@ -5,16 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import heartbeat4j.balancer.DataPlaneFixture;
 import heartbeat4j.balancer.model.Endpoint;
 import heartbeat4j.balancer.model.TrafficDistribution;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 /** What ipvsadm prints for a service equals what the file says, so no needless command follows. */
 class IpvsListingTest {
-    private static final String FILE =
-            """
+  private static final String FILE =
+      """
             virtual6 = 4294967295
                 real6 = [2001:db8::7] ipip 1 u:9
                 scheduler = mh
@@ -37,9 +35,9 @@ class IpvsListingTest {
                 checktype = on
             """;
 
-    /** In the format of ipvsadm 1.31. */
-    private static final String OUTPUT =
-            """
+  /** In the format of ipvsadm 1.31. */
+  private static final String OUTPUT =
+      """
             -A -f -1 -6 -s mh -p 9 -b mh-fallback
             -a -f -1 -6 -r [2001:db8::7]:0 -i -w 1 --tun-type ipip
             -A -u 198.51.100.100:53 -s sh -p 600 -M 255.255.255.0 -o -b sh-fallback,sh-port
@@ -63,20 +61,20 @@ class IpvsListingTest {
             port=8848, ttl=1)
             """;
 
-    @Test
-    void parsedListingOfTheConfiguredServicesNeedsNoUpdate() {
-        IpvsListing listing = new IpvsListing();
-        OUTPUT.lines().forEach(listing::parseLine);
-        List<TrafficDistribution> shares =
-                DataPlaneFixture.distributions(Map.of("a", DataPlaneFixture.file(FILE)));
+  @Test
+  void parsedListingOfTheConfiguredServicesNeedsNoUpdate() {
+    IpvsListing listing = new IpvsListing();
+    OUTPUT.lines().forEach(listing::parseLine);
+    List<TrafficDistribution> shares =
+        DataPlaneFixture.distributions(Map.of("a", DataPlaneFixture.file(FILE)));
 
-        assertEquals(3, shares.size());
-        for (TrafficDistribution share : shares) {
-            String key = IpvsService.key(share.service().virtual());
-            assertEquals(List.of(), IpvsService.of(share).diffCommands(key, listing.service(key)));
-        }
-        Endpoint server = shares.get(1).members().getFirst().endpoint();
-        assertEquals(6, listing.connectionCount("-u 198.51.100.100:53", server));
-        assertEquals(Map.of("backup", new IpvsSync.Channel("eth1", 7)), listing.syncDaemons());
+    assertEquals(3, shares.size());
+    for (TrafficDistribution share : shares) {
+      String key = IpvsService.key(share.service().virtual());
+      assertEquals(List.of(), IpvsService.of(share).diffCommands(key, listing.service(key)));
     }
+    Endpoint server = shares.get(1).members().getFirst().endpoint();
+    assertEquals(6, listing.connectionCount("-u 198.51.100.100:53", server));
+    assertEquals(Map.of("backup", new IpvsSync.Channel("eth1", 7)), listing.syncDaemons());
+  }
 }

@@ -3,32 +3,29 @@ package heartbeat4j.balancer.probe;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** How an HTTP check connects to a name that has several addresses. */
 class HttpProbeTest {
-    private static final InetAddress REFUSING = InetAddress.ofLiteral("127.0.0.2");
-    private static final InetAddress LISTENING = InetAddress.ofLiteral("127.0.0.3");
+  private static final InetAddress REFUSING = InetAddress.ofLiteral("127.0.0.2");
+  private static final InetAddress LISTENING = InetAddress.ofLiteral("127.0.0.3");
 
-    @Test
-    void theNextAddressIsTriedAfterARefusal() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 1, LISTENING);
-                ProbeSockets sockets = new ProbeSockets()) {
-            int port = server.getLocalPort();
+  @Test
+  void theNextAddressIsTriedAfterARefusal() throws IOException {
+    try (ServerSocket server = new ServerSocket(0, 1, LISTENING);
+        ProbeSockets sockets = new ProbeSockets()) {
+      int port = server.getLocalPort();
 
-            assertEquals(
-                    LISTENING,
-                    HttpProbe.connectToAny(sockets, List.of(REFUSING, LISTENING), port)
-                            .getInetAddress());
-            assertThrows(
-                    ConnectException.class,
-                    () -> HttpProbe.connectToAny(sockets, List.of(REFUSING), port));
-        }
+      assertEquals(
+          LISTENING,
+          HttpProbe.connectToAny(sockets, List.of(REFUSING, LISTENING), port).getInetAddress());
+      assertThrows(
+          ConnectException.class, () -> HttpProbe.connectToAny(sockets, List.of(REFUSING), port));
     }
+  }
 }

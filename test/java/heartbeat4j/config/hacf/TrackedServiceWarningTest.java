@@ -6,52 +6,50 @@ import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.FakeHostFacts;
 import heartbeat4j.config.TestConfig;
 import heartbeat4j.config.model.HostFacts.FileKind;
-
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.util.List;
-
 /** Tests which checks are taken for tests of a service in the group "198.51.100.50 SERVICE". */
 class TrackedServiceWarningTest {
-    private static final String ADVICE = "use monitor instead of this line: ";
+  private static final String ADVICE = "use monitor instead of this line: ";
 
-    private static List<String> warnings(String service, String line) {
-        FakeHostFacts host = new FakeHostFacts();
-        for (String program :
-                ("curl wget nc pgrep systemctl pg_isready mysqladmin nginx test bash"
-                                + " check.sh check_nginx.sh check_nginx_config.sh check_service")
-                        .split(" ", -1)) {
-            host.files.put("/usr/bin/" + program, FileKind.EXECUTABLE);
-        }
-        host.scripts.add(service);
-        ConfigResult result =
-                TestConfig.validate(
-                        TestConfig.HA_CF + line + "\n",
-                        host,
-                        "primary 198.51.100.50 " + service + "\nsecondary 198.51.100.51\n");
-        TestConfig.assertAccepted(result);
-        return TestConfig.warnings(result).stream().filter(it -> it.startsWith("ha.cf")).toList();
+  private static List<String> warnings(String service, String line) {
+    FakeHostFacts host = new FakeHostFacts();
+    for (String program :
+        ("curl wget nc pgrep systemctl pg_isready mysqladmin nginx test bash"
+                + " check.sh check_nginx.sh check_nginx_config.sh check_service")
+            .split(" ", -1)) {
+      host.files.put("/usr/bin/" + program, FileKind.EXECUTABLE);
     }
+    host.scripts.add(service);
+    ConfigResult result =
+        TestConfig.validate(
+            TestConfig.HA_CF + line + "\n",
+            host,
+            "primary 198.51.100.50 " + service + "\nsecondary 198.51.100.51\n");
+    TestConfig.assertAccepted(result);
+    return TestConfig.warnings(result).stream().filter(it -> it.startsWith("ha.cf")).toList();
+  }
 
-    @Test
-    void warningNamesTheCauseAndTheLineToWrite() {
-        assertEquals(
-                List.of(
-                        "ha.cf:7: warning: track_script web: tests nginx, which is stopped on the"
-                                + " standby, so the check fails there and prevents a failover; use"
-                                + " monitor instead of this line: monitor nginx"
-                                + " url=http://localhost/"),
-                warnings("nginx", "track_script web user=nobody \"curl -fs localhost\""));
-    }
+  @Test
+  void warningNamesTheCauseAndTheLineToWrite() {
+    assertEquals(
+        List.of(
+            "ha.cf:7: warning: track_script web: tests nginx, which is stopped on the"
+                + " standby, so the check fails there and prevents a failover; use"
+                + " monitor instead of this line: monitor nginx"
+                + " url=http://localhost/"),
+        warnings("nginx", "track_script web user=nobody \"curl -fs localhost\""));
+  }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
                     nginx; track_process nginx; monitor nginx
                     apache2; track_process httpd weight=-5; monitor apache2
                     nginx; track_script c "killall -0 nginx"; monitor nginx
@@ -79,20 +77,20 @@ class TrackedServiceWarningTest {
                     nginx; track_script c check_service nginx; \
                         monitor nginx command="/usr/bin/check_service ..."
                     """)
-    void checkOfAServiceInTheGroupIsReported(String service, String line, String advice) {
-        assertEquals(
-                List.of(advice),
-                warnings(service, line).stream()
-                        .map(it -> it.substring(it.indexOf(ADVICE) + ADVICE.length()))
-                        .toList());
-    }
+  void checkOfAServiceInTheGroupIsReported(String service, String line, String advice) {
+    assertEquals(
+        List.of(advice),
+        warnings(service, line).stream()
+            .map(it -> it.substring(it.indexOf(ADVICE) + ADVICE.length()))
+            .toList());
+  }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
                     MailTo::root; track_script chk_nginx "killall -0 nginx"
                     MailTo::root; track_script c curl -fs http://198.51.100.50/
                     postfix; track_process nginx
@@ -109,7 +107,7 @@ class TrackedServiceWarningTest {
                     nginx; track_script c groups=198.51.100.51 pidof nginx
                     nginx; track_file /run/nginx
                     """)
-    void checkThatCanPassOnTheStandbyIsNotReported(String service, String line) {
-        assertEquals(List.of(), warnings(service, line));
-    }
+  void checkThatCanPassOnTheStandbyIsNotReported(String service, String line) {
+    assertEquals(List.of(), warnings(service, line));
+  }
 }

@@ -7,26 +7,24 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.AgentInterface.Parameter;
-
-import org.junit.jupiter.api.Test;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 class AgentMetadataTest {
-    private static final Path AGENTS = Path.of("/usr/lib/ocf/resource.d/heartbeat");
+  private static final Path AGENTS = Path.of("/usr/lib/ocf/resource.d/heartbeat");
 
-    private static Optional<AgentInterface> readMetadata(String xml) {
-        return AgentMetadata.queryAgent("/bin/sh", List.of("-c", "printf %s \"$0\"", xml));
-    }
+  private static Optional<AgentInterface> readMetadata(String xml) {
+    return AgentMetadata.queryAgent("/bin/sh", List.of("-c", "printf %s \"$0\"", xml));
+  }
 
-    @Test
-    void aParameterIsRequiredUnlessItHasADefaultOrIsDeprecated() {
-        String xml =
-                """
+  @Test
+  void aParameterIsRequiredUnlessItHasADefaultOrIsDeprecated() {
+    String xml =
+        """
                 <?xml version="1.0"?>
                 <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
                 <resource-agent name="thing"><parameters>
@@ -37,34 +35,34 @@ class AgentMetadataTest {
                 </parameters><actions><action name="start"/></actions></resource-agent>
                 """;
 
-        assertEquals(
-                List.of(
-                        new Parameter("a", true),
-                        new Parameter("b", false),
-                        new Parameter("c", false),
-                        new Parameter("d", false)),
-                readMetadata(xml).orElseThrow().parameters());
-        assertEquals(List.of("start"), readMetadata(xml).orElseThrow().actions());
-        assertEquals(Map.of("b", "x"), readMetadata(xml).orElseThrow().defaults());
+    assertEquals(
+        List.of(
+            new Parameter("a", true),
+            new Parameter("b", false),
+            new Parameter("c", false),
+            new Parameter("d", false)),
+        readMetadata(xml).orElseThrow().parameters());
+    assertEquals(List.of("start"), readMetadata(xml).orElseThrow().actions());
+    assertEquals(Map.of("b", "x"), readMetadata(xml).orElseThrow().defaults());
+  }
+
+  @Test
+  void malformedOrMissingMetadataYieldsEmpty() {
+    assertEquals(Optional.empty(), readMetadata("<parameters><parameter name=\"a\">"));
+    assertEquals(Optional.empty(), AgentMetadata.queryAgent("/nonexistent", List.of()));
+  }
+
+  @Test
+  void theInstalledAgentsDeclareEveryParameterOfTheAdapter() {
+    assumeTrue(Files.isDirectory(AGENTS), "resource-agents is not installed");
+
+    for (AgentAdapter adapter : AgentAdapter.all()) {
+      List<String> declared =
+          AgentMetadata.queryAgent(AGENTS + "/" + adapter.type(), List.of("meta-data"))
+              .orElseThrow()
+              .parameterNames();
+
+      assertTrue(declared.containsAll(adapter.parameters()), adapter + ": " + declared);
     }
-
-    @Test
-    void malformedOrMissingMetadataYieldsEmpty() {
-        assertEquals(Optional.empty(), readMetadata("<parameters><parameter name=\"a\">"));
-        assertEquals(Optional.empty(), AgentMetadata.queryAgent("/nonexistent", List.of()));
-    }
-
-    @Test
-    void theInstalledAgentsDeclareEveryParameterOfTheAdapter() {
-        assumeTrue(Files.isDirectory(AGENTS), "resource-agents is not installed");
-
-        for (AgentAdapter adapter : AgentAdapter.all()) {
-            List<String> declared =
-                    AgentMetadata.queryAgent(AGENTS + "/" + adapter.type(), List.of("meta-data"))
-                            .orElseThrow()
-                            .parameterNames();
-
-            assertTrue(declared.containsAll(adapter.parameters()), adapter + ": " + declared);
-        }
-    }
+  }
 }

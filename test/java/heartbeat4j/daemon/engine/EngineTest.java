@@ -1,25 +1,18 @@
 package heartbeat4j.daemon.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import heartbeat4j.protocol.wire.auth.Key;
-import heartbeat4j.protocol.wire.auth.Keyring;
-import heartbeat4j.protocol.wire.auth.Method;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.Notice;
-import heartbeat4j.protocol.resources.address.AddressPolicy;
-import heartbeat4j.protocol.resources.address.FakeHost;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.placement.PlacementFactory;
 import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.FenceRules;
@@ -36,286 +29,288 @@ import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.RequestId;
+import heartbeat4j.protocol.placement.PlacementFactory;
+import heartbeat4j.protocol.resources.address.AddressPolicy;
+import heartbeat4j.protocol.resources.address.FakeHost;
 import heartbeat4j.protocol.wire.Encoded;
 import heartbeat4j.protocol.wire.EncodingOptions;
 import heartbeat4j.protocol.wire.Envelope;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
+import heartbeat4j.protocol.wire.auth.Key;
+import heartbeat4j.protocol.wire.auth.Keyring;
+import heartbeat4j.protocol.wire.auth.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** What alice's engine puts on the wire for bob. */
 class EngineTest {
-    private static final NodeName ALICE = NodeName.of("alice");
-    private static final NodeName BOB = NodeName.of("bob");
-    private static final LinkName LINK = new LinkName("eth0");
-    private static final Moment START = new Moment(1_000_000_000_000L);
-    private static final Keyring KEYRING =
-            Keyring.of(1, List.of(Key.of(1, Method.SHA1, "secret".getBytes(UTF_8))));
+  private static final NodeName ALICE = NodeName.of("alice");
+  private static final NodeName BOB = NodeName.of("bob");
+  private static final LinkName LINK = new LinkName("eth0");
+  private static final Moment START = new Moment(1_000_000_000_000L);
+  private static final Keyring KEYRING =
+      Keyring.of(1, List.of(Key.of(1, Method.SHA1, "secret".getBytes(UTF_8))));
 
-    private final RecordingEffects effects = new RecordingEffects();
-    private Engine engine;
+  private final RecordingEffects effects = new RecordingEffects();
+  private Engine engine;
 
-    @BeforeEach
-    void startEngine() {
-        engine =
-                Engine.create(
-                        START, engineConfig(ALICE, BOB), new Generation(7), List.of(), effects);
-        engine.onTimePassed(START);
+  @BeforeEach
+  void startEngine() {
+    engine = Engine.create(START, engineConfig(ALICE, BOB), new Generation(7), List.of(), effects);
+    engine.onTimePassed(START);
+  }
+
+  private static EngineConfig engineConfig(NodeName self, NodeName peer) {
+    Duration second = Duration.ofSeconds(1);
+    Timing timing =
+        new Timing(
+            second,
+            second.multipliedBy(3),
+            second.multipliedBy(5),
+            second.multipliedBy(20),
+            Duration.ofMillis(250));
+    Policy policy =
+        new Policy(
+            self,
+            List.of(self, peer),
+            List.of(LINK),
+            List.of(),
+            timing,
+            Failback.OFF,
+            new ScriptLimits(second, second, second, 1, second),
+            1,
+            PingNodes.NONE,
+            Quorum.OF_ALL,
+            FenceRules.NONE,
+            new AddressLease.Off(),
+            FlapLimit.OFF,
+            Tiebreaker.NONE,
+            HealthRules.NONE,
+            false,
+            GroupMoves.TOGETHER);
+    return new EngineConfig(
+        policy,
+        new AddressPolicy(Optional.empty(), false, false),
+        KEYRING,
+        EncodingOptions.DEFAULT,
+        new NodeUuid(1, 1),
+        PlacementFactory.STANDARD);
+  }
+
+  private void sendScriptMessage(String type, String value) {
+    engine.onScriptMessage(
+        START, List.of(new Message.Text("t", type), new Message.Text("word", value)));
+  }
+
+  /** Heartbeat 3 would request a skipped sequence number four times a second, forever. */
+  @Test
+  void messageThatCannotBeSentLeavesNoGapInTheNumbering() {
+    sendScriptMessage("word", "before");
+    sendScriptMessage("word", "no text may hold a \0");
+    sendScriptMessage("word", "behind");
+
+    List<Message> sent = effects.messages();
+    for (int i = 1; i < sent.size(); i++) {
+      assertEquals(sent.get(i - 1).header().sequence() + 1, sent.get(i).header().sequence());
+    }
+    assertEquals(
+        List.of("before", "behind"),
+        sent.stream()
+            .flatMap(message -> message.extra().stream())
+            .map(Message.Text::value)
+            .toList());
+    assertTrue(effects.lines.stream().anyMatch(line -> line.startsWith("message not sent: ")));
+  }
+
+  @Test
+  void retransmittedPacketsAreIdenticalToTheOriginals() {
+    receive(1, new Body.Status("active", OptionalLong.empty(), true, Optional.empty()));
+    for (int i = 0; i < 600; i++) {
+      sendScriptMessage("word", "number " + i);
+    }
+    int size = effects.packets.size();
+    List<byte[]> before = List.copyOf(effects.packets.subList(size - 500, size));
+    long last = effects.messages().getLast().header().sequence();
+    effects.packets.clear();
+
+    for (long first = last - 499; first <= last; first += 50) {
+      receive(0, new Body.Retransmit(first, first + 49));
     }
 
-    private static EngineConfig engineConfig(NodeName self, NodeName peer) {
-        Duration second = Duration.ofSeconds(1);
-        Timing timing =
-                new Timing(
-                        second,
-                        second.multipliedBy(3),
-                        second.multipliedBy(5),
-                        second.multipliedBy(20),
-                        Duration.ofMillis(250));
-        Policy policy =
-                new Policy(
-                        self,
-                        List.of(self, peer),
-                        List.of(LINK),
-                        List.of(),
-                        timing,
-                        Failback.OFF,
-                        new ScriptLimits(second, second, second, 1, second),
-                        1,
-                        PingNodes.NONE,
-                        Quorum.OF_ALL,
-                        FenceRules.NONE,
-                        new AddressLease.Off(),
-                        FlapLimit.OFF,
-                        Tiebreaker.NONE,
-                        HealthRules.NONE,
-                        false,
-                        GroupMoves.TOGETHER);
-        return new EngineConfig(
-                policy,
-                new AddressPolicy(Optional.empty(), false, false),
-                KEYRING,
-                EncodingOptions.DEFAULT,
-                new NodeUuid(1, 1),
-                PlacementFactory.STANDARD);
+    assertEquals(500, effects.packets.size());
+    for (int i = 0; i < 500; i++) {
+      assertArrayEquals(before.get(i), effects.packets.get(i));
+    }
+  }
+
+  @Test
+  void requestForAMessageNoLongerInTheHistoryIsRefused() {
+    receive(1, new Body.Status("active", OptionalLong.empty(), true, Optional.empty()));
+    for (int i = 0; i < 600; i++) {
+      sendScriptMessage("word", "number " + i);
+    }
+    effects.packets.clear();
+
+    receive(0, new Body.Retransmit(101, 101));
+
+    assertEquals(
+        List.of(new Body.CannotRetransmit(101, "seqno too low")),
+        effects.messages().stream().map(Message::body).toList());
+  }
+
+  @Test
+  void senderWithAnotherKeyGetsOneShortAnswerWithTheNextHeartbeat() {
+    effects.expectsBadSignatures = true;
+    byte[] forged = Envelope.seal("###\n8:(0)t=any,%%%\n".getBytes(UTF_8), "1 forged");
+    engine.onPacket(START, forged, LINK, "192.0.2.9");
+    engine.onPacket(START, forged, LINK, "192.0.2.9");
+    engine.onPacket(START, Envelope.unverifiable(), LINK, "192.0.2.10");
+
+    engine.onTimePassed(START.plus(Duration.ofSeconds(1)));
+    engine.onTimePassed(START.plus(Duration.ofSeconds(2)));
+
+    assertEquals(List.of("192.0.2.9 ###\n%%%\n3:0 -,"), effects.answers);
+  }
+
+  @Test
+  void heartbeatOfARemovedNodeIsAnsweredOnceAndAtOneAddress() {
+    RecordingEffects sent = new RecordingEffects();
+    EngineConfig config = engineConfig(NodeName.of("carol"), ALICE);
+    Engine carol = Engine.create(START, config, new Generation(3), List.of(), sent);
+
+    for (int second = 0; second < 3; second++) {
+      Moment now = START.plus(Duration.ofSeconds(second));
+      if (second < 2) {
+        carol.onTimePassed(now);
+      }
+      for (String source : List.of("192.0.2.3", "192.0.2.66")) {
+        sent.packets.forEach(it -> engine.onPacket(now, it, LINK, source));
+      }
+      engine.onTimePassed(now.plus(Duration.ofSeconds(1)));
     }
 
-    private void sendScriptMessage(String type, String value) {
-        engine.onScriptMessage(
-                START, List.of(new Message.Text("t", type), new Message.Text("word", value)));
+    assertEquals(
+        List.of("192.0.2.3", "192.0.2.3"),
+        effects.answers.stream().map(it -> it.substring(0, it.indexOf(' '))).toList());
+  }
+
+  private void receive(long sequence, Body body) {
+    Message.Header header =
+        new Message.Header(
+            BOB,
+            new NodeUuid(2, 2),
+            sequence,
+            new Generation(9),
+            1,
+            "",
+            3,
+            Optional.of(ALICE),
+            NodeUuid.UNKNOWN);
+    SignedMessageCodec codec = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
+    if (codec.encodeBody(new Message(header, body, List.of()))
+        instanceof Encoded.Body(byte[] text)) {
+      engine.onPacket(START, codec.signPacket(text), LINK, "192.0.2.2");
+    }
+  }
+
+  /** Records the packets and log lines of the engine. */
+  private static final class RecordingEffects implements Effects {
+    private final List<byte[]> packets = new ArrayList<>();
+    private final List<String> answers = new ArrayList<>();
+    private final List<String> lines = new ArrayList<>();
+    private boolean expectsBadSignatures;
+
+    private List<Message> messages() {
+      SignedMessageCodec codec = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
+      return packets.stream()
+          .map(codec::verifyAndDecodePacket)
+          .map(result -> ((SignedMessageCodec.Result.Accepted) result).message())
+          .toList();
     }
 
-    /** Heartbeat 3 would request a skipped sequence number four times a second, forever. */
-    @Test
-    void messageThatCannotBeSentLeavesNoGapInTheNumbering() {
-        sendScriptMessage("word", "before");
-        sendScriptMessage("word", "no text may hold a \0");
-        sendScriptMessage("word", "behind");
-
-        List<Message> sent = effects.messages();
-        for (int i = 1; i < sent.size(); i++) {
-            assertEquals(sent.get(i - 1).header().sequence() + 1, sent.get(i).header().sequence());
-        }
-        assertEquals(
-                List.of("before", "behind"),
-                sent.stream()
-                        .flatMap(message -> message.extra().stream())
-                        .map(Message.Text::value)
-                        .toList());
-        assertTrue(effects.lines.stream().anyMatch(line -> line.startsWith("message not sent: ")));
+    @Override
+    public void transmit(byte[] packet) {
+      packets.add(packet);
     }
 
-    @Test
-    void retransmittedPacketsAreIdenticalToTheOriginals() {
-        receive(1, new Body.Status("active", OptionalLong.empty(), true, Optional.empty()));
-        for (int i = 0; i < 600; i++) {
-            sendScriptMessage("word", "number " + i);
-        }
-        int size = effects.packets.size();
-        List<byte[]> before = List.copyOf(effects.packets.subList(size - 500, size));
-        long last = effects.messages().getLast().header().sequence();
-        effects.packets.clear();
-
-        for (long first = last - 499; first <= last; first += 50) {
-            receive(0, new Body.Retransmit(first, first + 49));
-        }
-
-        assertEquals(500, effects.packets.size());
-        for (int i = 0; i < 500; i++) {
-            assertArrayEquals(before.get(i), effects.packets.get(i));
-        }
+    @Override
+    public void transmitToUnlisted(LinkName link, String address, byte[] packet) {
+      answers.add(address + " " + new String(packet, UTF_8));
     }
 
-    @Test
-    void requestForAMessageNoLongerInTheHistoryIsRefused() {
-        receive(1, new Body.Status("active", OptionalLong.empty(), true, Optional.empty()));
-        for (int i = 0; i < 600; i++) {
-            sendScriptMessage("word", "number " + i);
-        }
-        effects.packets.clear();
+    @Override
+    public void ping(NodeName node, byte[] packet) {}
 
-        receive(0, new Body.Retransmit(101, 101));
+    @Override
+    public void runScript(Action.RunScript job) {}
 
-        assertEquals(
-                List.of(new Body.CannotRetransmit(101, "seqno too low")),
-                effects.messages().stream().map(Message::body).toList());
+    @Override
+    public void fence(Action.Fence attempt) {}
+
+    @Override
+    public void reboot(String reason) {}
+
+    @Override
+    public void cancelFence(FenceId attempt) {}
+
+    @Override
+    public void onHeartbeatSent(OptionalInt lease) {}
+
+    @Override
+    public AddressEffects addressEffects() {
+      return new FakeHost();
     }
 
-    @Test
-    void senderWithAnotherKeyGetsOneShortAnswerWithTheNextHeartbeat() {
-        effects.expectsBadSignatures = true;
-        byte[] forged = Envelope.seal("###\n8:(0)t=any,%%%\n".getBytes(UTF_8), "1 forged");
-        engine.onPacket(START, forged, LINK, "192.0.2.9");
-        engine.onPacket(START, forged, LINK, "192.0.2.9");
-        engine.onPacket(START, Envelope.unverifiable(), LINK, "192.0.2.10");
+    @Override
+    public void exitLeavingResourcesRunning(Moment until) {}
 
-        engine.onTimePassed(START.plus(Duration.ofSeconds(1)));
-        engine.onTimePassed(START.plus(Duration.ofSeconds(2)));
+    @Override
+    public void onJoined() {}
 
-        assertEquals(List.of("192.0.2.9 ###\n%%%\n3:0 -,"), effects.answers);
+    @Override
+    public void markGroupReleased(GroupName group) {}
+
+    @Override
+    public void runHandler(String type, List<Message.Text> fields, String ownState) {}
+
+    @Override
+    public void replyToOperator(RequestId request, boolean accepted, String text) {}
+
+    @Override
+    public void log(Notice notice) {
+      lines.add(notice.line());
     }
 
-    @Test
-    void heartbeatOfARemovedNodeIsAnsweredOnceAndAtOneAddress() {
-        RecordingEffects sent = new RecordingEffects();
-        EngineConfig config = engineConfig(NodeName.of("carol"), ALICE);
-        Engine carol = Engine.create(START, config, new Generation(3), List.of(), sent);
-
-        for (int second = 0; second < 3; second++) {
-            Moment now = START.plus(Duration.ofSeconds(second));
-            if (second < 2) {
-                carol.onTimePassed(now);
-            }
-            for (String source : List.of("192.0.2.3", "192.0.2.66")) {
-                sent.packets.forEach(it -> engine.onPacket(now, it, LINK, source));
-            }
-            engine.onTimePassed(now.plus(Duration.ofSeconds(1)));
-        }
-
-        assertEquals(
-                List.of("192.0.2.3", "192.0.2.3"),
-                effects.answers.stream().map(it -> it.substring(0, it.indexOf(' '))).toList());
+    @Override
+    public void onPacketDropped(LinkName link, DropReason reason, String text) {
+      if (!expectsBadSignatures || reason != DropReason.BAD_SIGNATURE) {
+        throw new AssertionError(text);
+      }
     }
 
-    private void receive(long sequence, Body body) {
-        Message.Header header =
-                new Message.Header(
-                        BOB,
-                        new NodeUuid(2, 2),
-                        sequence,
-                        new Generation(9),
-                        1,
-                        "",
-                        3,
-                        Optional.of(ALICE),
-                        NodeUuid.UNKNOWN);
-        SignedMessageCodec codec = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
-        if (codec.encodeBody(new Message(header, body, List.of()))
-                instanceof Encoded.Body(byte[] text)) {
-            engine.onPacket(START, codec.signPacket(text), LINK, "192.0.2.2");
-        }
+    @Override
+    public Optional<Generation> allocateNextGeneration(Generation floor) {
+      return Optional.empty();
     }
 
-    /** Records the packets and log lines of the engine. */
-    private static final class RecordingEffects implements Effects {
-        private final List<byte[]> packets = new ArrayList<>();
-        private final List<String> answers = new ArrayList<>();
-        private final List<String> lines = new ArrayList<>();
-        private boolean expectsBadSignatures;
-
-        private List<Message> messages() {
-            SignedMessageCodec codec = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
-            return packets.stream()
-                    .map(codec::verifyAndDecodePacket)
-                    .map(result -> ((SignedMessageCodec.Result.Accepted) result).message())
-                    .toList();
-        }
-
-        @Override
-        public void transmit(byte[] packet) {
-            packets.add(packet);
-        }
-
-        @Override
-        public void transmitToUnlisted(LinkName link, String address, byte[] packet) {
-            answers.add(address + " " + new String(packet, UTF_8));
-        }
-
-        @Override
-        public void ping(NodeName node, byte[] packet) {}
-
-        @Override
-        public void runScript(Action.RunScript job) {}
-
-        @Override
-        public void fence(Action.Fence attempt) {}
-
-        @Override
-        public void reboot(String reason) {}
-
-        @Override
-        public void cancelFence(FenceId attempt) {}
-
-        @Override
-        public void onHeartbeatSent(OptionalInt lease) {}
-
-        @Override
-        public AddressEffects addressEffects() {
-            return new FakeHost();
-        }
-
-        @Override
-        public void exitLeavingResourcesRunning(Moment until) {}
-
-        @Override
-        public void onJoined() {}
-
-        @Override
-        public void markGroupReleased(GroupName group) {}
-
-        @Override
-        public void runHandler(String type, List<Message.Text> fields, String ownState) {}
-
-        @Override
-        public void replyToOperator(RequestId request, boolean accepted, String text) {}
-
-        @Override
-        public void log(Notice notice) {
-            lines.add(notice.line());
-        }
-
-        @Override
-        public void onPacketDropped(LinkName link, DropReason reason, String text) {
-            if (!expectsBadSignatures || reason != DropReason.BAD_SIGNATURE) {
-                throw new AssertionError(text);
-            }
-        }
-
-        @Override
-        public Optional<Generation> allocateNextGeneration(Generation floor) {
-            return Optional.empty();
-        }
-
-        @Override
-        public long wallSeconds() {
-            return 1_700_000_000L;
-        }
-
-        @Override
-        public String loadAverage() {
-            return "";
-        }
-
-        @Override
-        public void exit(String reason) {
-            throw new AssertionError(reason);
-        }
+    @Override
+    public long wallSeconds() {
+      return 1_700_000_000L;
     }
+
+    @Override
+    public String loadAverage() {
+      return "";
+    }
+
+    @Override
+    public void exit(String reason) {
+      throw new AssertionError(reason);
+    }
+  }
 }

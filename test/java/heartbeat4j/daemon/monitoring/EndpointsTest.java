@@ -7,24 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-
 import heartbeat4j.ProductText;
+import heartbeat4j.balancer.DirectorView;
 import heartbeat4j.daemon.control.status.StatusEditor;
 import heartbeat4j.daemon.control.status.StatusFixture;
 import heartbeat4j.daemon.control.status.StatusJson;
-import heartbeat4j.protocol.model.Moment;
-import heartbeat4j.protocol.model.status.StatusDocument;
-import heartbeat4j.protocol.model.step.OwnershipReason;
-import heartbeat4j.balancer.DirectorView;
 import heartbeat4j.daemon.history.EventKind;
 import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.daemon.history.HistoryEvent;
 import heartbeat4j.daemon.history.TimedEvent;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.step.OwnershipReason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -33,353 +27,349 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EndpointsTest {
-    private static final String OWNER = "/owner/192.0.2.10";
+  private static final String OWNER = "/owner/192.0.2.10";
 
-    private final FakeDaemon daemon = new FakeDaemon();
-    private final DurationHistogram delays = new DurationHistogram(0.001, 1);
-    private final TakeoverStatistics takeovers = new TakeoverStatistics();
-    private final Endpoints endpoints = new Endpoints(daemon, delays, takeovers);
+  private final FakeDaemon daemon = new FakeDaemon();
+  private final DurationHistogram delays = new DurationHistogram(0.001, 1);
+  private final TakeoverStatistics takeovers = new TakeoverStatistics();
+  private final Endpoints endpoints = new Endpoints(daemon, delays, takeovers);
 
-    private static final class FakeDaemon implements StatusSource {
-        final List<CompletableFuture<NodeState>> requests = new ArrayList<>();
-        Moment now = new Moment(0);
-        StatusDocument document = StatusFixture.healthy();
-        List<DirectorView.Service> services = List.of();
-        List<Failover> failovers = List.of();
-        boolean silent;
-        boolean stalled;
+  private static final class FakeDaemon implements StatusSource {
+    final List<CompletableFuture<NodeState>> requests = new ArrayList<>();
+    Moment now = new Moment(0);
+    StatusDocument document = StatusFixture.healthy();
+    List<DirectorView.Service> services = List.of();
+    List<Failover> failovers = List.of();
+    boolean silent;
+    boolean stalled;
 
-        @Override
-        public Moment now() {
-            return now;
-        }
-
-        @Override
-        public CompletableFuture<NodeState> requestNodeState() {
-            requests.add(new CompletableFuture<>());
-            if (stalled) {
-                now = now.plus(SharedSnapshot.ANSWER_TIMEOUT);
-            } else {
-                answer();
-            }
-            return requests.getLast();
-        }
-
-        void answer() {
-            requests.getLast()
-                    .complete(new NodeState(document, List.of(), silent, "web", List.of()));
-        }
-
-        @Override
-        public CompletableFuture<List<DirectorView.Service>> requestVirtualServices() {
-            return CompletableFuture.completedFuture(services);
-        }
-
-        @Override
-        public List<Failover> failovers() {
-            return failovers;
-        }
+    @Override
+    public Moment now() {
+      return now;
     }
 
-    private int status(String path) throws InterruptedException {
-        return endpoints.responseFor(path).status();
+    @Override
+    public CompletableFuture<NodeState> requestNodeState() {
+      requests.add(new CompletableFuture<>());
+      if (stalled) {
+        now = now.plus(SharedSnapshot.ANSWER_TIMEOUT);
+      } else {
+        answer();
+      }
+      return requests.getLast();
     }
 
-    private String metrics() throws IOException, InterruptedException {
-        return body("/metrics");
+    void answer() {
+      requests.getLast().complete(new NodeState(document, List.of(), silent, "web", List.of()));
     }
 
-    private String body(String path) throws IOException, InterruptedException {
-        Response response = endpoints.responseFor(path);
-        try (InputStream body = response.body(false)) {
-            byte[] bytes = body.readAllBytes();
-            assertEquals(bytes.length, response.length(false));
-            return new String(bytes, StandardCharsets.UTF_8);
-        }
+    @Override
+    public CompletableFuture<List<DirectorView.Service>> requestVirtualServices() {
+      return CompletableFuture.completedFuture(services);
     }
 
-    private static JsonObject json(StatusDocument document) {
-        return JsonParser.parseString(StatusJson.write(document)).getAsJsonObject();
+    @Override
+    public List<Failover> failovers() {
+      return failovers;
+    }
+  }
+
+  private int status(String path) throws InterruptedException {
+    return endpoints.responseFor(path).status();
+  }
+
+  private String metrics() throws IOException, InterruptedException {
+    return body("/metrics");
+  }
+
+  private String body(String path) throws IOException, InterruptedException {
+    Response response = endpoints.responseFor(path);
+    try (InputStream body = response.body(false)) {
+      byte[] bytes = body.readAllBytes();
+      assertEquals(bytes.length, response.length(false));
+      return new String(bytes, StandardCharsets.UTF_8);
+    }
+  }
+
+  private static JsonObject json(StatusDocument document) {
+    return JsonParser.parseString(StatusJson.write(document)).getAsJsonObject();
+  }
+
+  private static StatusDocument document(String json) {
+    return StatusEditor.assess(json);
+  }
+
+  private static void assertHasLine(String metrics, String line) {
+    assertTrue(metrics.lines().anyMatch(line::equals), () -> line + " is not in\n" + metrics);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"partial, 503", "incomplete, 200", "unmanaged, 200", "no_standby, 200"})
+  void ownerEndpointReturns503ForAPartlyStartedGroup(String finding, int expected)
+      throws InterruptedException {
+    daemon.document =
+        new StatusEditor()
+            .group("primary", "192.0.2.10 db")
+            .finding(finding, "192.0.2.10")
+            .document();
+
+    assertEquals(expected, status(OWNER));
+  }
+
+  @Test
+  void ownerEndpointReturns200OnlyForALocallyOwnedGroup() throws InterruptedException {
+    assertEquals(200, status(OWNER));
+    assertEquals(503, status("/owner/192.0.2.11"));
+    assertEquals(404, status("/owner/192.0.2.1"));
+    assertEquals(404, status("/owner/"));
+    assertEquals(404, status("/other"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "running, primary, 200",
+    "running, primary secondary, 503",
+    "running, secondary, 503",
+    "unknown, primary, 503",
+    "starting, primary, 503",
+    "stopping, primary, 503",
+    "failed, primary, 503",
+    "blocked, primary, 503"
+  })
+  void ownerEndpointReturns503UnlessTheGroupRunsOnlyHere(String state, String owners, int expected)
+      throws InterruptedException {
+    JsonObject json = json(daemon.document);
+    JsonObject group = json.getAsJsonArray("groups").get(0).getAsJsonObject();
+    JsonArray names = new JsonArray();
+    List.of(owners.split(" ")).forEach(names::add);
+    group.addProperty("state", state);
+    JsonObject standing = new JsonObject();
+    standing.add("owners", names);
+    standing.addProperty("words", "");
+    group.add("standing", standing);
+    daemon.document = document(json.toString());
+
+    assertEquals(expected, status(OWNER));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 200, 1.0", "false, 503, 0.0"})
+  void ownerEndpointReturns503WithoutQuorum(boolean present, int expected, String metric)
+      throws IOException, InterruptedException {
+    JsonObject json = json(daemon.document);
+    JsonObject quorum = new JsonObject();
+    quorum.addProperty("present", present);
+    quorum.addProperty("words", "");
+    json.add("quorum", quorum);
+    daemon.document = document(json.toString());
+
+    assertEquals(expected, status(OWNER));
+    assertEquals(200, status("/health"));
+    assertHasLine(metrics(), "heartbeat_quorate " + metric);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"primary, [], 503", "secondary, [], 200", "primary, [web], 200"})
+  void ownerEndpointReturns503WhenAManagedGroupHasLostAResource(
+      String node, String unmanaged, int expected) throws InterruptedException {
+    daemon.document =
+        new StatusEditor()
+            .group("primary", "web")
+            .set("admin.transitions", "[{group:web,node:" + node + ",state:stopped}]")
+            .set("admin.unmanaged", unmanaged)
+            .document();
+
+    assertEquals(expected, status("/owner/web"));
+  }
+
+  @Test
+  void deadPeerDoesNotMakeThisNodeUnhealthy() throws IOException, InterruptedException {
+    daemon.document = StatusFixture.peerDead();
+
+    assertEquals(200, status("/health"));
+    assertHasLine(metrics(), "heartbeat_problems{code=\"node_dead\",severity=\"warning\"} 1.0");
+    assertHasLine(metrics(), "heartbeat_node_state{node=\"secondary\",state=\"dead\"} 1.0");
+  }
+
+  @Test
+  void healthAndOwnerReturn503WhileNoHeartbeatsAreSent() throws InterruptedException {
+    daemon.silent = true;
+
+    assertEquals(503, status("/health"));
+    assertEquals(503, status(OWNER));
+  }
+
+  @Test
+  void requestsShareOneSnapshotUntilItIsOutdated() throws InterruptedException {
+    for (String path : List.of("/health", OWNER, "/metrics", OWNER)) {
+      assertEquals(200, status(path));
+    }
+    assertEquals(1, daemon.requests.size());
+
+    daemon.now = daemon.now.plus(Endpoints.STATUS_AGE_MAX);
+    assertEquals(200, status(OWNER));
+
+    assertEquals(2, daemon.requests.size());
+  }
+
+  @Test
+  void stalledEventLoopYields503AndIsQueriedOnlyOnce() throws IOException, InterruptedException {
+    assertHasLine(metrics(), "heartbeat_up 1.0");
+    daemon.now = daemon.now.plus(Endpoints.STATUS_AGE_MAX);
+    daemon.stalled = true;
+
+    for (int i = 0; i < 100; i++) {
+      assertEquals(503, status(OWNER));
+      assertEquals(503, status("/health"));
     }
 
-    private static StatusDocument document(String json) {
-        return StatusEditor.assess(json);
+    assertEquals(503, status("/"));
+    assertTrue(body("/").contains("<title>UNKNOWN"));
+    assertFalse(body("/").contains("192.0.2.10"));
+    assertHasLine(metrics(), "heartbeat_up 0.0");
+    assertFalse(metrics().contains(ProductText.GROUP_OWNER_METRIC.text()));
+    assertEquals(2, daemon.requests.size());
+  }
+
+  @Test
+  void statusThatArrivesAfterItsTimeoutIsDiscarded() throws InterruptedException {
+    daemon.stalled = true;
+    assertEquals(503, status("/health"));
+    daemon.answer();
+    daemon.stalled = false;
+    daemon.silent = true;
+
+    assertEquals(503, status(OWNER));
+    assertEquals(2, daemon.requests.size());
+  }
+
+  @Test
+  void resourceArgumentsAreRedactedAndNamesAreEscaped() throws IOException, InterruptedException {
+    daemon.document =
+        document(
+            json(StatusFixture.peerDead())
+                .toString()
+                .replaceAll("192\\.0\\.2\\.1([01])", "a\\\\\"b\\\\\\\\::hunter$1")
+                .replace("\"web\"", "\"Db::hunter\"")
+                .replace("\"running\"", "\"failed\""));
+
+    String metrics = metrics();
+
+    assertFalse(metrics.contains("hunter"), metrics);
+    String view =
+        PublicStatus.of(
+                new StatusSource.NodeState(daemon.document, List.of(), false, "web", List.of()))
+            .toString();
+    assertTrue(view.contains("GROUP_FAILED"), view);
+    assertFalse(view.contains("hunter"), view);
+    assertFalse(body("/").contains("hunter"));
+    assertTrue(body("/").contains("Next: fix the cause, then run ha clear a&#34;b"));
+    assertHasLine(metrics, "heartbeat_check_up{check=\"Db\",group=\"\"} 1.0");
+    assertHasLine(metrics, "heartbeat_group_disabled{group=\"a\\\"b\\\\-2\"} 0.0");
+  }
+
+  @Test
+  void loopDelayIsAHistogram() throws IOException, InterruptedException {
+    List.of(1, 500, 2500).forEach(millis -> delays.record(Duration.ofMillis(millis)));
+
+    assertHasLine(metrics(), "heartbeat_loop_delay_seconds_bucket{le=\"0.001\"} 1");
+    assertHasLine(metrics(), "heartbeat_loop_delay_seconds_bucket{le=\"1.0\"} 2");
+    assertHasLine(metrics(), "heartbeat_loop_delay_seconds_count 3");
+    assertHasLine(metrics(), "heartbeat_loop_delay_seconds_sum 3.001");
+  }
+
+  @Test
+  void tenThousandRealServersNeedLittleHeapPerClient() throws IOException, InterruptedException {
+    // The last server repeats the first.
+    List<DirectorView.Server> servers =
+        IntStream.rangeClosed(0, 10_000)
+            .mapToObj(i -> "10.0.%d.%d:80".formatted(i % 10_000 / 250, i % 250))
+            .map(it -> new DirectorView.Server(it, "masq", 3, "in", "hunter", 5, ""))
+            .toList();
+    daemon.services =
+        List.of(new DirectorView.Service("192.0.2.10:80 tcp", "rr", true, "", servers));
+
+    String metrics = metrics();
+
+    assertEquals(
+        10_000,
+        metrics.lines().filter(it -> it.startsWith("heartbeat_director_server_up")).count());
+    assertFalse(metrics.contains("hunter"));
+    assertTrue(endpoints.responseFor("/metrics").length(true) < 150_000);
+    assertTrue(body("/").contains("10000 of 10000 real servers healthy"));
+    assertTrue(body("/").contains("9980 more"));
+    assertTrue(body("/").length() < 20_000);
+  }
+
+  @Test
+  void pageOf500GroupsListsTheFailedOneAndStaysSmall() throws IOException, InterruptedException {
+    JsonObject json = json(daemon.document);
+    JsonArray groups = json.getAsJsonArray("groups");
+    String first = groups.get(0).toString();
+    for (int i = groups.size(); i < 500; i++) {
+      String group = first.replace("192.0.2.10", "10.0.%d.%d".formatted(i / 250, i % 250));
+      groups.add(JsonParser.parseString(i == 499 ? group.replace("running", "failed") : group));
     }
+    daemon.document = document(json.toString());
 
-    private static void assertHasLine(String metrics, String line) {
-        assertTrue(metrics.lines().anyMatch(line::equals), () -> line + " is not in\n" + metrics);
+    String page = body("/");
+
+    assertTrue(page.contains("<th scope=row>10.0.1.249<"), page);
+    assertTrue(page.contains("400 more"), page);
+    assertTrue(page.length() < 40_000, page);
+  }
+
+  private static Failover failover(String group, Failover.Result result) {
+    HistoryEvent acquired = HistoryEvent.of(EventKind.GROUP_ACQUIRED).withGroup(group);
+    HistoryEvent start =
+        HistoryEvent.of(EventKind.RESOURCE_START)
+            .withGroup(group)
+            .withResource(group)
+            .withOutcome("exit 1")
+            .withDetail("hunter");
+    List<TimedEvent> steps = new ArrayList<>(List.of(new TimedEvent("primary", 0, acquired)));
+    IntStream.range(0, 100).forEach(i -> steps.add(new TimedEvent("primary", i, start)));
+    steps.add(new TimedEvent("primary", 1500, HistoryEvent.of(EventKind.GROUP_RUNNING)));
+    return new Failover(group, "<i>", "primary", "node_failure", result, steps);
+  }
+
+  @Test
+  void timelinesAreBoundedRedactedAndEscaped() throws IOException, InterruptedException {
+    daemon.failovers =
+        IntStream.range(0, 100)
+            .mapToObj(
+                i ->
+                    failover(
+                        i == 99 ? "IPaddr::192.0.2.9::hunter" : "<b>::hunter",
+                        Failover.Result.FAILED))
+            .toList();
+
+    String page = body("/");
+
+    assertTrue(page.contains("start of &#60;b&#62; failed (exit 1)"), page);
+    assertTrue(page.contains("+1.500 s") && page.contains("95 more"), page);
+    assertFalse(page.contains("hunter") || page.contains("<b>") || page.contains("<i>"), page);
+    assertTrue(page.length() < 40_000, page);
+  }
+
+  @Test
+  void takeoversAreCountedAndTimed() throws IOException, InterruptedException {
+    for (String reason : List.of("node_failure", OwnershipReason.ALREADY_RUNNING.code())) {
+      takeovers.onEventRecorded(HistoryEvent.of(EventKind.GROUP_ACQUIRED).withReason(reason));
     }
+    takeovers.onEventRecorded(HistoryEvent.of(EventKind.GROUP_RELEASED).withReason("standby"));
+    takeovers.onFailoverCompleted(failover("Db", Failover.Result.OK));
+    takeovers.onFailoverCompleted(failover("Db", Failover.Result.FAILED));
 
-    @ParameterizedTest
-    @CsvSource({"partial, 503", "incomplete, 200", "unmanaged, 200", "no_standby, 200"})
-    void ownerEndpointReturns503ForAPartlyStartedGroup(String finding, int expected)
-            throws InterruptedException {
-        daemon.document =
-                new StatusEditor()
-                        .group("primary", "192.0.2.10 db")
-                        .finding(finding, "192.0.2.10")
-                        .document();
-
-        assertEquals(expected, status(OWNER));
-    }
-
-    @Test
-    void ownerEndpointReturns200OnlyForALocallyOwnedGroup() throws InterruptedException {
-        assertEquals(200, status(OWNER));
-        assertEquals(503, status("/owner/192.0.2.11"));
-        assertEquals(404, status("/owner/192.0.2.1"));
-        assertEquals(404, status("/owner/"));
-        assertEquals(404, status("/other"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "running, primary, 200",
-        "running, primary secondary, 503",
-        "running, secondary, 503",
-        "unknown, primary, 503",
-        "starting, primary, 503",
-        "stopping, primary, 503",
-        "failed, primary, 503",
-        "blocked, primary, 503"
-    })
-    void ownerEndpointReturns503UnlessTheGroupRunsOnlyHere(
-            String state, String owners, int expected) throws InterruptedException {
-        JsonObject json = json(daemon.document);
-        JsonObject group = json.getAsJsonArray("groups").get(0).getAsJsonObject();
-        JsonArray names = new JsonArray();
-        List.of(owners.split(" ")).forEach(names::add);
-        group.addProperty("state", state);
-        JsonObject standing = new JsonObject();
-        standing.add("owners", names);
-        standing.addProperty("words", "");
-        group.add("standing", standing);
-        daemon.document = document(json.toString());
-
-        assertEquals(expected, status(OWNER));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"true, 200, 1.0", "false, 503, 0.0"})
-    void ownerEndpointReturns503WithoutQuorum(boolean present, int expected, String metric)
-            throws IOException, InterruptedException {
-        JsonObject json = json(daemon.document);
-        JsonObject quorum = new JsonObject();
-        quorum.addProperty("present", present);
-        quorum.addProperty("words", "");
-        json.add("quorum", quorum);
-        daemon.document = document(json.toString());
-
-        assertEquals(expected, status(OWNER));
-        assertEquals(200, status("/health"));
-        assertHasLine(metrics(), "heartbeat_quorate " + metric);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"primary, [], 503", "secondary, [], 200", "primary, [web], 200"})
-    void ownerEndpointReturns503WhenAManagedGroupHasLostAResource(
-            String node, String unmanaged, int expected) throws InterruptedException {
-        daemon.document =
-                new StatusEditor()
-                        .group("primary", "web")
-                        .set("admin.transitions", "[{group:web,node:" + node + ",state:stopped}]")
-                        .set("admin.unmanaged", unmanaged)
-                        .document();
-
-        assertEquals(expected, status("/owner/web"));
-    }
-
-    @Test
-    void deadPeerDoesNotMakeThisNodeUnhealthy() throws IOException, InterruptedException {
-        daemon.document = StatusFixture.peerDead();
-
-        assertEquals(200, status("/health"));
-        assertHasLine(metrics(), "heartbeat_problems{code=\"node_dead\",severity=\"warning\"} 1.0");
-        assertHasLine(metrics(), "heartbeat_node_state{node=\"secondary\",state=\"dead\"} 1.0");
-    }
-
-    @Test
-    void healthAndOwnerReturn503WhileNoHeartbeatsAreSent() throws InterruptedException {
-        daemon.silent = true;
-
-        assertEquals(503, status("/health"));
-        assertEquals(503, status(OWNER));
-    }
-
-    @Test
-    void requestsShareOneSnapshotUntilItIsOutdated() throws InterruptedException {
-        for (String path : List.of("/health", OWNER, "/metrics", OWNER)) {
-            assertEquals(200, status(path));
-        }
-        assertEquals(1, daemon.requests.size());
-
-        daemon.now = daemon.now.plus(Endpoints.STATUS_AGE_MAX);
-        assertEquals(200, status(OWNER));
-
-        assertEquals(2, daemon.requests.size());
-    }
-
-    @Test
-    void stalledEventLoopYields503AndIsQueriedOnlyOnce() throws IOException, InterruptedException {
-        assertHasLine(metrics(), "heartbeat_up 1.0");
-        daemon.now = daemon.now.plus(Endpoints.STATUS_AGE_MAX);
-        daemon.stalled = true;
-
-        for (int i = 0; i < 100; i++) {
-            assertEquals(503, status(OWNER));
-            assertEquals(503, status("/health"));
-        }
-
-        assertEquals(503, status("/"));
-        assertTrue(body("/").contains("<title>UNKNOWN"));
-        assertFalse(body("/").contains("192.0.2.10"));
-        assertHasLine(metrics(), "heartbeat_up 0.0");
-        assertFalse(metrics().contains(ProductText.GROUP_OWNER_METRIC.text()));
-        assertEquals(2, daemon.requests.size());
-    }
-
-    @Test
-    void statusThatArrivesAfterItsTimeoutIsDiscarded() throws InterruptedException {
-        daemon.stalled = true;
-        assertEquals(503, status("/health"));
-        daemon.answer();
-        daemon.stalled = false;
-        daemon.silent = true;
-
-        assertEquals(503, status(OWNER));
-        assertEquals(2, daemon.requests.size());
-    }
-
-    @Test
-    void resourceArgumentsAreRedactedAndNamesAreEscaped() throws IOException, InterruptedException {
-        daemon.document =
-                document(
-                        json(StatusFixture.peerDead())
-                                .toString()
-                                .replaceAll("192\\.0\\.2\\.1([01])", "a\\\\\"b\\\\\\\\::hunter$1")
-                                .replace("\"web\"", "\"Db::hunter\"")
-                                .replace("\"running\"", "\"failed\""));
-
-        String metrics = metrics();
-
-        assertFalse(metrics.contains("hunter"), metrics);
-        String view =
-                PublicStatus.of(
-                                new StatusSource.NodeState(
-                                        daemon.document, List.of(), false, "web", List.of()))
-                        .toString();
-        assertTrue(view.contains("GROUP_FAILED"), view);
-        assertFalse(view.contains("hunter"), view);
-        assertFalse(body("/").contains("hunter"));
-        assertTrue(body("/").contains("Next: fix the cause, then run ha clear a&#34;b"));
-        assertHasLine(metrics, "heartbeat_check_up{check=\"Db\",group=\"\"} 1.0");
-        assertHasLine(metrics, "heartbeat_group_disabled{group=\"a\\\"b\\\\-2\"} 0.0");
-    }
-
-    @Test
-    void loopDelayIsAHistogram() throws IOException, InterruptedException {
-        List.of(1, 500, 2500).forEach(millis -> delays.record(Duration.ofMillis(millis)));
-
-        assertHasLine(metrics(), "heartbeat_loop_delay_seconds_bucket{le=\"0.001\"} 1");
-        assertHasLine(metrics(), "heartbeat_loop_delay_seconds_bucket{le=\"1.0\"} 2");
-        assertHasLine(metrics(), "heartbeat_loop_delay_seconds_count 3");
-        assertHasLine(metrics(), "heartbeat_loop_delay_seconds_sum 3.001");
-    }
-
-    @Test
-    void tenThousandRealServersNeedLittleHeapPerClient() throws IOException, InterruptedException {
-        // The last server repeats the first.
-        List<DirectorView.Server> servers =
-                IntStream.rangeClosed(0, 10_000)
-                        .mapToObj(i -> "10.0.%d.%d:80".formatted(i % 10_000 / 250, i % 250))
-                        .map(it -> new DirectorView.Server(it, "masq", 3, "in", "hunter", 5, ""))
-                        .toList();
-        daemon.services =
-                List.of(new DirectorView.Service("192.0.2.10:80 tcp", "rr", true, "", servers));
-
-        String metrics = metrics();
-
-        assertEquals(
-                10_000,
-                metrics.lines()
-                        .filter(it -> it.startsWith("heartbeat_director_server_up"))
-                        .count());
-        assertFalse(metrics.contains("hunter"));
-        assertTrue(endpoints.responseFor("/metrics").length(true) < 150_000);
-        assertTrue(body("/").contains("10000 of 10000 real servers healthy"));
-        assertTrue(body("/").contains("9980 more"));
-        assertTrue(body("/").length() < 20_000);
-    }
-
-    @Test
-    void pageOf500GroupsListsTheFailedOneAndStaysSmall() throws IOException, InterruptedException {
-        JsonObject json = json(daemon.document);
-        JsonArray groups = json.getAsJsonArray("groups");
-        String first = groups.get(0).toString();
-        for (int i = groups.size(); i < 500; i++) {
-            String group = first.replace("192.0.2.10", "10.0.%d.%d".formatted(i / 250, i % 250));
-            groups.add(
-                    JsonParser.parseString(i == 499 ? group.replace("running", "failed") : group));
-        }
-        daemon.document = document(json.toString());
-
-        String page = body("/");
-
-        assertTrue(page.contains("<th scope=row>10.0.1.249<"), page);
-        assertTrue(page.contains("400 more"), page);
-        assertTrue(page.length() < 40_000, page);
-    }
-
-    private static Failover failover(String group, Failover.Result result) {
-        HistoryEvent acquired = HistoryEvent.of(EventKind.GROUP_ACQUIRED).withGroup(group);
-        HistoryEvent start =
-                HistoryEvent.of(EventKind.RESOURCE_START)
-                        .withGroup(group)
-                        .withResource(group)
-                        .withOutcome("exit 1")
-                        .withDetail("hunter");
-        List<TimedEvent> steps = new ArrayList<>(List.of(new TimedEvent("primary", 0, acquired)));
-        IntStream.range(0, 100).forEach(i -> steps.add(new TimedEvent("primary", i, start)));
-        steps.add(new TimedEvent("primary", 1500, HistoryEvent.of(EventKind.GROUP_RUNNING)));
-        return new Failover(group, "<i>", "primary", "node_failure", result, steps);
-    }
-
-    @Test
-    void timelinesAreBoundedRedactedAndEscaped() throws IOException, InterruptedException {
-        daemon.failovers =
-                IntStream.range(0, 100)
-                        .mapToObj(
-                                i ->
-                                        failover(
-                                                i == 99
-                                                        ? "IPaddr::192.0.2.9::hunter"
-                                                        : "<b>::hunter",
-                                                Failover.Result.FAILED))
-                        .toList();
-
-        String page = body("/");
-
-        assertTrue(page.contains("start of &#60;b&#62; failed (exit 1)"), page);
-        assertTrue(page.contains("+1.500 s") && page.contains("95 more"), page);
-        assertFalse(page.contains("hunter") || page.contains("<b>") || page.contains("<i>"), page);
-        assertTrue(page.length() < 40_000, page);
-    }
-
-    @Test
-    void takeoversAreCountedAndTimed() throws IOException, InterruptedException {
-        for (String reason : List.of("node_failure", OwnershipReason.ALREADY_RUNNING.code())) {
-            takeovers.onEventRecorded(HistoryEvent.of(EventKind.GROUP_ACQUIRED).withReason(reason));
-        }
-        takeovers.onEventRecorded(HistoryEvent.of(EventKind.GROUP_RELEASED).withReason("standby"));
-        takeovers.onFailoverCompleted(failover("Db", Failover.Result.OK));
-        takeovers.onFailoverCompleted(failover("Db", Failover.Result.FAILED));
-
-        assertHasLine(metrics(), "heartbeat_takeovers_total{reason=\"node_failure\"} 1.0");
-        assertHasLine(metrics(), "heartbeat_releases_total{reason=\"node_failure\"} 0.0");
-        assertHasLine(metrics(), "heartbeat_releases_total{reason=\"standby\"} 1.0");
-        assertHasLine(metrics(), "heartbeat_takeover_duration_seconds_sum{phase=\"start\"} 1.5");
-        assertFalse(metrics().contains(OwnershipReason.ALREADY_RUNNING.code()));
-    }
+    assertHasLine(metrics(), "heartbeat_takeovers_total{reason=\"node_failure\"} 1.0");
+    assertHasLine(metrics(), "heartbeat_releases_total{reason=\"node_failure\"} 0.0");
+    assertHasLine(metrics(), "heartbeat_releases_total{reason=\"standby\"} 1.0");
+    assertHasLine(metrics(), "heartbeat_takeover_duration_seconds_sum{phase=\"start\"} 1.5");
+    assertFalse(metrics().contains(OwnershipReason.ALREADY_RUNNING.code()));
+  }
 }

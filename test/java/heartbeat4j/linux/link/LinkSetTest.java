@@ -7,10 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.LinkDevices;
 import heartbeat4j.linux.threads.ThreadShortage;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -26,411 +22,410 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Tests links on the loopback interface, without SO_BINDTODEVICE, which may need root. */
 class LinkSetTest {
-    private static final Devices UNBOUND = new UnboundDevices();
-    private static final long TIMEOUT_SECONDS = 30;
+  private static final Devices UNBOUND = new UnboundDevices();
+  private static final long TIMEOUT_SECONDS = 30;
 
-    // This address is not assigned to an interface, but loopback accepts all of 127.0.0.0/8.
-    private static final String PEER = "127.0.0.77";
+  // This address is not assigned to an interface, but loopback accepts all of 127.0.0.0/8.
+  private static final String PEER = "127.0.0.77";
 
-    private final Recorder recorder = new Recorder();
+  private final Recorder recorder = new Recorder();
 
-    private static class UnboundDevices implements Devices {
-        private final Devices real = new LinkDevices(_ -> false);
+  private static class UnboundDevices implements Devices {
+    private final Devices real = new LinkDevices(_ -> false);
 
-        @Override
-        public Optional<Device> findByName(String name) throws IOException {
-            return real.findByName(name);
-        }
-
-        @Override
-        public boolean isVirtualIp(InetAddress address) {
-            return false;
-        }
-
-        @Override
-        public void bindToDevice(DatagramChannel socket, Device device) throws IOException {}
-
-        @Override
-        public void joinMulticastGroup(DatagramChannel socket, InetAddress group, Device device)
-                throws IOException {
-            real.joinMulticastGroup(socket, group, device);
-        }
+    @Override
+    public Optional<Device> findByName(String name) throws IOException {
+      return real.findByName(name);
     }
 
-    /** Gives the interface another address at every lookup. */
-    private static final class AlternatingSource extends UnboundDevices {
-        private final AtomicInteger lookups = new AtomicInteger();
-
-        @Override
-        public Optional<Device> findByName(String name) {
-            InetAddress own =
-                    InetAddress.ofLiteral("127.0.0." + (2 + lookups.incrementAndGet() % 50));
-            return Optional.of(
-                    new Device(
-                            1, name, true, List.of(new Device.Address(own, 8, Optional.empty()))));
-        }
-
-        /** Excludes the source address that the kernel would select. */
-        @Override
-        public boolean isVirtualIp(InetAddress address) {
-            return address.equals(InetAddress.ofLiteral("127.0.0.1"));
-        }
+    @Override
+    public boolean isVirtualIp(InetAddress address) {
+      return false;
     }
 
-    private static final class Recorder implements LinkListener {
-        private final BlockingQueue<Datagram> packets = new LinkedBlockingQueue<>();
-        private final BlockingQueue<String> states = new LinkedBlockingQueue<>();
-        private final Set<String> threadNames = new ConcurrentSkipListSet<>();
+    @Override
+    public void bindToDevice(DatagramChannel socket, Device device) throws IOException {}
 
-        @Override
-        public void onThreadStart() {
-            threadNames.add(Thread.currentThread().getName());
-        }
+    @Override
+    public void joinMulticastGroup(DatagramChannel socket, InetAddress group, Device device)
+        throws IOException {
+      real.joinMulticastGroup(socket, group, device);
+    }
+  }
 
-        @Override
-        public void onPacket(Datagram packet) {
-            packets.add(packet);
-        }
+  /** Gives the interface another address at every lookup. */
+  private static final class AlternatingSource extends UnboundDevices {
+    private final AtomicInteger lookups = new AtomicInteger();
 
-        @Override
-        public void onOpened(Link link) {
-            states.add("opened " + link);
-        }
-
-        @Override
-        public void onFailed(Link link, LinkFailure failure) {
-            states.add("failed " + link + " " + failure.kind());
-        }
+    @Override
+    public Optional<Device> findByName(String name) {
+      InetAddress own = InetAddress.ofLiteral("127.0.0." + (2 + lookups.incrementAndGet() % 50));
+      return Optional.of(
+          new Device(1, name, true, List.of(new Device.Address(own, 8, Optional.empty()))));
     }
 
-    private LinkSet links(Devices devices, Medium... media) {
-        return new LinkSet(List.of(media), devices, recorder, () -> 42);
+    /** Excludes the source address that the kernel would select. */
+    @Override
+    public boolean isVirtualIp(InetAddress address) {
+      return address.equals(InetAddress.ofLiteral("127.0.0.1"));
+    }
+  }
+
+  private static final class Recorder implements LinkListener {
+    private final BlockingQueue<Datagram> packets = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> states = new LinkedBlockingQueue<>();
+    private final Set<String> threadNames = new ConcurrentSkipListSet<>();
+
+    @Override
+    public void onThreadStart() {
+      threadNames.add(Thread.currentThread().getName());
     }
 
-    private static int freePort() throws IOException {
-        try (DatagramSocket socket = new DatagramSocket(0)) {
-            return socket.getLocalPort();
-        }
+    @Override
+    public void onPacket(Datagram packet) {
+      packets.add(packet);
     }
 
-    private static <T> T await(BlockingQueue<T> queue) throws InterruptedException {
-        T next = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        assertTrue(next != null, "nothing came");
-        return next;
+    @Override
+    public void onOpened(Link link) {
+      states.add("opened " + link);
     }
 
-    @Test
-    void receivedPacketCarriesItsLinkAndArrivalTime() throws Exception {
-        try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
-            assertEquals(List.of(), links.start());
-            assertEquals("opened ucast lo " + PEER, await(recorder.states));
-
-            assertTrue(links.send(new byte[] {1, 2, 3}));
-
-            Datagram packet = await(recorder.packets);
-            assertArrayEquals(new byte[] {1, 2, 3}, packet.bytes());
-            assertEquals("lo", packet.link());
-            assertEquals(42, packet.arrivedNanos());
-        }
+    @Override
+    public void onFailed(Link link, LinkFailure failure) {
+      states.add("failed " + link + " " + failure.kind());
     }
+  }
 
-    @Test
-    void packetForAnUnlistedHostIsNotSentToADestination() throws Exception {
-        try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
-            links.start();
+  private LinkSet links(Devices devices, Medium... media) {
+    return new LinkSet(List.of(media), devices, recorder, () -> 42);
+  }
 
-            links.sendToUnlisted("lo", PEER, new byte[] {1});
-            links.sendToUnlisted("eth9", "127.0.0.78", new byte[] {2});
-            links.sendToUnlisted("lo", "127.0.0.78", new byte[] {3});
-
-            assertArrayEquals(new byte[] {3}, await(recorder.packets).bytes());
-        }
+  private static int freePort() throws IOException {
+    try (DatagramSocket socket = new DatagramSocket(0)) {
+      return socket.getLocalPort();
     }
+  }
 
-    @Test
-    void linkThreadsCallOnThreadStartBeforeTheFirstPacket() throws Exception {
-        try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
-            links.start();
-            links.send(new byte[] {1});
-            await(recorder.packets);
+  private static <T> T await(BlockingQueue<T> queue) throws InterruptedException {
+    T next = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    assertTrue(next != null, "nothing came");
+    return next;
+  }
 
-            String link = links.links().getFirst().toString();
-            assertEquals(Set.of("receive " + link, "send " + link), recorder.threadNames);
-        }
+  @Test
+  void receivedPacketCarriesItsLinkAndArrivalTime() throws Exception {
+    try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
+      assertEquals(List.of(), links.start());
+      assertEquals("opened ucast lo " + PEER, await(recorder.states));
+
+      assertTrue(links.send(new byte[] {1, 2, 3}));
+
+      Datagram packet = await(recorder.packets);
+      assertArrayEquals(new byte[] {1, 2, 3}, packet.bytes());
+      assertEquals("lo", packet.link());
+      assertEquals(42, packet.arrivedNanos());
     }
+  }
 
-    @Test
-    void sendingPortStaysTheSame() throws Exception {
-        int port = freePort();
-        try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, port));
-                DatagramSocket observer = new DatagramSocket(null)) {
-            observer.setReuseAddress(true);
-            // A socket bound to the specific address takes precedence over the link's wildcard
-            // socket.
-            observer.bind(new InetSocketAddress(InetAddress.getByName(PEER), port));
-            observer.setSoTimeout((int) TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
-            links.start();
+  @Test
+  void packetForAnUnlistedHostIsNotSentToADestination() throws Exception {
+    try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
+      links.start();
 
-            links.send(new byte[] {1});
-            links.send(new byte[] {2});
+      links.sendToUnlisted("lo", PEER, new byte[] {1});
+      links.sendToUnlisted("eth9", "127.0.0.78", new byte[] {2});
+      links.sendToUnlisted("lo", "127.0.0.78", new byte[] {3});
 
-            DatagramPacket first = new DatagramPacket(new byte[10], 10);
-            DatagramPacket second = new DatagramPacket(new byte[10], 10);
-            observer.receive(first);
-            observer.receive(second);
-            assertEquals(first.getPort(), second.getPort());
-            assertTrue(first.getPort() != port, "source port " + first.getPort());
-        }
+      assertArrayEquals(new byte[] {3}, await(recorder.packets).bytes());
     }
+  }
 
-    @Test
-    void unicastPeersOfOneInterfaceShareALinkWithoutDuplicates() throws Exception {
-        int port = freePort();
-        Medium one = new Medium.Ucast("lo", PEER, port);
-        Medium other = new Medium.Ucast("lo", "127.0.0.78", port);
+  @Test
+  void linkThreadsCallOnThreadStartBeforeTheFirstPacket() throws Exception {
+    try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
+      links.start();
+      links.send(new byte[] {1});
+      await(recorder.packets);
 
-        try (LinkSet links = links(UNBOUND, one, other, one)) {
-            assertEquals(1, links.links().size());
-            assertEquals(List.of(one, other), links.links().getFirst().media());
-            links.start();
-            links.send(new byte[] {7});
-
-            await(recorder.packets);
-            await(recorder.packets);
-            LinkCounts counts = links.links().getFirst().packetCounts();
-            assertEquals(0, counts.sendErrors() + counts.dropped());
-        }
+      String link = links.links().getFirst().toString();
+      assertEquals(Set.of("receive " + link, "send " + link), recorder.threadNames);
     }
+  }
 
-    /** With polling alone, these changes would not be noticed within the timeout. */
-    @Test
-    @Timeout(TIMEOUT_SECONDS)
-    void reportedNetworkChangeIsExaminedAtOnce() throws Exception {
-        AtomicBoolean exists = new AtomicBoolean(true);
-        Devices vanishing =
-                new UnboundDevices() {
-                    @Override
-                    public Optional<Device> findByName(String name) throws IOException {
-                        return super.findByName(name).filter(_ -> exists.get());
-                    }
-                };
-        try (LinkSet links = links(vanishing, new Medium.Ucast("lo", PEER, freePort()))) {
-            links.start();
-            for (int i = 0; i < TIMEOUT_SECONDS; i++) {
-                assertEquals("opened ucast lo " + PEER, await(recorder.states));
-                exists.set(false);
-                links.onNetworkChanged();
-                assertEquals("failed ucast lo " + PEER + " NO_INTERFACE", await(recorder.states));
-                exists.set(true);
-                links.onNetworkChanged();
-            }
-        }
+  @Test
+  void sendingPortStaysTheSame() throws Exception {
+    int port = freePort();
+    try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, port));
+        DatagramSocket observer = new DatagramSocket(null)) {
+      observer.setReuseAddress(true);
+      // A socket bound to the specific address takes precedence over the link's wildcard
+      // socket.
+      observer.bind(new InetSocketAddress(InetAddress.getByName(PEER), port));
+      observer.setSoTimeout((int) TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
+      links.start();
+
+      links.send(new byte[] {1});
+      links.send(new byte[] {2});
+
+      DatagramPacket first = new DatagramPacket(new byte[10], 10);
+      DatagramPacket second = new DatagramPacket(new byte[10], 10);
+      observer.receive(first);
+      observer.receive(second);
+      assertEquals(first.getPort(), second.getPort());
+      assertTrue(first.getPort() != port, "source port " + first.getPort());
     }
+  }
 
-    /** For example, an IPv6 link-local address becomes usable shortly after the link has opened. */
-    @Test
-    void changeOfTheSourceAddressLosesNoPacket() throws Exception {
-        var devices = new AlternatingSource();
-        try (LinkSet links = links(devices, new Medium.Ucast("lo", PEER, freePort()))) {
-            links.start();
-            InetAddress source = InetAddress.getLoopbackAddress();
-            for (int number = 0, changes = 0; changes < 100; number++) {
-                assertTrue(number < 1_000_000, "the source address does not change");
-                byte[] sent = {(byte) number};
-                links.onNetworkChanged();
-                links.send(sent);
+  @Test
+  void unicastPeersOfOneInterfaceShareALinkWithoutDuplicates() throws Exception {
+    int port = freePort();
+    Medium one = new Medium.Ucast("lo", PEER, port);
+    Medium other = new Medium.Ucast("lo", "127.0.0.78", port);
 
-                Datagram received = await(recorder.packets);
-                assertArrayEquals(sent, received.bytes());
-                changes += received.sender().equals(source) ? 0 : 1;
-                source = received.sender();
-            }
-        }
+    try (LinkSet links = links(UNBOUND, one, other, one)) {
+      assertEquals(1, links.links().size());
+      assertEquals(List.of(one, other), links.links().getFirst().media());
+      links.start();
+      links.send(new byte[] {7});
+
+      await(recorder.packets);
+      await(recorder.packets);
+      LinkCounts counts = links.links().getFirst().packetCounts();
+      assertEquals(0, counts.sendErrors() + counts.dropped());
     }
+  }
 
-    @Test
-    void ownAddressAsPeerIsSkipped() throws Exception {
-        int port = freePort();
-        Medium own = new Medium.Ucast("lo", "127.0.0.1", port);
-        LinkSet links = links(UNBOUND, own, new Medium.Ucast("lo", PEER, port));
-        assertEquals(List.of(), links.start());
-
-        links.send(new byte[] {7});
-        await(recorder.packets);
-        links.close();
-
-        assertEquals(1, links.links().getFirst().packetCounts().sent());
-    }
-
-    @Test
-    void portInUseIsReportedAndBoundOnceItIsFree() throws Exception {
-        LinkSet links;
-        try (DatagramChannel other = DatagramChannel.open()) {
-            other.bind(new InetSocketAddress("0.0.0.0", 0));
-            int port = ((InetSocketAddress) other.getLocalAddress()).getPort();
-            links = links(UNBOUND, new Medium.Ucast("lo", PEER, port));
-
-            LinkFailure failure = links.start().getFirst().failure();
-
-            assertEquals(LinkFailure.Kind.PORT_IN_USE, failure.kind());
-            assertTrue(failure.kind().isFatalAtStart());
-            assertTrue(failure.cause().contains("udp port " + port), failure.cause());
-            assertEquals("failed ucast lo " + PEER + " PORT_IN_USE", await(recorder.states));
-        }
+  /** With polling alone, these changes would not be noticed within the timeout. */
+  @Test
+  @Timeout(TIMEOUT_SECONDS)
+  void reportedNetworkChangeIsExaminedAtOnce() throws Exception {
+    AtomicBoolean exists = new AtomicBoolean(true);
+    Devices vanishing =
+        new UnboundDevices() {
+          @Override
+          public Optional<Device> findByName(String name) throws IOException {
+            return super.findByName(name).filter(_ -> exists.get());
+          }
+        };
+    try (LinkSet links = links(vanishing, new Medium.Ucast("lo", PEER, freePort()))) {
+      links.start();
+      for (int i = 0; i < TIMEOUT_SECONDS; i++) {
         assertEquals("opened ucast lo " + PEER, await(recorder.states));
-        links.close();
+        exists.set(false);
+        links.onNetworkChanged();
+        assertEquals("failed ucast lo " + PEER + " NO_INTERFACE", await(recorder.states));
+        exists.set(true);
+        links.onNetworkChanged();
+      }
+    }
+  }
+
+  /** For example, an IPv6 link-local address becomes usable shortly after the link has opened. */
+  @Test
+  void changeOfTheSourceAddressLosesNoPacket() throws Exception {
+    var devices = new AlternatingSource();
+    try (LinkSet links = links(devices, new Medium.Ucast("lo", PEER, freePort()))) {
+      links.start();
+      InetAddress source = InetAddress.getLoopbackAddress();
+      for (int number = 0, changes = 0; changes < 100; number++) {
+        assertTrue(number < 1_000_000, "the source address does not change");
+        byte[] sent = {(byte) number};
+        links.onNetworkChanged();
+        links.send(sent);
+
+        Datagram received = await(recorder.packets);
+        assertArrayEquals(sent, received.bytes());
+        changes += received.sender().equals(source) ? 0 : 1;
+        source = received.sender();
+      }
+    }
+  }
+
+  @Test
+  void ownAddressAsPeerIsSkipped() throws Exception {
+    int port = freePort();
+    Medium own = new Medium.Ucast("lo", "127.0.0.1", port);
+    LinkSet links = links(UNBOUND, own, new Medium.Ucast("lo", PEER, port));
+    assertEquals(List.of(), links.start());
+
+    links.send(new byte[] {7});
+    await(recorder.packets);
+    links.close();
+
+    assertEquals(1, links.links().getFirst().packetCounts().sent());
+  }
+
+  @Test
+  void portInUseIsReportedAndBoundOnceItIsFree() throws Exception {
+    LinkSet links;
+    try (DatagramChannel other = DatagramChannel.open()) {
+      other.bind(new InetSocketAddress("0.0.0.0", 0));
+      int port = ((InetSocketAddress) other.getLocalAddress()).getPort();
+      links = links(UNBOUND, new Medium.Ucast("lo", PEER, port));
+
+      LinkFailure failure = links.start().getFirst().failure();
+
+      assertEquals(LinkFailure.Kind.PORT_IN_USE, failure.kind());
+      assertTrue(failure.kind().isFatalAtStart());
+      assertTrue(failure.cause().contains("udp port " + port), failure.cause());
+      assertEquals("failed ucast lo " + PEER + " PORT_IN_USE", await(recorder.states));
+    }
+    assertEquals("opened ucast lo " + PEER, await(recorder.states));
+    links.close();
+  }
+
+  @Test
+  void deniedBindIsReportedAsNoPermission() throws Exception {
+    Devices refusing =
+        new UnboundDevices() {
+          @Override
+          public void bindToDevice(DatagramChannel socket, Device device) throws IOException {
+            throw new IOException("Operation not permitted");
+          }
+        };
+    try (LinkSet links = links(refusing, new Medium.Ucast("lo", PEER, freePort()))) {
+      LinkFailure failure = links.start().getFirst().failure();
+
+      assertEquals(LinkFailure.Kind.NO_PERMISSION, failure.kind());
+      assertTrue(failure.fix().contains("as root"), failure.fix());
+    }
+  }
+
+  @Test
+  void linkWithAMissingInterfaceDoesNotBlockOtherLinks() throws Exception {
+    int port = freePort();
+    Medium missing = new Medium.Bcast("nosuch0", port);
+    try (LinkSet links = links(UNBOUND, missing, new Medium.Ucast("lo", PEER, port))) {
+      List<LinkSet.Unopened> unopened = links.start();
+      assertEquals(1, unopened.size());
+      assertEquals(LinkFailure.Kind.NO_INTERFACE, unopened.getFirst().failure().kind());
+
+      links.send(new byte[] {9});
+
+      assertArrayEquals(new byte[] {9}, await(recorder.packets).bytes());
+    }
+    // close() has drained the send queue.
+    assertEquals("failed bcast nosuch0 NO_INTERFACE", await(recorder.states));
+    assertEquals("opened ucast lo " + PEER, await(recorder.states));
+    assertTrue(recorder.states.isEmpty(), "" + recorder.states);
+  }
+
+  @Test
+  void packetsForAClosedLinkAreCountedAsDropped() throws Exception {
+    LinkSet links = links(UNBOUND, new Medium.Bcast("nosuch0", freePort()));
+    links.start();
+    links.send(new byte[] {1});
+    links.send(new byte[] {2});
+    links.close();
+
+    assertEquals(2, links.links().getFirst().packetCounts().dropped());
+  }
+
+  @Test
+  void fullQueueDropsTheOldest() throws Exception {
+    LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()));
+    for (int i = 0; i < Link.QUEUE_PACKETS_MAX + 3; i++) {
+      links.send(new byte[] {(byte) i});
     }
 
-    @Test
-    void deniedBindIsReportedAsNoPermission() throws Exception {
-        Devices refusing =
-                new UnboundDevices() {
-                    @Override
-                    public void bindToDevice(DatagramChannel socket, Device device)
-                            throws IOException {
-                        throw new IOException("Operation not permitted");
-                    }
-                };
-        try (LinkSet links = links(refusing, new Medium.Ucast("lo", PEER, freePort()))) {
-            LinkFailure failure = links.start().getFirst().failure();
+    assertEquals(3, links.links().getFirst().packetCounts().dropped());
+    links.start();
+    assertArrayEquals(new byte[] {3}, await(recorder.packets).bytes());
+    links.close();
+  }
 
-            assertEquals(LinkFailure.Kind.NO_PERMISSION, failure.kind());
-            assertTrue(failure.fix().contains("as root"), failure.fix());
-        }
+  @Test
+  void queuedPacketsLeaveBeforeTheLinkCloses() throws Exception {
+    LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()));
+    links.start();
+    for (int i = 0; i < 50; i++) {
+      links.send(new byte[] {(byte) i});
     }
+    links.close();
 
-    @Test
-    void linkWithAMissingInterfaceDoesNotBlockOtherLinks() throws Exception {
-        int port = freePort();
-        Medium missing = new Medium.Bcast("nosuch0", port);
-        try (LinkSet links = links(UNBOUND, missing, new Medium.Ucast("lo", PEER, port))) {
-            List<LinkSet.Unopened> unopened = links.start();
-            assertEquals(1, unopened.size());
-            assertEquals(LinkFailure.Kind.NO_INTERFACE, unopened.getFirst().failure().kind());
+    assertEquals(50, links.links().getFirst().packetCounts().sent());
+  }
 
-            links.send(new byte[] {9});
+  @Test
+  void unknownHostIsReportedWhileTheOtherPeersAreServed() throws Exception {
+    int port = freePort();
+    Medium unknown = new Medium.Ucast("lo", "no-such-host.invalid", port);
+    try (LinkSet links = links(UNBOUND, unknown, new Medium.Ucast("lo", PEER, port))) {
+      links.start();
+      String state = await(recorder.states);
+      while (state.startsWith("opened")) {
+        state = await(recorder.states);
+      }
+      assertTrue(state.endsWith(" UNKNOWN_HOST"), state);
 
-            assertArrayEquals(new byte[] {9}, await(recorder.packets).bytes());
-        }
-        // close() has drained the send queue.
-        assertEquals("failed bcast nosuch0 NO_INTERFACE", await(recorder.states));
+      links.send(new byte[] {5});
+
+      assertArrayEquals(new byte[] {5}, await(recorder.packets).bytes());
+    }
+  }
+
+  @Test
+  void emptyAndTooLongPacketsAreRefused() throws Exception {
+    try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
+      assertFalse(links.send(new byte[Datagram.BYTES_MAX + 1]));
+      assertFalse(links.send(new byte[0]));
+    }
+  }
+
+  @Test
+  void openLinkWorksWhileTheHostIsShortOfDescriptors() throws Exception {
+    AtomicBoolean exhausted = new AtomicBoolean();
+    Devices devices =
+        new UnboundDevices() {
+          @Override
+          public Optional<Device> findByName(String name) throws IOException {
+            if (exhausted.get()) {
+              throw new IOException("Too many open files");
+            }
+            return super.findByName(name);
+          }
+        };
+    try (LinkSet links = links(devices, new Medium.Ucast("lo", PEER, freePort()))) {
+      links.start();
+      assertEquals("opened ucast lo " + PEER, await(recorder.states));
+      exhausted.set(true);
+      links.onNetworkChanged();
+      assertEquals("failed ucast lo " + PEER + " OTHER", await(recorder.states));
+
+      links.send(new byte[] {1});
+
+      assertArrayEquals(new byte[] {1}, await(recorder.packets).bytes());
+    }
+  }
+
+  @Test
+  void linkIsReopenedWhileTheHostIsShortOfThreads() throws Exception {
+    AtomicBoolean present = new AtomicBoolean();
+    Devices devices =
+        new UnboundDevices() {
+          @Override
+          public Optional<Device> findByName(String name) throws IOException {
+            return present.get() ? super.findByName(name) : Optional.empty();
+          }
+        };
+    try (LinkSet links = links(devices, new Medium.Ucast("lo", PEER, freePort()))) {
+      links.start();
+      assertEquals("failed ucast lo " + PEER + " NO_INTERFACE", await(recorder.states));
+      try (ThreadShortage _ = ThreadShortage.of("")) {
+        present.set(true);
+        links.onNetworkChanged();
         assertEquals("opened ucast lo " + PEER, await(recorder.states));
-        assertTrue(recorder.states.isEmpty(), "" + recorder.states);
-    }
 
-    @Test
-    void packetsForAClosedLinkAreCountedAsDropped() throws Exception {
-        LinkSet links = links(UNBOUND, new Medium.Bcast("nosuch0", freePort()));
-        links.start();
         links.send(new byte[] {1});
-        links.send(new byte[] {2});
-        links.close();
 
-        assertEquals(2, links.links().getFirst().packetCounts().dropped());
+        assertArrayEquals(new byte[] {1}, await(recorder.packets).bytes());
+      }
     }
-
-    @Test
-    void fullQueueDropsTheOldest() throws Exception {
-        LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()));
-        for (int i = 0; i < Link.QUEUE_PACKETS_MAX + 3; i++) {
-            links.send(new byte[] {(byte) i});
-        }
-
-        assertEquals(3, links.links().getFirst().packetCounts().dropped());
-        links.start();
-        assertArrayEquals(new byte[] {3}, await(recorder.packets).bytes());
-        links.close();
-    }
-
-    @Test
-    void queuedPacketsLeaveBeforeTheLinkCloses() throws Exception {
-        LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()));
-        links.start();
-        for (int i = 0; i < 50; i++) {
-            links.send(new byte[] {(byte) i});
-        }
-        links.close();
-
-        assertEquals(50, links.links().getFirst().packetCounts().sent());
-    }
-
-    @Test
-    void unknownHostIsReportedWhileTheOtherPeersAreServed() throws Exception {
-        int port = freePort();
-        Medium unknown = new Medium.Ucast("lo", "no-such-host.invalid", port);
-        try (LinkSet links = links(UNBOUND, unknown, new Medium.Ucast("lo", PEER, port))) {
-            links.start();
-            String state = await(recorder.states);
-            while (state.startsWith("opened")) {
-                state = await(recorder.states);
-            }
-            assertTrue(state.endsWith(" UNKNOWN_HOST"), state);
-
-            links.send(new byte[] {5});
-
-            assertArrayEquals(new byte[] {5}, await(recorder.packets).bytes());
-        }
-    }
-
-    @Test
-    void emptyAndTooLongPacketsAreRefused() throws Exception {
-        try (LinkSet links = links(UNBOUND, new Medium.Ucast("lo", PEER, freePort()))) {
-            assertFalse(links.send(new byte[Datagram.BYTES_MAX + 1]));
-            assertFalse(links.send(new byte[0]));
-        }
-    }
-
-    @Test
-    void openLinkWorksWhileTheHostIsShortOfDescriptors() throws Exception {
-        AtomicBoolean exhausted = new AtomicBoolean();
-        Devices devices =
-                new UnboundDevices() {
-                    @Override
-                    public Optional<Device> findByName(String name) throws IOException {
-                        if (exhausted.get()) {
-                            throw new IOException("Too many open files");
-                        }
-                        return super.findByName(name);
-                    }
-                };
-        try (LinkSet links = links(devices, new Medium.Ucast("lo", PEER, freePort()))) {
-            links.start();
-            assertEquals("opened ucast lo " + PEER, await(recorder.states));
-            exhausted.set(true);
-            links.onNetworkChanged();
-            assertEquals("failed ucast lo " + PEER + " OTHER", await(recorder.states));
-
-            links.send(new byte[] {1});
-
-            assertArrayEquals(new byte[] {1}, await(recorder.packets).bytes());
-        }
-    }
-
-    @Test
-    void linkIsReopenedWhileTheHostIsShortOfThreads() throws Exception {
-        AtomicBoolean present = new AtomicBoolean();
-        Devices devices =
-                new UnboundDevices() {
-                    @Override
-                    public Optional<Device> findByName(String name) throws IOException {
-                        return present.get() ? super.findByName(name) : Optional.empty();
-                    }
-                };
-        try (LinkSet links = links(devices, new Medium.Ucast("lo", PEER, freePort()))) {
-            links.start();
-            assertEquals("failed ucast lo " + PEER + " NO_INTERFACE", await(recorder.states));
-            try (ThreadShortage _ = ThreadShortage.of("")) {
-                present.set(true);
-                links.onNetworkChanged();
-                assertEquals("opened ucast lo " + PEER, await(recorder.states));
-
-                links.send(new byte[] {1});
-
-                assertArrayEquals(new byte[] {1}, await(recorder.packets).bytes());
-            }
-        }
-    }
+  }
 }

@@ -2,27 +2,26 @@ package heartbeat4j.linux.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which members the second link should reach, before any heartbeat has arrived on it. */
 class LinkTopologyTest {
-    private static final String LAN = "eth0,198.51.100.9/24";
+  private static final String LAN = "eth0,198.51.100.9/24";
 
-    /** Each row has the second link of alice, bob and carol, and the peers that each expects. */
-    @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+  /** Each row has the second link of alice, bob and carol, and the peers that each expects. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
                     ucast, shared file | eth1,10.0.0.1/24,10.0.0.2 | eth1,10.0.0.2/24,10.0.0.1 \
                     | eth1 | bob | alice | ''
                     ucast, own file | eth1,10.0.0.1/24,10.0.0.2 | eth1,10.0.0.2/24,10.0.0.1 \
@@ -48,86 +47,85 @@ class LinkTopologyTest {
                     | bob | alice | ''
                     serial | /dev/ttyS0 | /dev/ttyS1 | /dev/ttyS0 | bob | alice | ''
                     """)
-    void linkIsExpectedToReachTheMembersThatItConnects(
-            String name,
-            String alice,
-            String bob,
-            String carol,
-            String fromAlice,
-            String fromBob,
-            String fromCarol) {
-        var first = member("alice", false, alice);
-        var second = member("bob", false, bob);
-        var witness = member("carol", true, carol);
+  void linkIsExpectedToReachTheMembersThatItConnects(
+      String name,
+      String alice,
+      String bob,
+      String carol,
+      String fromAlice,
+      String fromBob,
+      String fromCarol) {
+    var first = member("alice", false, alice);
+    var second = member("bob", false, bob);
+    var witness = member("carol", true, carol);
 
-        assertEquals(fromAlice, expected(first, second, witness), name);
-        assertEquals(fromBob, expected(second, first, witness), name);
-        if (!carol.isEmpty()) {
-            assertEquals(fromCarol, expected(witness, first, second), name);
-        }
+    assertEquals(fromAlice, expected(first, second, witness), name);
+    assertEquals(fromBob, expected(second, first, witness), name);
+    if (!carol.isEmpty()) {
+      assertEquals(fromCarol, expected(witness, first, second), name);
     }
+  }
 
-    @Test
-    void thirdNodeIgnoresTheUnicastCableOfTheOthers() {
-        var alice = member("alice", false, "eth1,10.0.0.1/24,10.0.0.2");
-        var bob = member("bob", false, "eth1,10.0.0.2/24,10.0.0.1");
-        var carol = member("carol", false, "eth1");
+  @Test
+  void thirdNodeIgnoresTheUnicastCableOfTheOthers() {
+    var alice = member("alice", false, "eth1,10.0.0.1/24,10.0.0.2");
+    var bob = member("bob", false, "eth1,10.0.0.2/24,10.0.0.1");
+    var carol = member("carol", false, "eth1");
 
-        assertEquals("bob", expected(alice, bob, carol));
-        assertEquals("", expected(carol, alice, bob));
-    }
+    assertEquals("bob", expected(alice, bob, carol));
+    assertEquals("", expected(carol, alice, bob));
+  }
 
-    @Test
-    void linkThatHasWorkedStaysExpectedWhenItsAddressIsGone() {
-        var carol = new LinkTopology.Member("carol", true, ends("eth1"), Set.of("eth1"));
+  @Test
+  void linkThatHasWorkedStaysExpectedWhenItsAddressIsGone() {
+    var carol = new LinkTopology.Member("carol", true, ends("eth1"), Set.of("eth1"));
 
-        assertEquals(
-                "bob carol",
-                expected(
-                        member("alice", false, "eth1,10.0.0.1/24"),
-                        member("bob", false, "eth1,10.0.0.2/24"),
-                        carol));
-    }
+    assertEquals(
+        "bob carol",
+        expected(
+            member("alice", false, "eth1,10.0.0.1/24"),
+            member("bob", false, "eth1,10.0.0.2/24"),
+            carol));
+  }
 
-    @Test
-    void everyLinkShouldReachAPeerThatAdvertisesNone() {
-        var old = new LinkTopology.Member("carol", true, List.of(), Set.of());
+  @Test
+  void everyLinkShouldReachAPeerThatAdvertisesNone() {
+    var old = new LinkTopology.Member("carol", true, List.of(), Set.of());
 
-        assertEquals(
-                "bob carol",
-                expected(
-                        member("alice", false, "eth1,10.0.0.1/24"),
-                        member("bob", false, "eth1,10.0.0.2/24"),
-                        old));
-    }
+    assertEquals(
+        "bob carol",
+        expected(
+            member("alice", false, "eth1,10.0.0.1/24"),
+            member("bob", false, "eth1,10.0.0.2/24"),
+            old));
+  }
 
-    @Test
-    void endSurvivesItsTextForm() {
-        LinkEndpoint end = LinkEndpoint.parse("eth1,10.0.0.1/24,fe80::1/64,10.0.0.2").orElseThrow();
+  @Test
+  void endSurvivesItsTextForm() {
+    LinkEndpoint end = LinkEndpoint.parse("eth1,10.0.0.1/24,fe80::1/64,10.0.0.2").orElseThrow();
 
-        assertEquals(Optional.of(end), LinkEndpoint.parse(end.format()));
-    }
+    assertEquals(Optional.of(end), LinkEndpoint.parse(end.format()));
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"eth1,", "eth1,bob", "eth1,10.0.0.1/x", "eth1,/24"})
-    void invalidEndIsIgnored(String text) {
-        assertEquals(Optional.empty(), LinkEndpoint.parse(text));
-    }
+  @ParameterizedTest
+  @ValueSource(strings = {"eth1,", "eth1,bob", "eth1,10.0.0.1/x", "eth1,/24"})
+  void invalidEndIsIgnored(String text) {
+    assertEquals(Optional.empty(), LinkEndpoint.parse(text));
+  }
 
-    private static LinkTopology.Member member(String name, boolean witness, String secondLink) {
-        return new LinkTopology.Member(name, witness, ends(secondLink), Set.of("eth0"));
-    }
+  private static LinkTopology.Member member(String name, boolean witness, String secondLink) {
+    return new LinkTopology.Member(name, witness, ends(secondLink), Set.of("eth0"));
+  }
 
-    private static List<LinkEndpoint> ends(String secondLink) {
-        return Stream.of(LAN, secondLink)
-                .filter(it -> !it.isEmpty())
-                .map(it -> LinkEndpoint.parse(it).orElseThrow())
-                .toList();
-    }
+  private static List<LinkEndpoint> ends(String secondLink) {
+    return Stream.of(LAN, secondLink)
+        .filter(it -> !it.isEmpty())
+        .map(it -> LinkEndpoint.parse(it).orElseThrow())
+        .toList();
+  }
 
-    private static String expected(LinkTopology.Member self, LinkTopology.Member... peers) {
-        LinkTopology topology = new LinkTopology(self.links(), self.witness(), List.of(peers));
-        return String.join(
-                " ", new TreeSet<>(topology.expectedPeers(self.links().getLast().name())));
-    }
+  private static String expected(LinkTopology.Member self, LinkTopology.Member... peers) {
+    LinkTopology topology = new LinkTopology(self.links(), self.witness(), List.of(peers));
+    return String.join(" ", new TreeSet<>(topology.expectedPeers(self.links().getLast().name())));
+  }
 }

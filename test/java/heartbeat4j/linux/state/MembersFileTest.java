@@ -12,10 +12,6 @@ import heartbeat4j.protocol.model.step.MemberState;
 import heartbeat4j.protocol.model.step.MemberState.Activity;
 import heartbeat4j.protocol.model.step.MemberState.PeerProfile;
 import heartbeat4j.protocol.model.step.MemberState.PeerRecord;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,90 +21,87 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class MembersFileTest {
-    private static final String TEXT =
-            "list 0 0 alice bob\nlist 1 1 carol alice "
-                    + "bob\nprotection fence_device\npeer bob foreign 17 1\nomitted_by bob\n";
-    private static final MemberState STATE =
-            new MemberState(
-                    List.of(
-                            MemberList.parse("0 0 alice bob").orElseThrow(),
-                            MemberList.parse("1 1 carol alice bob").orElseThrow()),
-                    Protection.of(true, false),
-                    new TreeMap<>(
-                            Map.of(
-                                    NodeName.of("bob"),
-                                    new PeerRecord(Activity.FOREIGN, new Generation(17), true))),
-                    new TreeSet<>(List.of(NodeName.of("bob"))));
+  private static final String TEXT =
+      "list 0 0 alice bob\nlist 1 1 carol alice "
+          + "bob\nprotection fence_device\npeer bob foreign 17 1\nomitted_by bob\n";
+  private static final MemberState STATE =
+      new MemberState(
+          List.of(
+              MemberList.parse("0 0 alice bob").orElseThrow(),
+              MemberList.parse("1 1 carol alice bob").orElseThrow()),
+          Protection.of(true, false),
+          new TreeMap<>(
+              Map.of(
+                  NodeName.of("bob"), new PeerRecord(Activity.FOREIGN, new Generation(17), true))),
+          new TreeSet<>(List.of(NodeName.of("bob"))));
 
-    @TempDir Path directory;
-    private final List<String> errors = new ArrayList<>();
+  @TempDir Path directory;
+  private final List<String> errors = new ArrayList<>();
 
-    private MembersFile open() {
-        return new MembersFile(directory, _ -> {}, errors::add);
-    }
+  private MembersFile open() {
+    return new MembersFile(directory, _ -> {}, errors::add);
+  }
 
-    @Test
-    void missingFileYieldsNoMembersAndNoError() {
-        assertEquals(MemberState.NONE, open().lastStoredState());
-        assertEquals(List.of(), errors);
-    }
+  @Test
+  void missingFileYieldsNoMembersAndNoError() {
+    assertEquals(MemberState.NONE, open().lastStoredState());
+    assertEquals(List.of(), errors);
+  }
 
-    @Test
-    void promisedStateIsWrittenWithoutTheBackgroundWriter() throws IOException {
-        open().store(STATE);
+  @Test
+  void promisedStateIsWrittenWithoutTheBackgroundWriter() throws IOException {
+    open().store(STATE);
 
-        assertEquals(TEXT, Files.readString(directory.resolve("members")));
-        assertEquals(STATE, open().lastStoredState());
-    }
+    assertEquals(TEXT, Files.readString(directory.resolve("members")));
+    assertEquals(STATE, open().lastStoredState());
+  }
 
-    @Test
-    void profilesOfPeersAreReadBack() {
-        PeerProfile fenced =
-                new PeerProfile(ProtectionLevel.FENCE_DEVICE, List.of("192.0.2.2", "fe80::2%eth0"));
-        MemberState state =
-                new MemberState(
-                        STATE.lists(),
-                        STATE.protections(),
-                        STATE.peers(),
-                        STATE.omittingPeers(),
-                        new TreeMap<>(
-                                Map.of(
-                                        NodeName.of("bob"),
-                                        fenced,
-                                        NodeName.of("carol"),
-                                        PeerProfile.UNKNOWN)));
+  @Test
+  void profilesOfPeersAreReadBack() {
+    PeerProfile fenced =
+        new PeerProfile(ProtectionLevel.FENCE_DEVICE, List.of("192.0.2.2", "fe80::2%eth0"));
+    MemberState state =
+        new MemberState(
+            STATE.lists(),
+            STATE.protections(),
+            STATE.peers(),
+            STATE.omittingPeers(),
+            new TreeMap<>(
+                Map.of(NodeName.of("bob"), fenced, NodeName.of("carol"), PeerProfile.UNKNOWN)));
 
-        open().store(state);
+    open().store(state);
 
-        assertEquals(state, open().lastStoredState());
-        assertEquals(List.of(), errors);
-    }
+    assertEquals(state, open().lastStoredState());
+    assertEquals(List.of(), errors);
+  }
 
-    @Test
-    void failedWriteIsReportedOnceAndRepeatedUntilItSucceeds() throws IOException {
-        Path missing = directory.resolve("state");
-        Files.writeString(missing, "not a directory");
-        MembersFile file = new MembersFile(missing, Runnable::run, errors::add);
-        errors.clear();
-        Moment start = new Moment(0);
-        file.store(STATE);
-        file.retryFailedWrite(start);
-        Files.delete(missing);
-        Files.createDirectory(missing);
+  @Test
+  void failedWriteIsReportedOnceAndRepeatedUntilItSucceeds() throws IOException {
+    Path missing = directory.resolve("state");
+    Files.writeString(missing, "not a directory");
+    MembersFile file = new MembersFile(missing, Runnable::run, errors::add);
+    errors.clear();
+    Moment start = new Moment(0);
+    file.store(STATE);
+    file.retryFailedWrite(start);
+    Files.delete(missing);
+    Files.createDirectory(missing);
 
-        file.retryFailedWrite(start.plus(Duration.ofMinutes(1)));
+    file.retryFailedWrite(start.plus(Duration.ofMinutes(1)));
 
-        assertEquals(TEXT, Files.readString(missing.resolve("members")));
-        assertEquals(1, errors.size());
-    }
+    assertEquals(TEXT, Files.readString(missing.resolve("members")));
+    assertEquals(1, errors.size());
+  }
 
-    @Test
-    void damagedLinesAreReportedAndTheOthersRead() throws IOException {
-        Files.writeString(directory.resolve("members"), TEXT + "list 1 9 dave\npeer dave\n\n");
+  @Test
+  void damagedLinesAreReportedAndTheOthersRead() throws IOException {
+    Files.writeString(directory.resolve("members"), TEXT + "list 1 9 dave\npeer dave\n\n");
 
-        assertEquals(STATE, open().lastStoredState());
-        assertEquals(3, errors.size());
-    }
+    assertEquals(STATE, open().lastStoredState());
+    assertEquals(3, errors.size());
+  }
 }

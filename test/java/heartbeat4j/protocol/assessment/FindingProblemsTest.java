@@ -14,112 +14,106 @@ import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.status.StatusProblems;
 import heartbeat4j.protocol.model.status.StatusProblems.Verdict;
-
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import java.util.List;
-
 /** How the differences between the wanted and the actual state reach the verdict. */
 class FindingProblemsTest {
-    private final StatusEditor status = new StatusEditor().group("primary", "web");
+  private final StatusEditor status = new StatusEditor().group("primary", "web");
 
-    @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.EXCLUDE,
-            names = {"TRANSITION", "PARTIAL", "RESTARTED", "OTHER"})
-    void findingYieldsOneProblemAndSchemaValidJson(Finding.Kind kind) {
-        StatusDocument document = status.finding(kind.name(), "web").document();
+  @ParameterizedTest
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"TRANSITION", "PARTIAL", "RESTARTED", "OTHER"})
+  void findingYieldsOneProblemAndSchemaValidJson(Finding.Kind kind) {
+    StatusDocument document = status.finding(kind.name(), "web").document();
 
-        assertEquals(1, StatusProblems.of(document).list().size());
-        StatusSchema.assertValid(StatusJson.write(document));
-    }
+    assertEquals(1, StatusProblems.of(document).list().size());
+    StatusSchema.assertValid(StatusJson.write(document));
+  }
 
-    @ParameterizedTest
-    @EnumSource
-    void problemOfANewerDaemonKeepsItsSeverityAndRemedy(StatusProblem.Severity severity) {
-        String problem =
-                "{code:future,severity:%s,subject:web,text:t,nextStep:n}".formatted(severity.id());
-        String json =
-                StatusJson.write(status.document())
-                        .replace("\"problems\":[]", "\"problems\":[" + problem + "]");
+  @ParameterizedTest
+  @EnumSource
+  void problemOfANewerDaemonKeepsItsSeverityAndRemedy(StatusProblem.Severity severity) {
+    String problem =
+        "{code:future,severity:%s,subject:web,text:t,nextStep:n}".formatted(severity.id());
+    String json =
+        StatusJson.write(status.document())
+            .replace("\"problems\":[]", "\"problems\":[" + problem + "]");
 
-        assertEquals(
-                List.of(new StatusProblem(Code.PEER_PROBLEM, severity, "primary", "t", "n")),
-                read(json).problems());
-    }
+    assertEquals(
+        List.of(new StatusProblem(Code.PEER_PROBLEM, severity, "primary", "t", "n")),
+        read(json).problems());
+  }
 
-    @Test
-    void clientKeepsTheVerdictOfACurrentDaemon() {
-        String json =
-                StatusJson.write(status.document())
-                        .replace("\"running\",\"reason", "\"blocked\",\"reason");
+  @Test
+  void clientKeepsTheVerdictOfACurrentDaemon() {
+    String json =
+        StatusJson.write(status.document()).replace("\"running\",\"reason", "\"blocked\",\"reason");
 
-        assertEquals(List.of(), read(json).problems());
-        assertEquals(
-                List.of(Code.GROUP_BLOCKED),
-                codes(StatusProblems.of(read(json.replace("\"cluster\":", "\"other\":")))));
-    }
+    assertEquals(List.of(), read(json).problems());
+    assertEquals(
+        List.of(Code.GROUP_BLOCKED),
+        codes(StatusProblems.of(read(json.replace("\"cluster\":", "\"other\":")))));
+  }
 
-    private static StatusDocument read(String json) {
-        return ((StatusJson.Read.Valid) StatusJson.read(json)).document();
-    }
+  private static StatusDocument read(String json) {
+    return ((StatusJson.Read.Valid) StatusJson.read(json)).document();
+  }
 
-    @Test
-    void findingOfAnUnknownKindIsNoProblemByItself() {
-        status.finding("future", "web");
+  @Test
+  void findingOfAnUnknownKindIsNoProblemByItself() {
+    status.finding("future", "web");
 
-        assertEquals(Verdict.OK, StatusProblems.of(status.document()).verdict());
-    }
+    assertEquals(Verdict.OK, StatusProblems.of(status.document()).verdict());
+  }
 
-    @ParameterizedTest
-    @EnumSource
-    void memberObstacleHasTheCodeOfItsKind(MemberObstacle.Kind kind) {
-        status.set(
-                "condition.member_obstacles", "[{kind:%s,node:secondary,text:t}]".formatted(kind));
+  @ParameterizedTest
+  @EnumSource
+  void memberObstacleHasTheCodeOfItsKind(MemberObstacle.Kind kind) {
+    status.set("condition.member_obstacles", "[{kind:%s,node:secondary,text:t}]".formatted(kind));
 
-        assertEquals(kind.name(), status.document().problems().getFirst().code().name());
-    }
+    assertEquals(kind.name(), status.document().problems().getFirst().code().name());
+  }
 
-    @Test
-    void memberObstacleOfAnUnknownKindIsAProblem() {
-        status.set("condition.member_obstacles", "[{kind:future,node:secondary,text:t}]");
+  @Test
+  void memberObstacleOfAnUnknownKindIsAProblem() {
+    status.set("condition.member_obstacles", "[{kind:future,node:secondary,text:t}]");
 
-        assertEquals(List.of(Code.PEER_HOLDS_STARTS), codes(StatusProblems.of(status.document())));
-    }
+    assertEquals(List.of(Code.PEER_HOLDS_STARTS), codes(StatusProblems.of(status.document())));
+  }
 
-    @Test
-    void deadStandbyIsOneProblemForTheClusterAndOneForTheGroup() {
-        StatusDocument document = status.peerDead().finding("no_standby", "web").document();
-        StatusProblems all = StatusProblems.of(document);
+  @Test
+  void deadStandbyIsOneProblemForTheClusterAndOneForTheGroup() {
+    StatusDocument document = status.peerDead().finding("no_standby", "web").document();
+    StatusProblems all = StatusProblems.of(document);
 
-        assertEquals(List.of(Code.NODE_DEAD), codes(all));
-        assertEquals(
-                List.of(Code.NO_STANDBY),
-                codes(all.forGroup(document, document.groups().getFirst())));
-    }
+    assertEquals(List.of(Code.NODE_DEAD), codes(all));
+    assertEquals(
+        List.of(Code.NO_STANDBY), codes(all.forGroup(document, document.groups().getFirst())));
+  }
 
-    @Test
-    void warningDoesNotHideAnOutageOfTheSameGroup() {
-        status.set("groups.0.state", "failed").set("groups.0.standing.owners", "[secondary]");
+  @Test
+  void warningDoesNotHideAnOutageOfTheSameGroup() {
+    status.set("groups.0.state", "failed").set("groups.0.standing.owners", "[secondary]");
 
-        assertEquals(Verdict.WARNING, StatusProblems.of(status.document()).verdict());
-        assertEquals(
-                Verdict.CRITICAL,
-                StatusProblems.of(status.finding("not_running", "web").document()).verdict());
-    }
+    assertEquals(Verdict.WARNING, StatusProblems.of(status.document()).verdict());
+    assertEquals(
+        Verdict.CRITICAL,
+        StatusProblems.of(status.finding("not_running", "web").document()).verdict());
+  }
 
-    @Test
-    void partlyStartedGroupDoesNotCountAsStarted() {
-        GroupSummary group =
-                status.finding("partial", "web").document().groups().getFirst().cluster();
+  @Test
+  void partlyStartedGroupDoesNotCountAsStarted() {
+    GroupSummary group = status.finding("partial", "web").document().groups().getFirst().cluster();
 
-        assertEquals("partial", group.state().text());
-        assertFalse(group.isStarted());
-    }
+    assertEquals("partial", group.state().text());
+    assertFalse(group.isStarted());
+  }
 
-    private static List<Code> codes(StatusProblems problems) {
-        return problems.list().stream().map(StatusProblem::code).toList();
-    }
+  private static List<Code> codes(StatusProblems problems) {
+    return problems.list().stream().map(StatusProblem::code).toList();
+  }
 }

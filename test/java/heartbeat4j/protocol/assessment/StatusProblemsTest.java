@@ -8,41 +8,39 @@ import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblems;
 import heartbeat4j.protocol.model.status.StatusProblems.Verdict;
-
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.util.List;
-
 class StatusProblemsTest {
-    private static final String FAILING = "good:false,row:0,fall:1,rise:1,words:'exit code 1'";
+  private static final String FAILING = "good:false,row:0,fall:1,rise:1,words:'exit code 1'";
 
-    private final StatusEditor status =
-            new StatusEditor().group("primary", "web nginx").group("secondary", "db::secret");
+  private final StatusEditor status =
+      new StatusEditor().group("primary", "web nginx").group("secondary", "db::secret");
 
-    private static List<String> codes(StatusProblems problems) {
-        return problems.list().stream()
-                .map(it -> it.severity().id() + " " + it.code().id() + " " + it.subject())
-                .toList();
-    }
+  private static List<String> codes(StatusProblems problems) {
+    return problems.list().stream()
+        .map(it -> it.severity().id() + " " + it.code().id() + " " + it.subject())
+        .toList();
+  }
 
-    private List<String> codes() {
-        return codes(StatusProblems.of(status.document()));
-    }
+  private List<String> codes() {
+    return codes(StatusProblems.of(status.document()));
+  }
 
-    @Test
-    void healthyClusterHasNoProblems() {
-        assertEquals(Verdict.OK, StatusProblems.of(status.document()).verdict());
-        assertEquals(List.of(), codes());
-    }
+  @Test
+  void healthyClusterHasNoProblems() {
+    assertEquals(Verdict.OK, StatusProblems.of(status.document()).verdict());
+    assertEquals(List.of(), codes());
+  }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
                     warning node_starting secondary | nodes.1.state | up
                     warning link_dead secondary | nodes.1.links.0.state | dead
                     warning heartbeats_lost secondary | condition.unheard | {secondary:firewall}
@@ -82,75 +80,75 @@ class StatusProblemsTest {
                     warning notify_failed 192.0.2.10 | notified.0.failed | true
                     warning observer_difference primary | observed | {differences:[d],wanted:{}}
                     """)
-    void eachFaultYieldsTheExpectedProblemCode(String expected, String path, String value) {
-        status.set(path, value);
+  void eachFaultYieldsTheExpectedProblemCode(String expected, String path, String value) {
+    status.set(path, value);
 
-        assertEquals(List.of(expected), codes());
-    }
+    assertEquals(List.of(expected), codes());
+  }
 
-    @Test
-    void deadPeerIsCriticalUntilItsGroupsRunHere() {
-        status.peerDead().set("settled", "false");
-        String dead = "warning node_dead secondary";
-        assertEquals(List.of("critical takeover_pending secondary", dead), codes());
+  @Test
+  void deadPeerIsCriticalUntilItsGroupsRunHere() {
+    status.peerDead().set("settled", "false");
+    String dead = "warning node_dead secondary";
+    assertEquals(List.of("critical takeover_pending secondary", dead), codes());
 
-        status.set("groups.1.standing.owners", "[primary]").set("groups.1.state", "starting");
-        assertEquals(List.of("critical group_not_running db::secret", dead), codes());
-        assertEquals(
-                "group db::secret is still starting: the reason",
-                StatusProblems.of(status.document()).list().getFirst().text());
+    status.set("groups.1.standing.owners", "[primary]").set("groups.1.state", "starting");
+    assertEquals(List.of("critical group_not_running db::secret", dead), codes());
+    assertEquals(
+        "group db::secret is still starting: the reason",
+        StatusProblems.of(status.document()).list().getFirst().text());
 
-        status.set("groups.1.state", "running");
-        assertEquals(List.of(dead), codes());
-        assertEquals(Verdict.WARNING, StatusProblems.of(status.document()).verdict());
-    }
+    status.set("groups.1.state", "running");
+    assertEquals(List.of(dead), codes());
+    assertEquals(Verdict.WARNING, StatusProblems.of(status.document()).verdict());
+  }
 
-    @Test
-    void plannedMoveIsNoProblem() {
-        status.set("settled", "false").set("groups.1.standing.owners", "[]");
+  @Test
+  void plannedMoveIsNoProblem() {
+    status.set("settled", "false").set("groups.1.standing.owners", "[]");
 
-        assertEquals(List.of(), codes());
-    }
+    assertEquals(List.of(), codes());
+  }
 
-    @Test
-    void failedMonitorIsCriticalWhileItsGroupStaysHere() {
-        status.set(
-                "checks",
-                "[{name:nginx,groups:[web],%1$s},{name:'db::secret',groups:['db::secret'],%1$s},"
-                                .formatted(FAILING)
-                        + "{name:disk,groups:[web],%s}]".formatted(FAILING));
+  @Test
+  void failedMonitorIsCriticalWhileItsGroupStaysHere() {
+    status.set(
+        "checks",
+        "[{name:nginx,groups:[web],%1$s},{name:'db::secret',groups:['db::secret'],%1$s},"
+                .formatted(FAILING)
+            + "{name:disk,groups:[web],%s}]".formatted(FAILING));
 
-        assertEquals(
-                List.of(
-                        "critical monitor_failed web",
-                        "warning monitor_failed db::secret",
-                        "warning check_failing disk"),
-                codes());
-    }
+    assertEquals(
+        List.of(
+            "critical monitor_failed web",
+            "warning monitor_failed db::secret",
+            "warning check_failing disk"),
+        codes());
+  }
 
-    @Test
-    void groupIsAffectedByItsOwnProblemsAndThoseOfItsDeadOwner() {
-        status.peerDead().set("checks", "[{name:disk,groups:[web],%s}]".formatted(FAILING));
-        StatusDocument document = status.document();
-        StatusProblems all = StatusProblems.of(document);
+  @Test
+  void groupIsAffectedByItsOwnProblemsAndThoseOfItsDeadOwner() {
+    status.peerDead().set("checks", "[{name:disk,groups:[web],%s}]".formatted(FAILING));
+    StatusDocument document = status.document();
+    StatusProblems all = StatusProblems.of(document);
 
-        assertEquals(
-                List.of("warning check_failing disk"),
-                codes(all.forGroup(document, document.groups().get(0))));
-        assertEquals(
-                List.of("critical takeover_pending secondary", "warning node_dead secondary"),
-                codes(all.forGroup(document, document.groups().get(1))));
-    }
+    assertEquals(
+        List.of("warning check_failing disk"),
+        codes(all.forGroup(document, document.groups().get(0))));
+    assertEquals(
+        List.of("critical takeover_pending secondary", "warning node_dead secondary"),
+        codes(all.forGroup(document, document.groups().get(1))));
+  }
 
-    @Test
-    void redactedProblemHasNoArgumentsAndNoScriptOutput() {
-        status.set("groups.1.state", "failed").set("groups.1.reason", "'wrong password secret'");
+  @Test
+  void redactedProblemHasNoArgumentsAndNoScriptOutput() {
+    status.set("groups.1.state", "failed").set("groups.1.reason", "'wrong password secret'");
 
-        StatusProblem problem =
-                StatusProblems.of(status.document()).list().getFirst().redacted(_ -> "db");
+    StatusProblem problem =
+        StatusProblems.of(status.document()).list().getFirst().redacted(_ -> "db");
 
-        assertFalse(problem.toString().contains("secret"), problem.toString());
-        assertEquals("group db has failed on this node", problem.text());
-        assertEquals("fix the cause, then run ha clear db", problem.nextStep());
-    }
+    assertFalse(problem.toString().contains("secret"), problem.toString());
+    assertEquals("group db has failed on this node", problem.text());
+    assertEquals("fix the cause, then run ha clear db", problem.nextStep());
+  }
 }

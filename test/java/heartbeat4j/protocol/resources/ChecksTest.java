@@ -5,7 +5,6 @@ import static heartbeat4j.protocol.model.Fixture.START;
 import static heartbeat4j.protocol.model.Fixture.WEB;
 import static heartbeat4j.protocol.model.Fixture.after;
 import static heartbeat4j.protocol.model.Fixture.seconds;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,184 +16,178 @@ import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.resource.GroupName;
-import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
-import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
-
-import org.junit.jupiter.api.Test;
-
+import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
+import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
 
 class ChecksTest {
-    private static final CheckName NGINX = new CheckName("chk_nginx");
-    private static final CheckName DISK = new CheckName("disk");
+  private static final CheckName NGINX = new CheckName("chk_nginx");
+  private static final CheckName DISK = new CheckName("disk");
 
-    private final Outbox outbox = new Outbox();
-    private final ResourceTable resources =
-            new ResourceTable(
-                    Fixture.policy(Failback.ON),
-                    List.of(),
-                    new ResourceExclusion(
-                            new ConfigConsistency(Fixture.policy(Failback.ON), List.of())),
-                    outbox);
+  private final Outbox outbox = new Outbox();
+  private final ResourceTable resources =
+      new ResourceTable(
+          Fixture.policy(Failback.ON),
+          List.of(),
+          new ResourceExclusion(new ConfigConsistency(Fixture.policy(Failback.ON), List.of())),
+          outbox);
 
-    private Checks newChecks(Check... checks) {
-        return new Checks(START, rules(checks), resources, outbox);
+  private Checks newChecks(Check... checks) {
+    return new Checks(START, rules(checks), resources, outbox);
+  }
+
+  private static HealthRules rules(Check... checks) {
+    return new HealthRules(List.of(checks), List.of(), Duration.ZERO, Optional.empty());
+  }
+
+  private static Check unweightedCheck(CheckName name, int fall, int rise, GroupName... groups) {
+    return new Check(name, fall, rise, OptionalInt.empty(), List.of(groups));
+  }
+
+  private static Check weightedCheck(CheckName name, int weight, GroupName... groups) {
+    return new Check(name, 1, 1, OptionalInt.of(weight), List.of(groups));
+  }
+
+  private void recordResults(Checks healthChecks, CheckName name, boolean... results) {
+    for (boolean each : results) {
+      String detail = each ? "exit code 0" : "exit code 1";
+      healthChecks.recordResult(START, new Event.CheckFinished(name, each, detail));
     }
+  }
 
-    private static HealthRules rules(Check... checks) {
-        return new HealthRules(List.of(checks), List.of(), Duration.ZERO, Optional.empty());
-    }
+  @Test
+  void checkWithoutAResultHasNoPenaltyButIsUndecided() {
+    Checks healthChecks = newChecks(unweightedCheck(NGINX, 3, 2));
 
-    private static Check unweightedCheck(CheckName name, int fall, int rise, GroupName... groups) {
-        return new Check(name, fall, rise, OptionalInt.empty(), List.of(groups));
-    }
+    assertEquals(HealthPenalty.NONE, healthChecks.penalty());
+    assertTrue(healthChecks.isAnyUndecided(START));
+    assertFalse(healthChecks.isAnyUndecided(after(seconds(60))), "it may never answer");
+    assertEquals(Optional.empty(), healthChecks.views(START).getFirst().good());
+  }
 
-    private static Check weightedCheck(CheckName name, int weight, GroupName... groups) {
-        return new Check(name, 1, 1, OptionalInt.of(weight), List.of(groups));
-    }
+  @Test
+  void firstResultSetsTheStateRegardlessOfTheFallCount() {
+    Checks healthChecks = newChecks(unweightedCheck(NGINX, 3, 2));
 
-    private void recordResults(Checks healthChecks, CheckName name, boolean... results) {
-        for (boolean each : results) {
-            String detail = each ? "exit code 0" : "exit code 1";
-            healthChecks.recordResult(START, new Event.CheckFinished(name, each, detail));
-        }
-    }
+    recordResults(healthChecks, NGINX, false);
 
-    @Test
-    void checkWithoutAResultHasNoPenaltyButIsUndecided() {
-        Checks healthChecks = newChecks(unweightedCheck(NGINX, 3, 2));
+    assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
+    assertFalse(healthChecks.isAnyUndecided(START));
+    assertEquals(
+        List.of("Health check chk_nginx is failing"), Fixture.logLines(outbox.drainActions()));
+  }
 
-        assertEquals(HealthPenalty.NONE, healthChecks.penalty());
-        assertTrue(healthChecks.isAnyUndecided(START));
-        assertFalse(healthChecks.isAnyUndecided(after(seconds(60))), "it may never answer");
-        assertEquals(Optional.empty(), healthChecks.views(START).getFirst().good());
-    }
+  @Test
+  void addressInterfaceCountsForItsGroupUnlessAConfiguredCheckOverridesIt() {
+    CheckName interfaceCheck = new CheckName("eth0");
+    Checks healthChecks = newChecks();
+    var known = new Event.AddressInterfaces(List.of(unweightedCheck(interfaceCheck, 1, 1, WEB)));
+    healthChecks.setInterfaceChecks(START, known);
 
-    @Test
-    void firstResultSetsTheStateRegardlessOfTheFallCount() {
-        Checks healthChecks = newChecks(unweightedCheck(NGINX, 3, 2));
+    recordResults(healthChecks, interfaceCheck, false);
 
-        recordResults(healthChecks, NGINX, false);
+    assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
+    assertEquals(0, healthChecks.penalty().penaltyFor(MAIL));
 
-        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
-        assertFalse(healthChecks.isAnyUndecided(START));
-        assertEquals(
-                List.of("Health check chk_nginx is failing"),
-                Fixture.logLines(outbox.drainActions()));
-    }
+    healthChecks.setRules(START, rules(weightedCheck(interfaceCheck, 7)));
 
-    @Test
-    void addressInterfaceCountsForItsGroupUnlessAConfiguredCheckOverridesIt() {
-        CheckName interfaceCheck = new CheckName("eth0");
-        Checks healthChecks = newChecks();
-        var known =
-                new Event.AddressInterfaces(List.of(unweightedCheck(interfaceCheck, 1, 1, WEB)));
-        healthChecks.setInterfaceChecks(START, known);
+    assertEquals(7, healthChecks.penalty().penaltyFor(WEB), "the line goes before");
+    assertEquals(7, healthChecks.penalty().penaltyFor(MAIL));
 
-        recordResults(healthChecks, interfaceCheck, false);
+    healthChecks.setRules(START, rules());
+    healthChecks.setInterfaceChecks(START, new Event.AddressInterfaces(List.of()));
 
-        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
-        assertEquals(0, healthChecks.penalty().penaltyFor(MAIL));
+    assertEquals(HealthPenalty.NONE, healthChecks.penalty());
+  }
 
-        healthChecks.setRules(START, rules(weightedCheck(interfaceCheck, 7)));
+  @Test
+  void builtInCheckCountsForItsGroupsAcrossReloadsAndDisappearsOnRecovery() {
+    Check check = unweightedCheck(DISK, 1, 1, WEB);
+    Checks healthChecks = newChecks();
 
-        assertEquals(7, healthChecks.penalty().penaltyFor(WEB), "the line goes before");
-        assertEquals(7, healthChecks.penalty().penaltyFor(MAIL));
+    healthChecks.onBuiltInCheck(START, new Event.BuiltInCheck(check, false, "refused"));
+    healthChecks.onBuiltInCheck(START, new Event.BuiltInCheck(check, false, "refused"));
+    healthChecks.setRules(START, rules());
 
-        healthChecks.setRules(START, rules());
-        healthChecks.setInterfaceChecks(START, new Event.AddressInterfaces(List.of()));
+    assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
+    assertEquals(0, healthChecks.penalty().penaltyFor(MAIL));
+    assertFalse(healthChecks.isAnyUndecided(START));
 
-        assertEquals(HealthPenalty.NONE, healthChecks.penalty());
-    }
+    healthChecks.onBuiltInCheck(START, new Event.BuiltInCheck(check, true, "works"));
 
-    @Test
-    void builtInCheckCountsForItsGroupsAcrossReloadsAndDisappearsOnRecovery() {
-        Check check = unweightedCheck(DISK, 1, 1, WEB);
-        Checks healthChecks = newChecks();
+    assertEquals(HealthPenalty.NONE, healthChecks.penalty());
+    assertEquals(List.of(), healthChecks.views(START));
+    assertEquals(
+        List.of("Health check disk is failing", "Health check disk has recovered"),
+        Fixture.logLines(outbox.drainActions()));
+  }
 
-        healthChecks.onBuiltInCheck(START, new Event.BuiltInCheck(check, false, "refused"));
-        healthChecks.onBuiltInCheck(START, new Event.BuiltInCheck(check, false, "refused"));
-        healthChecks.setRules(START, rules());
+  @Test
+  void stateChangesAfterFallOrRiseConsecutiveResults() {
+    Checks healthChecks = newChecks(unweightedCheck(NGINX, 3, 2));
 
-        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
-        assertEquals(0, healthChecks.penalty().penaltyFor(MAIL));
-        assertFalse(healthChecks.isAnyUndecided(START));
+    recordResults(healthChecks, NGINX, true, false, false, true, false, false);
+    assertEquals(HealthPenalty.NONE, healthChecks.penalty());
+    assertTrue(healthChecks.isAnyUndecided(START));
 
-        healthChecks.onBuiltInCheck(START, new Event.BuiltInCheck(check, true, "works"));
+    recordResults(healthChecks, NGINX, false);
+    assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
+    Status.Decision bad = outbox.recentDecisions().getLast();
+    assertEquals("exit code 1, 3 times in a row", bad.reason());
 
-        assertEquals(HealthPenalty.NONE, healthChecks.penalty());
-        assertEquals(List.of(), healthChecks.views(START));
-        assertEquals(
-                List.of("Health check disk is failing", "Health check disk has recovered"),
-                Fixture.logLines(outbox.drainActions()));
-    }
+    recordResults(healthChecks, NGINX, true, false, true);
+    assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
 
-    @Test
-    void stateChangesAfterFallOrRiseConsecutiveResults() {
-        Checks healthChecks = newChecks(unweightedCheck(NGINX, 3, 2));
+    recordResults(healthChecks, NGINX, true);
+    assertEquals(HealthPenalty.NONE, healthChecks.penalty());
+    assertEquals("Health check chk_nginx has recovered", outbox.recentDecisions().getLast().what());
+  }
 
-        recordResults(healthChecks, NGINX, true, false, false, true, false, false);
-        assertEquals(HealthPenalty.NONE, healthChecks.penalty());
-        assertTrue(healthChecks.isAnyUndecided(START));
+  @Test
+  void weightsAddUpForTheGroupsThatTheyConcern() {
+    Checks healthChecks = newChecks(weightedCheck(NGINX, 50, WEB), weightedCheck(DISK, 20));
 
-        recordResults(healthChecks, NGINX, false);
-        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
-        Status.Decision bad = outbox.recentDecisions().getLast();
-        assertEquals("exit code 1, 3 times in a row", bad.reason());
+    recordResults(healthChecks, NGINX, false);
+    recordResults(healthChecks, DISK, false);
 
-        recordResults(healthChecks, NGINX, true, false, true);
-        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
+    assertEquals(70, healthChecks.penalty().penaltyFor(WEB));
+    assertEquals(20, healthChecks.penalty().penaltyFor(MAIL));
+    assertEquals(
+        "health check chk_nginx is failing, health check disk is failing",
+        healthChecks.describeFailures(WEB));
+  }
 
-        recordResults(healthChecks, NGINX, true);
-        assertEquals(HealthPenalty.NONE, healthChecks.penalty());
-        assertEquals(
-                "Health check chk_nginx has recovered", outbox.recentDecisions().getLast().what());
-    }
+  @Test
+  void failedUnweightedCheckOutweighsTheMaximumWeight() {
+    Checks healthChecks =
+        newChecks(unweightedCheck(NGINX, 1, 1, WEB), weightedCheck(DISK, Check.WEIGHT_MAX));
 
-    @Test
-    void weightsAddUpForTheGroupsThatTheyConcern() {
-        Checks healthChecks = newChecks(weightedCheck(NGINX, 50, WEB), weightedCheck(DISK, 20));
+    recordResults(healthChecks, NGINX, false);
+    recordResults(healthChecks, DISK, false);
 
-        recordResults(healthChecks, NGINX, false);
-        recordResults(healthChecks, DISK, false);
+    assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
+    assertEquals(Check.WEIGHT_MAX, healthChecks.penalty().penaltyFor(MAIL));
+  }
 
-        assertEquals(70, healthChecks.penalty().penaltyFor(WEB));
-        assertEquals(20, healthChecks.penalty().penaltyFor(MAIL));
-        assertEquals(
-                "health check chk_nginx is failing, health check disk is failing",
-                healthChecks.describeFailures(WEB));
-    }
+  @Test
+  void reloadKeepsResultsOfRetainedChecksAndDropsRemovedChecks() {
+    Checks healthChecks = newChecks(unweightedCheck(NGINX, 1, 1), unweightedCheck(DISK, 1, 1));
+    recordResults(healthChecks, NGINX, false);
+    recordResults(healthChecks, DISK, false);
 
-    @Test
-    void failedUnweightedCheckOutweighsTheMaximumWeight() {
-        Checks healthChecks =
-                newChecks(unweightedCheck(NGINX, 1, 1, WEB), weightedCheck(DISK, Check.WEIGHT_MAX));
+    healthChecks.setRules(START, rules(weightedCheck(NGINX, 30)));
+    recordResults(healthChecks, DISK, false);
 
-        recordResults(healthChecks, NGINX, false);
-        recordResults(healthChecks, DISK, false);
-
-        assertEquals(HealthPenalty.UNHEALTHY, healthChecks.penalty().penaltyFor(WEB));
-        assertEquals(Check.WEIGHT_MAX, healthChecks.penalty().penaltyFor(MAIL));
-    }
-
-    @Test
-    void reloadKeepsResultsOfRetainedChecksAndDropsRemovedChecks() {
-        Checks healthChecks = newChecks(unweightedCheck(NGINX, 1, 1), unweightedCheck(DISK, 1, 1));
-        recordResults(healthChecks, NGINX, false);
-        recordResults(healthChecks, DISK, false);
-
-        healthChecks.setRules(START, rules(weightedCheck(NGINX, 30)));
-        recordResults(healthChecks, DISK, false);
-
-        assertEquals(30, healthChecks.penalty().penaltyFor(WEB));
-        Status.CheckView view = healthChecks.views(after(seconds(4))).getFirst();
-        assertEquals(Optional.of(seconds(4)), view.resultAge());
-        assertEquals(1, healthChecks.views(START).size());
-    }
+    assertEquals(30, healthChecks.penalty().penaltyFor(WEB));
+    Status.CheckView view = healthChecks.views(after(seconds(4))).getFirst();
+    assertEquals(Optional.of(seconds(4)), view.resultAge());
+    assertEquals(1, healthChecks.views(START).size());
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.protocol.resources;
 import static heartbeat4j.protocol.model.Fixture.ALICE;
 import static heartbeat4j.protocol.model.Fixture.START;
 import static heartbeat4j.protocol.model.Fixture.WEB;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.protocol.model.CheckName;
@@ -17,207 +16,201 @@ import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.Verb;
-import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
-import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.Role;
-
-import org.junit.jupiter.api.Test;
-
+import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
+import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
 
 class RoleNotifierTest {
-    private final Outbox outbox = new Outbox();
-    private final Policy policy = Fixture.policy(Failback.ON);
-    private final ResourceTable resources =
-            new ResourceTable(
-                    policy,
-                    List.of(),
-                    new ResourceExclusion(new ConfigConsistency(policy, List.of())),
-                    outbox);
-    private final List<String> notifications = new ArrayList<>();
-    private final Checks checks = new Checks(START, HealthRules.NONE, resources, outbox);
-    private boolean startsFail;
-    private final RoleNotifier notifier = new RoleNotifier(policy, resources, checks, outbox);
+  private final Outbox outbox = new Outbox();
+  private final Policy policy = Fixture.policy(Failback.ON);
+  private final ResourceTable resources =
+      new ResourceTable(
+          policy,
+          List.of(),
+          new ResourceExclusion(new ConfigConsistency(policy, List.of())),
+          outbox);
+  private final List<String> notifications = new ArrayList<>();
+  private final Checks checks = new Checks(START, HealthRules.NONE, resources, outbox);
+  private boolean startsFail;
+  private final RoleNotifier notifier = new RoleNotifier(policy, resources, checks, outbox);
 
-    private void setHealthy(boolean good) {
-        Check check = new Check(new CheckName("chk_nginx"), 1, 1, OptionalInt.empty(), List.of());
-        checks.onBuiltInCheck(START, new Event.BuiltInCheck(check, good, ""));
-    }
+  private void setHealthy(boolean good) {
+    Check check = new Check(new CheckName("chk_nginx"), 1, 1, OptionalInt.empty(), List.of());
+    checks.onBuiltInCheck(START, new Event.BuiltInCheck(check, good, ""));
+  }
 
-    private void reloadWithRequiredCheck(CheckName name) {
-        Check check = new Check(name, 1, 1, OptionalInt.empty(), List.of(), /* required= */ true);
-        checks.setRules(
-                START, new HealthRules(List.of(check), List.of(), Duration.ZERO, Optional.empty()));
-    }
+  private void reloadWithRequiredCheck(CheckName name) {
+    Check check = new Check(name, 1, 1, OptionalInt.empty(), List.of(), /* required= */ true);
+    checks.setRules(
+        START, new HealthRules(List.of(check), List.of(), Duration.ZERO, Optional.empty()));
+  }
 
-    /** Drives the group "ip" to the target state, and updates the roles after each script. */
-    private void driveTo(TargetState target) {
-        resources.setTargetStates(group -> group.equals(WEB) ? target : TargetState.UNWANTED);
+  /** Drives the group "ip" to the target state, and updates the roles after each script. */
+  private void driveTo(TargetState target) {
+    resources.setTargetStates(group -> group.equals(WEB) ? target : TargetState.UNWANTED);
+    resources.evaluate(START);
+    updateRoles(false);
+  }
+
+  private void updateRoles(boolean exiting) {
+    notifier.notifyChanges(exiting);
+    for (Action action : outbox.drainActions()) {
+      if (action instanceof Action.RunScript run) {
+        boolean fails = startsFail && run.verb() == Verb.START;
+        resources.onJobFinished(START, run.job(), new ScriptResult(fails ? 1 : 0, false, "", ""));
         resources.evaluate(START);
-        updateRoles(false);
+        updateRoles(exiting);
+      } else if (action instanceof Action.NotifyRole role && role.group().equals(WEB)) {
+        notifications.add(role.before().map(Role::name).orElse("?") + " " + role.role());
+      }
     }
+  }
 
-    private void updateRoles(boolean exiting) {
-        notifier.notifyChanges(exiting);
-        for (Action action : outbox.drainActions()) {
-            if (action instanceof Action.RunScript run) {
-                boolean fails = startsFail && run.verb() == Verb.START;
-                resources.onJobFinished(
-                        START, run.job(), new ScriptResult(fails ? 1 : 0, false, "", ""));
-                resources.evaluate(START);
-                updateRoles(exiting);
-            } else if (action instanceof Action.NotifyRole role && role.group().equals(WEB)) {
-                notifications.add(role.before().map(Role::name).orElse("?") + " " + role.role());
-            }
-        }
-    }
+  @Test
+  void initialRoleAndEachChangeAreNotifiedOnce() {
+    driveTo(TargetState.UNWANTED);
+    driveTo(TargetState.UNWANTED);
+    assertEquals(List.of("? BACKUP"), notifications);
 
-    @Test
-    void initialRoleAndEachChangeAreNotifiedOnce() {
-        driveTo(TargetState.UNWANTED);
-        driveTo(TargetState.UNWANTED);
-        assertEquals(List.of("? BACKUP"), notifications);
+    driveTo(TargetState.WANTED);
+    driveTo(TargetState.WANTED);
+    driveTo(TargetState.UNWANTED);
+    assertEquals(List.of("? BACKUP", "BACKUP MASTER", "MASTER BACKUP"), notifications);
+  }
 
-        driveTo(TargetState.WANTED);
-        driveTo(TargetState.WANTED);
-        driveTo(TargetState.UNWANTED);
-        assertEquals(List.of("? BACKUP", "BACKUP MASTER", "MASTER BACKUP"), notifications);
-    }
+  @Test
+  void failedStartIsNotifiedAsFault() {
+    startsFail = true;
+    driveTo(TargetState.UNWANTED);
+    driveTo(TargetState.WANTED);
+    assertEquals(List.of("? BACKUP", "BACKUP FAULT"), notifications);
+  }
 
-    @Test
-    void failedStartIsNotifiedAsFault() {
-        startsFail = true;
-        driveTo(TargetState.UNWANTED);
-        driveTo(TargetState.WANTED);
-        assertEquals(List.of("? BACKUP", "BACKUP FAULT"), notifications);
-    }
+  @Test
+  void unhealthyNodeIsInFaultUntilItRecovers() {
+    driveTo(TargetState.UNWANTED);
+    setHealthy(false);
+    updateRoles(false);
+    setHealthy(true);
+    updateRoles(false);
+    assertEquals(List.of("? BACKUP", "BACKUP FAULT", "FAULT BACKUP"), notifications);
+  }
 
-    @Test
-    void unhealthyNodeIsInFaultUntilItRecovers() {
-        driveTo(TargetState.UNWANTED);
-        setHealthy(false);
-        updateRoles(false);
-        setHealthy(true);
-        updateRoles(false);
-        assertEquals(List.of("? BACKUP", "BACKUP FAULT", "FAULT BACKUP"), notifications);
-    }
+  @Test
+  void firstRoleWaitsForTheResultOfARequiredCheck() {
+    CheckName primary = new CheckName("primary");
+    reloadWithRequiredCheck(primary);
+    driveTo(TargetState.UNWANTED);
+    checks.recordResult(START, new Event.CheckFinished(primary, false, ""));
+    updateRoles(false);
+    assertEquals(List.of("? FAULT"), notifications);
+  }
 
-    @Test
-    void firstRoleWaitsForTheResultOfARequiredCheck() {
-        CheckName primary = new CheckName("primary");
-        reloadWithRequiredCheck(primary);
-        driveTo(TargetState.UNWANTED);
-        checks.recordResult(START, new Event.CheckFinished(primary, false, ""));
-        updateRoles(false);
-        assertEquals(List.of("? FAULT"), notifications);
-    }
+  @Test
+  void masterRoleEndsEvenBeforeTheResultOfARequiredCheck() {
+    driveTo(TargetState.UNWANTED);
+    driveTo(TargetState.WANTED);
+    reloadWithRequiredCheck(new CheckName("primary"));
+    driveTo(TargetState.UNWANTED);
+    assertEquals("MASTER BACKUP", notifications.getLast());
+  }
 
-    @Test
-    void masterRoleEndsEvenBeforeTheResultOfARequiredCheck() {
-        driveTo(TargetState.UNWANTED);
-        driveTo(TargetState.WANTED);
-        reloadWithRequiredCheck(new CheckName("primary"));
-        driveTo(TargetState.UNWANTED);
-        assertEquals("MASTER BACKUP", notifications.getLast());
-    }
+  @Test
+  void unhealthyNodeThatRunsTheGroupIsMaster() {
+    setHealthy(false);
+    driveTo(TargetState.UNWANTED);
+    driveTo(TargetState.WANTED);
+    assertEquals(List.of("? FAULT", "FAULT MASTER"), notifications);
+  }
 
-    @Test
-    void unhealthyNodeThatRunsTheGroupIsMaster() {
-        setHealthy(false);
-        driveTo(TargetState.UNWANTED);
-        driveTo(TargetState.WANTED);
-        assertEquals(List.of("? FAULT", "FAULT MASTER"), notifications);
-    }
+  @Test
+  void stopIsNotifiedOnlyAfterTheGroupHasStopped() {
+    driveTo(TargetState.WANTED);
+    updateRoles(true);
+    assertEquals("? MASTER", notifications.getLast());
 
-    @Test
-    void stopIsNotifiedOnlyAfterTheGroupHasStopped() {
-        driveTo(TargetState.WANTED);
-        updateRoles(true);
-        assertEquals("? MASTER", notifications.getLast());
+    driveTo(TargetState.UNWANTED);
+    updateRoles(true);
+    assertEquals("BACKUP STOP", notifications.getLast());
+  }
 
-        driveTo(TargetState.UNWANTED);
-        updateRoles(true);
-        assertEquals("BACKUP STOP", notifications.getLast());
-    }
+  @Test
+  void stopIsNotifiedBeforeTheProcessExits() {
+    driveTo(TargetState.UNWANTED);
+    outbox.add(new Action.Exit("an operator asked for it"));
+    notifier.notifyChanges(true);
 
-    @Test
-    void stopIsNotifiedBeforeTheProcessExits() {
-        driveTo(TargetState.UNWANTED);
-        outbox.add(new Action.Exit("an operator asked for it"));
-        notifier.notifyChanges(true);
+    List<Action> actions = outbox.drainActions();
+    assertEquals(Action.Exit.class, actions.getLast().getClass());
+    assertEquals(3, actions.size());
+  }
 
-        List<Action> actions = outbox.drainActions();
-        assertEquals(Action.Exit.class, actions.getLast().getClass());
-        assertEquals(3, actions.size());
-    }
+  @Test
+  void groupRemovedFromHaresourcesIsNotifiedAsStop() {
+    driveTo(TargetState.WANTED);
+    resources.setPolicy(policy.withoutGroups());
+    notifier.setPolicy(policy.withoutGroups());
+    driveTo(TargetState.WANTED);
+    assertEquals("MASTER STOP", notifications.getLast());
+  }
 
-    @Test
-    void groupRemovedFromHaresourcesIsNotifiedAsStop() {
-        driveTo(TargetState.WANTED);
-        resources.setPolicy(policy.withoutGroups());
-        notifier.setPolicy(policy.withoutGroups());
-        driveTo(TargetState.WANTED);
-        assertEquals("MASTER STOP", notifications.getLast());
-    }
+  @Test
+  void ineligibleNodeSendsNoNotification() {
+    NodeName carol = NodeName.of("carol");
+    Policy three = threeNodePolicy(carol);
+    RoleNotifier carolsNotifier = new RoleNotifier(three, resources, checks, outbox);
+    driveTo(TargetState.UNWANTED);
 
-    @Test
-    void ineligibleNodeSendsNoNotification() {
-        NodeName carol = NodeName.of("carol");
-        Policy three = threeNodePolicy(carol);
-        RoleNotifier carolsNotifier = new RoleNotifier(three, resources, checks, outbox);
-        driveTo(TargetState.UNWANTED);
+    carolsNotifier.notifyChanges(false);
+    assertEquals(List.of(), outbox.drainActions());
+  }
 
-        carolsNotifier.notifyChanges(false);
-        assertEquals(List.of(), outbox.drainActions());
-    }
+  @Test
+  void roleEndsIfTheNodeHasBecomeIneligibleDuringARestart() {
+    RoleNotifier carolsNotifier =
+        new RoleNotifier(threeNodePolicy(NodeName.of("carol")), resources, checks, outbox);
+    driveTo(TargetState.UNWANTED);
 
-    @Test
-    void roleEndsIfTheNodeHasBecomeIneligibleDuringARestart() {
-        RoleNotifier carolsNotifier =
-                new RoleNotifier(threeNodePolicy(NodeName.of("carol")), resources, checks, outbox);
-        driveTo(TargetState.UNWANTED);
+    carolsNotifier.inheritRoles(Map.of(WEB, Role.BACKUP));
+    carolsNotifier.notifyChanges(false);
 
-        carolsNotifier.inheritRoles(Map.of(WEB, Role.BACKUP));
-        carolsNotifier.notifyChanges(false);
+    assertEquals(
+        List.of(
+            new Action.NotifyRole(
+                WEB, Role.STOP, Optional.empty(), "this node is not an allowed owner")),
+        outbox.drainActions());
+  }
 
-        assertEquals(
-                List.of(
-                        new Action.NotifyRole(
-                                WEB,
-                                Role.STOP,
-                                Optional.empty(),
-                                "this node is not an allowed owner")),
-                outbox.drainActions());
-    }
-
-    private Policy threeNodePolicy(NodeName self) {
-        Group pinned =
-                new Group(WEB, List.of(ALICE, Fixture.BOB), policy.groups().getFirst().resources());
-        return new Policy(
-                self,
-                List.of(ALICE, Fixture.BOB, self),
-                policy.links(),
-                List.of(pinned),
-                policy.timing(),
-                policy.failback(),
-                policy.limits(),
-                1,
-                policy.pings(),
-                policy.quorum(),
-                policy.fencing(),
-                policy.lease(),
-                policy.flaps(),
-                policy.tiebreaker(),
-                policy.health(),
-                false,
-                GroupMoves.TOGETHER);
-    }
+  private Policy threeNodePolicy(NodeName self) {
+    Group pinned =
+        new Group(WEB, List.of(ALICE, Fixture.BOB), policy.groups().getFirst().resources());
+    return new Policy(
+        self,
+        List.of(ALICE, Fixture.BOB, self),
+        policy.links(),
+        List.of(pinned),
+        policy.timing(),
+        policy.failback(),
+        policy.limits(),
+        1,
+        policy.pings(),
+        policy.quorum(),
+        policy.fencing(),
+        policy.lease(),
+        policy.flaps(),
+        policy.tiebreaker(),
+        policy.health(),
+        false,
+        GroupMoves.TOGETHER);
+  }
 }

@@ -4,11 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.model.message.ConfigDigest;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,50 +12,52 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigDigestFieldsTest {
-    private static final TreeMap<String, String> SUMS =
-            new TreeMap<>(Map.of(ConfigDigest.GROUPS, "Zk3x0P", "times", "a-_9bc"));
+  private static final TreeMap<String, String> SUMS =
+      new TreeMap<>(Map.of(ConfigDigest.GROUPS, "Zk3x0P", "times", "a-_9bc"));
 
-    private static ConfigDigest roundTrip(ConfigDigest digest) {
-        List<Field> fields = new ArrayList<>();
-        ConfigDigestFields.write(digest, fields);
-        FieldMap map = new FieldMap(fields);
-        ConfigDigest read = ConfigDigestFields.read(map);
-        assertEquals(Optional.empty(), map.firstError());
-        return read;
-    }
+  private static ConfigDigest roundTrip(ConfigDigest digest) {
+    List<Field> fields = new ArrayList<>();
+    ConfigDigestFields.write(digest, fields);
+    FieldMap map = new FieldMap(fields);
+    ConfigDigest read = ConfigDigestFields.read(map);
+    assertEquals(Optional.empty(), map.firstError());
+    return read;
+  }
 
-    @Test
-    void digestSurvivesARoundTrip() {
-        ConfigDigest.Held held =
-                new ConfigDigest.Held(
-                        new TreeSet<>(List.of("abcdef", "ABCDEF")),
-                        new TreeSet<>(),
-                        new TreeSet<>(List.of("123456")));
-        ConfigDigest digest = new ConfigDigest(SUMS, Optional.of(held));
-        assertEquals(digest, roundTrip(digest));
-        assertEquals(ConfigDigest.NONE, roundTrip(ConfigDigest.NONE));
-    }
+  @Test
+  void digestSurvivesARoundTrip() {
+    ConfigDigest.Held held =
+        new ConfigDigest.Held(
+            new TreeSet<>(List.of("abcdef", "ABCDEF")),
+            new TreeSet<>(),
+            new TreeSet<>(List.of("123456")));
+    ConfigDigest digest = new ConfigDigest(SUMS, Optional.of(held));
+    assertEquals(digest, roundTrip(digest));
+    assertEquals(ConfigDigest.NONE, roundTrip(ConfigDigest.NONE));
+  }
 
-    @Test
-    void tooManyChecksumsAreEncodedAsAWildcard() {
-        TreeSet<String> many =
-                IntStream.rangeClosed(0, ConfigDigest.Held.SUMS_MAX)
-                        .mapToObj(i -> "n" + i)
-                        .collect(Collectors.toCollection(TreeSet::new));
-        ConfigDigest digest =
-                new ConfigDigest(
-                        SUMS,
-                        Optional.of(new ConfigDigest.Held(many, new TreeSet<>(), new TreeSet<>())));
-        assertEquals("[*]", roundTrip(digest).held().orElseThrow().runs().toString());
-    }
+  @Test
+  void tooManyChecksumsAreEncodedAsAWildcard() {
+    TreeSet<String> many =
+        IntStream.rangeClosed(0, ConfigDigest.Held.SUMS_MAX)
+            .mapToObj(i -> "n" + i)
+            .collect(Collectors.toCollection(TreeSet::new));
+    ConfigDigest digest =
+        new ConfigDigest(
+            SUMS, Optional.of(new ConfigDigest.Held(many, new TreeSet<>(), new TreeSet<>())));
+    assertEquals("[*]", roundTrip(digest).held().orElseThrow().runs().toString());
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "times=abc", "haresources", "haresources=a=b", "HARESOURCES=abc"})
-    void malformedChecksumsAreRejected(String text) {
-        FieldMap map = new FieldMap(List.of(Field.text("h4j_files", text)));
-        assertEquals(ConfigDigest.NONE, ConfigDigestFields.read(map));
-        assertTrue(map.firstError().isPresent());
-    }
+  @ParameterizedTest
+  @ValueSource(strings = {"", "times=abc", "haresources", "haresources=a=b", "HARESOURCES=abc"})
+  void malformedChecksumsAreRejected(String text) {
+    FieldMap map = new FieldMap(List.of(Field.text("h4j_files", text)));
+    assertEquals(ConfigDigest.NONE, ConfigDigestFields.read(map));
+    assertTrue(map.firstError().isPresent());
+  }
 }

@@ -3,8 +3,6 @@ package heartbeat4j.tools.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.tools.common.ExitCode;
-import heartbeat4j.tools.status.StatusView;
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.status.StatusFixture;
 import heartbeat4j.daemon.control.status.StatusJson;
@@ -15,9 +13,8 @@ import heartbeat4j.protocol.model.status.AdminStatus;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblems;
-
-import org.junit.jupiter.api.Test;
-
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.status.StatusView;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,135 +22,121 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** {@code ha disable 192.0.2.11 --wait}, against a daemon whose answers are prepared. */
 class ProgressReporterTest {
-    private static final GroupName GROUP = new GroupName("192.0.2.11");
-    private static final NodeName PEER = NodeName.of("secondary");
+  private static final GroupName GROUP = new GroupName("192.0.2.11");
+  private static final NodeName PEER = NodeName.of("secondary");
 
-    private final List<String> steps = new ArrayList<>();
-    private final List<String> errors = new ArrayList<>();
-    private long nanos;
+  private final List<String> steps = new ArrayList<>();
+  private final List<String> errors = new ArrayList<>();
+  private long nanos;
 
-    private static StatusDocument disabled(List<NodeName> unconfirmed, GroupState... onPeer) {
-        var setting =
-                new AdminStatus.Setting(
-                        AdminSetting.Kind.DISABLED,
-                        GROUP.text(),
-                        "carol",
-                        PEER,
-                        1_800_000_000L,
-                        Optional.of(Duration.ofMinutes(150)));
-        return StatusFixture.with(
-                new AdminStatus(
-                        List.of(setting),
-                        unconfirmed,
-                        List.of(),
-                        List.of(),
-                        List.of(GROUP),
-                        false,
-                        Stream.of(onPeer)
-                                .map(it -> new AdminStatus.Transition(GROUP, PEER, it))
-                                .toList(),
-                        true));
-    }
+  private static StatusDocument disabled(List<NodeName> unconfirmed, GroupState... onPeer) {
+    var setting =
+        new AdminStatus.Setting(
+            AdminSetting.Kind.DISABLED,
+            GROUP.text(),
+            "carol",
+            PEER,
+            1_800_000_000L,
+            Optional.of(Duration.ofMinutes(150)));
+    return StatusFixture.with(
+        new AdminStatus(
+            List.of(setting),
+            unconfirmed,
+            List.of(),
+            List.of(),
+            List.of(GROUP),
+            false,
+            Stream.of(onPeer).map(it -> new AdminStatus.Transition(GROUP, PEER, it)).toList(),
+            true));
+  }
 
-    /** The last status is repeated, and each poll takes a second. */
-    private ExitCode disable(StatusDocument... after) {
-        Deque<StatusDocument> answers = new ArrayDeque<>(List.of(after));
-        answers.addFirst(StatusFixture.healthy());
-        ProgressReporter progress =
-                new ProgressReporter(
-                        _ ->
-                                new ControlResult.Answered(
-                                        List.of(
-                                                StatusJson.write(
-                                                        answers.size() > 1
-                                                                ? answers.remove()
-                                                                : answers.element()))),
-                        steps::add,
-                        errors::add,
-                        () -> nanos += Duration.ofSeconds(1).toNanos());
-        ExitCode code =
-                progress.runAndAwaitGoal(
-                        () -> ExitCode.OK,
-                        it -> WaitGoals.allStopped(WaitGoals.groupsNamed(it, GROUP.text())),
-                        Duration.ofMinutes(1));
-        steps.removeIf(it -> it.contains("not taken yet"));
-        return code;
-    }
+  /** The last status is repeated, and each poll takes a second. */
+  private ExitCode disable(StatusDocument... after) {
+    Deque<StatusDocument> answers = new ArrayDeque<>(List.of(after));
+    answers.addFirst(StatusFixture.healthy());
+    ProgressReporter progress =
+        new ProgressReporter(
+            _ ->
+                new ControlResult.Answered(
+                    List.of(
+                        StatusJson.write(
+                            answers.size() > 1 ? answers.remove() : answers.element()))),
+            steps::add,
+            errors::add,
+            () -> nanos += Duration.ofSeconds(1).toNanos());
+    ExitCode code =
+        progress.runAndAwaitGoal(
+            () -> ExitCode.OK,
+            it -> WaitGoals.allStopped(WaitGoals.groupsNamed(it, GROUP.text())),
+            Duration.ofMinutes(1));
+    steps.removeIf(it -> it.contains("not taken yet"));
+    return code;
+  }
 
-    @Test
-    void eachStepIsShownOnceAndTheResultIsSuccess() {
-        StatusDocument stopping = disabled(List.of(), GroupState.STOPPING);
+  @Test
+  void eachStepIsShownOnceAndTheResultIsSuccess() {
+    StatusDocument stopping = disabled(List.of(), GroupState.STOPPING);
 
-        assertEquals(
-                ExitCode.OK,
-                disable(disabled(List.of(PEER)), stopping, stopping, disabled(List.of())));
+    assertEquals(
+        ExitCode.OK, disable(disabled(List.of(PEER)), stopping, stopping, disabled(List.of())));
 
-        assertEquals(
-                List.of(
-                        "  2.0 s  192.0.2.11: stopping on secondary",
-                        "  4.0 s  192.0.2.11: stopped"),
-                steps);
-    }
+    assertEquals(
+        List.of("  2.0 s  192.0.2.11: stopping on secondary", "  4.0 s  192.0.2.11: stopped"),
+        steps);
+  }
 
-    @Test
-    void blockedGroupFailsTheCommand() {
-        assertEquals(ExitCode.FAILURE, disable(disabled(List.of(), GroupState.BLOCKED)));
+  @Test
+  void blockedGroupFailsTheCommand() {
+    assertEquals(ExitCode.FAILURE, disable(disabled(List.of(), GroupState.BLOCKED)));
 
-        assertEquals(
-                List.of(
-                        "failed: group 192.0.2.11 is blocked on secondary;"
-                                + " see: ha explain 192.0.2.11"),
-                errors);
-    }
+    assertEquals(
+        List.of(
+            "failed: group 192.0.2.11 is blocked on secondary;" + " see: ha explain 192.0.2.11"),
+        errors);
+  }
 
-    @Test
-    void waitTimesOutWhileTheGroupIsStillStopping() {
-        String reason = "group 192.0.2.11 is still stopping on secondary";
+  @Test
+  void waitTimesOutWhileTheGroupIsStillStopping() {
+    String reason = "group 192.0.2.11 is still stopping on secondary";
 
-        assertEquals(ExitCode.FAILURE, disable(disabled(List.of(), GroupState.STOPPING)));
+    assertEquals(ExitCode.FAILURE, disable(disabled(List.of(), GroupState.STOPPING)));
 
-        assertEquals(
-                List.of(
-                        "timed out after 60 s: "
-                                + reason
-                                + "; the operation continues, see: ha status"),
-                errors);
-        assertEquals(
-                List.of("  3.0 s  waiting: " + reason, " 33.0 s  waiting: " + reason),
-                steps.subList(1, steps.size()));
-    }
+    assertEquals(
+        List.of("timed out after 60 s: " + reason + "; the operation continues, see: ha status"),
+        errors);
+    assertEquals(
+        List.of("  3.0 s  waiting: " + reason, " 33.0 s  waiting: " + reason),
+        steps.subList(1, steps.size()));
+  }
 
-    @Test
-    void errorNamesThePeerThatHasNotConfirmed() {
-        assertEquals(ExitCode.FAILURE, disable(disabled(List.of(PEER))));
-        assertTrue(errors.getFirst().contains("secondary has not confirmed"), errors.toString());
-    }
+  @Test
+  void errorNamesThePeerThatHasNotConfirmed() {
+    assertEquals(ExitCode.FAILURE, disable(disabled(List.of(PEER))));
+    assertTrue(errors.getFirst().contains("secondary has not confirmed"), errors.toString());
+  }
 
-    @Test
-    void moveWaitsForAStartInProgressExceptOnItsTarget() {
-        StatusDocument status = disabled(List.of(), GroupState.STARTING);
+  @Test
+  void moveWaitsForAStartInProgressExceptOnItsTarget() {
+    StatusDocument status = disabled(List.of(), GroupState.STARTING);
 
-        assertEquals(
-                Optional.of("group 192.0.2.11 is still starting on secondary"),
-                WaitReasons.ofMove(status, GROUP.text(), "primary"));
-        assertEquals(Optional.empty(), WaitReasons.ofMove(status, GROUP.text(), "secondary"));
-    }
+    assertEquals(
+        Optional.of("group 192.0.2.11 is still starting on secondary"),
+        WaitReasons.ofMove(status, GROUP.text(), "primary"));
+    assertEquals(Optional.empty(), WaitReasons.ofMove(status, GROUP.text(), "secondary"));
+  }
 
-    @Test
-    void theStatusShowsWhoDisabledAGroupAndDoesNotCallItAProblem() {
-        StatusView view = new StatusView(disabled(List.of()), false);
+  @Test
+  void theStatusShowsWhoDisabledAGroupAndDoesNotCallItAProblem() {
+    StatusView view = new StatusView(disabled(List.of()), false);
 
-        String line =
-                view.render()
-                        .lines()
-                        .filter(it -> it.startsWith("Group 192"))
-                        .findFirst()
-                        .orElseThrow();
-        assertTrue(line.contains("is disabled: set by carol on secondary at 2027-01-1"), line);
-        assertTrue(line.endsWith(", ends in 2 h 30 min"), line);
-        assertEquals(List.of(), StatusProblems.of(view.document()).list());
-    }
+    String line =
+        view.render().lines().filter(it -> it.startsWith("Group 192")).findFirst().orElseThrow();
+    assertTrue(line.contains("is disabled: set by carol on secondary at 2027-01-1"), line);
+    assertTrue(line.endsWith(", ends in 2 h 30 min"), line);
+    assertEquals(List.of(), StatusProblems.of(view.document()).list());
+  }
 }

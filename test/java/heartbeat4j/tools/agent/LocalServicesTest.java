@@ -6,53 +6,50 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.tools.remote.Services;
 import heartbeat4j.tools.remote.Session;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The parts of a node's services that the in-process cluster does not reach. */
 class LocalServicesTest {
-    @Test
-    @Timeout(120)
-    void probeReceivesOnAFreePortAndReleasesIt() throws IOException {
-        try (Session session =
-                Session.inProcess(
-                        "bob", new Services().with(UdpProbe.class, new LocalUdpProbe()))) {
-            UdpProbe probe = session.service(UdpProbe.class);
-            int port;
-            try (DatagramSocket other = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-                port = other.getLocalPort();
-                assertFalse(probe.listen(port));
-            }
-            probe.close();
-            assertTrue(probe.listen(port));
+  @Test
+  @Timeout(120)
+  void probeReceivesOnAFreePortAndReleasesIt() throws IOException {
+    try (Session session =
+        Session.inProcess("bob", new Services().with(UdpProbe.class, new LocalUdpProbe()))) {
+      UdpProbe probe = session.service(UdpProbe.class);
+      int port;
+      try (DatagramSocket other = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+        port = other.getLocalPort();
+        assertFalse(probe.listen(port));
+      }
+      probe.close();
+      assertTrue(probe.listen(port));
 
-            probe.send("127.0.0.1", port, "text");
+      probe.send("127.0.0.1", port, "text");
 
-            List<String> received = probe.receive();
-            while (received.isEmpty() && !Thread.currentThread().isInterrupted()) {
-                received = probe.receive();
-            }
-            assertEquals(List.of("text"), received);
-            probe.close();
-            assertTrue(probe.listen(port));
-        }
+      List<String> received = probe.receive();
+      while (received.isEmpty() && !Thread.currentThread().isInterrupted()) {
+        received = probe.receive();
+      }
+      assertEquals(List.of("text"), received);
+      probe.close();
+      assertTrue(probe.listen(port));
     }
+  }
 
-    @Test
-    void onlyAnUnchangedCopyCountsAsASample(@TempDir Path root) throws IOException {
-        Path sample = Files.writeString(root.resolve("sample"), "a");
+  @Test
+  void onlyAnUnchangedCopyCountsAsASample(@TempDir Path root) throws IOException {
+    Path sample = Files.writeString(root.resolve("sample"), "a");
 
-        assertTrue(LocalNodeFiles.isCopyOf(sample, Files.copy(sample, root.resolve("copy"))));
-        assertFalse(LocalNodeFiles.isCopyOf(sample, Files.writeString(root.resolve("copy"), "b")));
-        assertFalse(LocalNodeFiles.isCopyOf(sample, sample));
-    }
+    assertTrue(LocalNodeFiles.isCopyOf(sample, Files.copy(sample, root.resolve("copy"))));
+    assertFalse(LocalNodeFiles.isCopyOf(sample, Files.writeString(root.resolve("copy"), "b")));
+    assertFalse(LocalNodeFiles.isCopyOf(sample, sample));
+  }
 }

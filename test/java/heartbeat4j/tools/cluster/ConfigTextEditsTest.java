@@ -5,40 +5,38 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeNetwork;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The text that each node gets. In the tables, a semicolon separates lines. */
 class ConfigTextEditsTest {
-    private static final NodeNetwork A = network("a", "e0", "10.0.0.1", "e1", "10.1.0.1");
-    private static final NodeNetwork B = network("b", "e0", "10.0.0.2", "x1", "10.1.0.2");
-    private static final NodeNetwork C = network("c", "w0", "10.9.0.3");
+  private static final NodeNetwork A = network("a", "e0", "10.0.0.1", "e1", "10.1.0.1");
+  private static final NodeNetwork B = network("b", "e0", "10.0.0.2", "x1", "10.1.0.2");
+  private static final NodeNetwork C = network("c", "w0", "10.9.0.3");
 
-    private static NodeNetwork network(String name, String... pairs) {
-        return new NodeNetwork(
-                name,
-                IntStream.range(0, pairs.length / 2)
-                        .mapToObj(i -> new NodeNetwork.Address(pairs[2 * i], pairs[2 * i + 1], 24))
-                        .toList());
-    }
+  private static NodeNetwork network(String name, String... pairs) {
+    return new NodeNetwork(
+        name,
+        IntStream.range(0, pairs.length / 2)
+            .mapToObj(i -> new NodeNetwork.Address(pairs[2 * i], pairs[2 * i + 1], 24))
+            .toList());
+  }
 
-    private static String lines(String row) {
-        return row.replace(';', '\n');
-    }
+  private static String lines(String row) {
+    return row.replace(';', '\n');
+  }
 
-    /** The columns are this node's file, the peer's, and the result: a text, "own" or "copy". */
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+  /** The columns are this node's file, the peer's, and the result: a text, "own" or "copy". */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
             ucast e0 10.0.0.2 | ucast e0 10.0.0.1 | own
             ucast e0 10.0.0.2 | bcast e0 | ucast e0 10.0.0.1
             ucast e0 192.0.2.2 | ucast e0 192.0.2.1 | own
@@ -54,58 +52,55 @@ class ConfigTextEditsTest {
             stonith_host * pdu new | stonith_host * pdu old | copy
             fence_agent b f | fence_agent a f | fence_agent b f;fence_agent a f
             """)
-    void peerGetsNoLineThatIsWrongThere(String source, String own, String result) {
-        String expected = Map.of("own", own, "copy", source).getOrDefault(result, result);
+  void peerGetsNoLineThatIsWrongThere(String source, String own, String result) {
+    String expected = Map.of("own", own, "copy", source).getOrDefault(result, result);
 
-        assertEquals(
-                lines(expected),
-                new PeerHaCf(HaCfText.of(lines(source)), A, HaCfText.of(lines(own)), B)
-                        .result()
-                        .text());
-    }
+    assertEquals(
+        lines(expected),
+        new PeerHaCf(HaCfText.of(lines(source)), A, HaCfText.of(lines(own)), B).result().text());
+  }
 
-    @Test
-    void witnessInAnotherSubnetJoinsOnlyTheRoutedLink() {
-        NodeNetwork self = new NodeNetwork("10.0.0.1", A.addresses());
-        String pair = lines("node a b;ucast e0 10.0.0.2;ucast e1 10.1.0.2");
+  @Test
+  void witnessInAnotherSubnetJoinsOnlyTheRoutedLink() {
+    NodeNetwork self = new NodeNetwork("10.0.0.1", A.addresses());
+    String pair = lines("node a b;ucast e0 10.0.0.2;ucast e1 10.1.0.2");
 
-        String added = MemberEdits.add(pair, self, C, true);
+    String added = MemberEdits.add(pair, self, C, true);
 
-        assertEquals(
-                lines("node a b;witness c;ucast w0 10.0.0.1;ucast w0 10.0.0.2"),
-                new PeerHaCf(HaCfText.of(added), A, HaCfText.of(""), C).result().text());
-        assertEquals(
-                pair,
-                MemberEdits.remove(
-                        added + "\nfence_agent timeout=5 c f", A, network("c"), List.of(A, B)));
-    }
+    assertEquals(
+        lines("node a b;witness c;ucast w0 10.0.0.1;ucast w0 10.0.0.2"),
+        new PeerHaCf(HaCfText.of(added), A, HaCfText.of(""), C).result().text());
+    assertEquals(
+        pair,
+        MemberEdits.remove(added + "\nfence_agent timeout=5 c f", A, network("c"), List.of(A, B)));
+  }
 
-    @Test
-    void linesOfARemovedNodeGoToTheirOwners() {
-        String text = lines("# c;C web \\;  c x;c,a,b db;a,c,b mail;");
+  @Test
+  void linesOfARemovedNodeGoToTheirOwners() {
+    String text = lines("# c;C web \\;  c x;c,a,b db;a,c,b mail;");
 
-        assertEquals(
-                lines("# c;b web \\;  c x;b,a db;a,b mail;"),
-                MemberEdits.reassign(text, "c", _ -> Optional.of("b"), "a", true));
-        assertEquals(
-                lines("# c;a web \\;  c x;a db;a mail;"),
-                MemberEdits.reassign(text, "c", _ -> Optional.empty(), "a", false));
-    }
+    assertEquals(
+        lines("# c;b web \\;  c x;b,a db;a,b mail;"),
+        MemberEdits.reassign(text, "c", _ -> Optional.of("b"), "a", true));
+    assertEquals(
+        lines("# c;a web \\;  c x;a db;a mail;"),
+        MemberEdits.reassign(text, "c", _ -> Optional.empty(), "a", false));
+  }
 
-    @Test
-    void removedNodeLeavesTheChecksThatNameIt() {
-        String text = lines("node a b c;notify nodes=c /x;track_file /f nodes=c,b # both");
+  @Test
+  void removedNodeLeavesTheChecksThatNameIt() {
+    String text = lines("node a b c;notify nodes=c /x;track_file /f nodes=c,b # both");
 
-        assertEquals(
-                lines("node a b;track_file /f nodes=b # both"),
-                MemberEdits.remove(text, A, C, List.of(A, B)));
-    }
+    assertEquals(
+        lines("node a b;track_file /f nodes=b # both"),
+        MemberEdits.remove(text, A, C, List.of(A, B)));
+  }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
             s | mysql -pplanted db | mysql -p*** db
             s | curl -su me:planted http://web/health | curl -su *** http://web/health
             s | ipmitool -H bmc -P 'plan ted' power | ipmitool -H bmc -P *** power
@@ -119,35 +114,32 @@ class ConfigTextEditsTest {
             ha.cf | ucast eth0 198.51.100.7 | same
             haresources | alice 198.51.100.100/24/eth0 my-app::blue | same
             """)
-    void diffMasksOnlySecrets(String file, String line, String shown) {
-        assertEquals(
-                file + " changes\n  + " + (shown.equals("same") ? line : shown),
-                FileDiff.describe(
-                        file, NodeFile.of("", "rw-r--r--"), NodeFile.of(line, "rw-r--r--")));
-    }
+  void diffMasksOnlySecrets(String file, String line, String shown) {
+    assertEquals(
+        file + " changes\n  + " + (shown.equals("same") ? line : shown),
+        FileDiff.describe(file, NodeFile.of("", "rw-r--r--"), NodeFile.of(line, "rw-r--r--")));
+  }
 
-    @Test
-    void initOmitsAnInterfaceWhoseNameDiffers() {
-        var files =
-                new InitialFiles(
-                                List.of("a", "b"),
-                                List.of(),
-                                InitialFiles.Vip.parse("10.1.0.9").orElseThrow(),
-                                List.of("web"))
-                        .of(B, List.of(A, B), "");
+  @Test
+  void initOmitsAnInterfaceWhoseNameDiffers() {
+    var files =
+        new InitialFiles(
+                List.of("a", "b"),
+                List.of(),
+                InitialFiles.Vip.parse("10.1.0.9").orElseThrow(),
+                List.of("web"))
+            .of(B, List.of(A, B), "");
 
-        assertTrue(files.get("haresources").text().endsWith("\na 10.1.0.9/24 web\n"));
-        assertTrue(files.get("ha.cf").text().contains("\nucast x1 10.1.0.1\n"));
-    }
+    assertTrue(files.get("haresources").text().endsWith("\na 10.1.0.9/24 web\n"));
+    assertTrue(files.get("ha.cf").text().contains("\nucast x1 10.1.0.1\n"));
+  }
 
-    @ParameterizedTest
-    @CsvSource({"a;b;c, a;x;c, - b;+ x", "a;b, b;a, + b;- b", "a;b, a, - b", "a, x;a;y, + x;+ y"})
-    void diffListsRemovedAndAddedLines(String before, String after, String expected) {
-        assertEquals(
-                ("f changes;" + expected).replace(";", "\n  "),
-                FileDiff.describe(
-                        "f",
-                        NodeFile.of(lines(before), "rw-r--r--"),
-                        NodeFile.of(lines(after), "rw-r--r--")));
-    }
+  @ParameterizedTest
+  @CsvSource({"a;b;c, a;x;c, - b;+ x", "a;b, b;a, + b;- b", "a;b, a, - b", "a, x;a;y, + x;+ y"})
+  void diffListsRemovedAndAddedLines(String before, String after, String expected) {
+    assertEquals(
+        ("f changes;" + expected).replace(";", "\n  "),
+        FileDiff.describe(
+            "f", NodeFile.of(lines(before), "rw-r--r--"), NodeFile.of(lines(after), "rw-r--r--")));
+  }
 }

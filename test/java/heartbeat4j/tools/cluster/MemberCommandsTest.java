@@ -6,13 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.tools.remote.NodeException;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,246 +15,247 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code ha node} and {@code ha key rotate} refuse, discard, and report after a signal. */
 class MemberCommandsTest {
-    private static final List<String> STATE = List.of("members", "admin_state", "takeover_wait");
+  private static final List<String> STATE = List.of("members", "admin_state", "takeover_wait");
 
-    @TempDir Path root;
-    private InProcessCluster cluster;
-    private InProcessCluster.Host alice;
-    private InProcessCluster.Host bob;
-    private InProcessCluster.Host carol;
-    private CommandProgress progress;
-    private String report = "";
+  @TempDir Path root;
+  private InProcessCluster cluster;
+  private InProcessCluster.Host alice;
+  private InProcessCluster.Host bob;
+  private InProcessCluster.Host carol;
+  private CommandProgress progress;
+  private String report = "";
 
-    @BeforeEach
-    void startPair() {
-        cluster = new InProcessCluster(root);
-        alice = cluster.host("alice");
-        bob = cluster.host("bob");
-        carol = cluster.host("carol");
-        cluster.startWith(List.of("alice", "bob"));
+  @BeforeEach
+  void startPair() {
+    cluster = new InProcessCluster(root);
+    alice = cluster.host("alice");
+    bob = cluster.host("bob");
+    carol = cluster.host("carol");
+    cluster.startWith(List.of("alice", "bob"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "alice, ha.cf, debug 1",
+    "bob, ha.cf, ucast lan7 198.51.100.16",
+    "alice, haresources, bob 198.51.100.101/24/lan7",
+    "bob, authkeys, 7 sha1 planted7planted7planted7"
+  })
+  void editThatIsNotLoadedIsRefusedUntilItIsApplied(String node, String file, String line) {
+    cluster.host(node).append(file, line);
+
+    for (Consumer<Coordinator> command :
+        List.<Consumer<Coordinator>>of(this::addCarol, this::rotate)) {
+      String message = assertRefused("not loaded", command);
+      assertTrue(message.contains(node + ": ") && message.contains(file), message);
+      assertFalse(message.contains("planted"), message);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "alice, ha.cf, debug 1",
-        "bob, ha.cf, ucast lan7 198.51.100.16",
-        "alice, haresources, bob 198.51.100.101/24/lan7",
-        "bob, authkeys, 7 sha1 planted7planted7planted7"
-    })
-    void editThatIsNotLoadedIsRefusedUntilItIsApplied(String node, String file, String line) {
-        cluster.host(node).append(file, line);
+    cluster.run(node, it -> new ConfigDistribution(it).run());
+    cluster.run("alice", this::addCarol);
+    assertTrue(carol.loaded.get(file).contains(line));
+  }
 
-        for (Consumer<Coordinator> command :
-                List.<Consumer<Coordinator>>of(this::addCarol, this::rotate)) {
-            String message = assertRefused("not loaded", command);
-            assertTrue(message.contains(node + ": ") && message.contains(file), message);
-            assertFalse(message.contains("planted"), message);
-        }
+  @Test
+  void removalNeitherLoadsNorCopiesAnEdit() {
+    cluster.run("alice", this::addCarol);
+    alice.append("ha.cf", "debug 1");
+    assertRefused("+ debug 1", this::removeCarol);
+    alice.reload();
+    assertRefused("bob: its ha.cf differs from that of alice", this::removeCarol);
 
-        cluster.run(node, it -> new ConfigDistribution(it).run());
-        cluster.run("alice", this::addCarol);
-        assertTrue(carol.loaded.get(file).contains(line));
-    }
+    cluster.run("alice", it -> new NodeRemoval(it, "carol", true).run());
 
-    @Test
-    void removalNeitherLoadsNorCopiesAnEdit() {
-        cluster.run("alice", this::addCarol);
-        alice.append("ha.cf", "debug 1");
-        assertRefused("+ debug 1", this::removeCarol);
-        alice.reload();
-        assertRefused("bob: its ha.cf differs from that of alice", this::removeCarol);
+    assertTrue(bob.loaded.get("ha.cf").contains("debug 1"));
+  }
 
-        cluster.run("alice", it -> new NodeRemoval(it, "carol", true).run());
+  @Test
+  void commentsAndLinesOfTheNewNodeAreNoUnrelatedEdit() {
+    alice.append("ha.cf", "# third site\nnode carol\nucast lan7 " + carol.address);
+    bob.append("haresources", "# a remark");
 
-        assertTrue(bob.loaded.get("ha.cf").contains("debug 1"));
-    }
+    cluster.run("alice", this::addCarol);
 
-    @Test
-    void commentsAndLinesOfTheNewNodeAreNoUnrelatedEdit() {
-        alice.append("ha.cf", "# third site\nnode carol\nucast lan7 " + carol.address);
-        bob.append("haresources", "# a remark");
+    assertEquals(List.of("alice", "bob", "carol"), bob.members());
+  }
 
-        cluster.run("alice", this::addCarol);
+  @Test
+  void propagateDoesNotLoadAnEditOfHaresources() {
+    List.of(alice, bob).forEach(it -> it.append("haresources", "bob 198.51.100.101/24/lan7"));
 
-        assertEquals(List.of("alice", "bob", "carol"), bob.members());
-    }
+    assertRefused(
+        "haresources has an edit",
+        it -> new ConfigDistribution(it, ConfigDistribution.Mode.PROPAGATE).run());
+  }
 
-    @Test
-    void propagateDoesNotLoadAnEditOfHaresources() {
-        List.of(alice, bob).forEach(it -> it.append("haresources", "bob 198.51.100.101/24/lan7"));
+  @Test
+  void decidingVoterIsNotRemoved() {
+    cluster.run("alice", this::addCarol);
 
-        assertRefused(
-                "haresources has an edit",
-                it -> new ConfigDistribution(it, ConfigDistribution.Mode.PROPAGATE).run());
-    }
+    cluster.confirmation = () -> carol.removalObstacle = Optional.of("alice would stop");
+    assertRefused("if carol stopped, alice would stop", this::removeCarol);
 
-    @Test
-    void decidingVoterIsNotRemoved() {
-        cluster.run("alice", this::addCarol);
+    carol.runsVersion42 = true;
+    bob.firewalled = true;
+    assertRefused("bob receives no heartbeats from alice", this::removeCarol);
+  }
 
-        cluster.confirmation = () -> carol.removalObstacle = Optional.of("alice would stop");
-        assertRefused("if carol stopped, alice would stop", this::removeCarol);
+  @Test
+  void removedHostKeepsOnlyItsIdentity() throws IOException {
+    cluster.run("alice", this::addCarol);
+    storeState(carol, "alice bob carol");
 
-        carol.runsVersion42 = true;
-        bob.firewalled = true;
-        assertRefused("bob receives no heartbeats from alice", this::removeCarol);
-    }
+    cluster.run("alice", this::removeCarol);
 
-    @Test
-    void removedHostKeepsOnlyItsIdentity() throws IOException {
-        cluster.run("alice", this::addCarol);
-        storeState(carol, "alice bob carol");
+    assertEquals(List.of("hb_generation"), stateOf(carol));
+  }
 
-        cluster.run("alice", this::removeCarol);
+  @Test
+  void failedRemovalKeepsTheStateAndARepeatedOneDiscardsWhatIsLeft() throws IOException {
+    cluster.run("alice", this::addCarol);
+    storeState(carol, "alice bob carol");
+    bob.refusals.add("no");
+    assertThrows(NodeException.class, () -> cluster.run("alice", this::removeCarol));
+    assertTrue(stateOf(carol).containsAll(STATE));
+    cluster.run("alice", this::removeCarol);
+    storeState(carol, "alice bob carol");
 
-        assertEquals(List.of("hb_generation"), stateOf(carol));
-    }
+    cluster.run("alice", this::removeCarol);
 
-    @Test
-    void failedRemovalKeepsTheStateAndARepeatedOneDiscardsWhatIsLeft() throws IOException {
-        cluster.run("alice", this::addCarol);
-        storeState(carol, "alice bob carol");
-        bob.refusals.add("no");
-        assertThrows(NodeException.class, () -> cluster.run("alice", this::removeCarol));
-        assertTrue(stateOf(carol).containsAll(STATE));
-        cluster.run("alice", this::removeCarol);
-        storeState(carol, "alice bob carol");
+    assertEquals(List.of("hb_generation"), stateOf(carol));
+  }
 
-        cluster.run("alice", this::removeCarol);
+  @ParameterizedTest
+  @CsvSource({"carol dave, false", "carol dave, true", "alice carol erin, false"})
+  void newNodeDiscardsTheStateOfItsFormerCluster(String members, boolean runsVersion42)
+      throws IOException {
+    storeState(carol, members);
+    carol.runsVersion42 = runsVersion42;
 
-        assertEquals(List.of("hb_generation"), stateOf(carol));
-    }
+    cluster.run("alice", this::addCarol);
 
-    @ParameterizedTest
-    @CsvSource({"carol dave, false", "carol dave, true", "alice carol erin, false"})
-    void newNodeDiscardsTheStateOfItsFormerCluster(String members, boolean runsVersion42)
-            throws IOException {
-        storeState(carol, members);
-        carol.runsVersion42 = runsVersion42;
+    assertEquals(List.of("hb_generation"), stateOf(carol));
+  }
 
-        cluster.run("alice", this::addCarol);
+  @Test
+  void newClusterDiscardsTheStateOfAFormerOne() throws IOException {
+    bob.disableAndStop();
+    alice.disableAndStop();
+    storeState(carol, "carol dave");
 
-        assertEquals(List.of("hb_generation"), stateOf(carol));
-    }
+    cluster.run("carol", InProcessCluster.init("carol"));
 
-    @Test
-    void newClusterDiscardsTheStateOfAFormerOne() throws IOException {
-        bob.disableAndStop();
-        alice.disableAndStop();
-        storeState(carol, "carol dave");
+    assertEquals(List.of("hb_generation"), stateOf(carol));
+  }
 
-        cluster.run("carol", InProcessCluster.init("carol"));
+  @Test
+  void memberThatReturnsKeepsItsState() throws IOException {
+    cluster.run("alice", this::addCarol);
+    carol.disableAndStop();
+    Files.delete(carol.path("authkeys"));
+    storeState(carol, "bob carol dave");
+    assertRefused("remembers a cluster with dave", this::addCarol);
+    storeState(carol, "alice bob carol");
 
-        assertEquals(List.of("hb_generation"), stateOf(carol));
-    }
+    cluster.run("alice", this::addCarol);
 
-    @Test
-    void memberThatReturnsKeepsItsState() throws IOException {
-        cluster.run("alice", this::addCarol);
-        carol.disableAndStop();
-        Files.delete(carol.path("authkeys"));
-        storeState(carol, "bob carol dave");
-        assertRefused("remembers a cluster with dave", this::addCarol);
-        storeState(carol, "alice bob carol");
+    assertTrue(stateOf(carol).containsAll(STATE));
+  }
 
-        cluster.run("alice", this::addCarol);
+  @Test
+  void signalBeforeTheFirstChangeChangesNothing() {
+    observeProgress();
+    cluster.confirmation = () -> report = progress.interrupt("ha key rotate");
 
-        assertTrue(stateOf(carol).containsAll(STATE));
-    }
+    assertThrows(CancellationException.class, () -> cluster.run("alice", this::rotate));
 
-    @Test
-    void signalBeforeTheFirstChangeChangesNothing() {
-        observeProgress();
-        cluster.confirmation = () -> report = progress.interrupt("ha key rotate");
+    assertEquals("interrupted; nothing was changed", report);
+    assertEquals(alice.loaded, alice.onDisk());
+  }
 
-        assertThrows(CancellationException.class, () -> cluster.run("alice", this::rotate));
+  @Test
+  void signalThatEndsTheConnectionIsReportedAndRollsNothingBack() {
+    observeProgress();
+    cluster.afterChange =
+        () -> {
+          if (bob.read("ha.cf").contains("carol")) {
+            report = progress.interrupt("ha node add carol");
+            throw new NodeException(NodeException.Kind.UNREACHABLE, "connection lost");
+          }
+        };
 
-        assertEquals("interrupted; nothing was changed", report);
-        assertEquals(alice.loaded, alice.onDisk());
-    }
+    assertThrows(CancellationException.class, () -> cluster.run("alice", this::addCarol));
 
-    @Test
-    void signalThatEndsTheConnectionIsReportedAndRollsNothingBack() {
-        observeProgress();
-        cluster.afterChange =
-                () -> {
-                    if (bob.read("ha.cf").contains("carol")) {
-                        report = progress.interrupt("ha node add carol");
-                        throw new NodeException(NodeException.Kind.UNREACHABLE, "connection lost");
-                    }
-                };
-
-        assertThrows(CancellationException.class, () -> cluster.run("alice", this::addCarol));
-
-        assertEquals(
-                """
+    assertEquals(
+        """
                 interrupted; the change may be incomplete. So far:
                   alice has written ha.cf
                   bob may have written ha.cf
                 to complete it, run the command again: ha node add carol\
                 """,
-                report);
-        assertTrue(alice.read("ha.cf").contains("carol"));
-        cluster.afterChange = () -> {};
-        cluster.run("alice", this::addCarol);
-        assertEquals(alice.loaded, bob.loaded);
-        assertEquals(alice.loaded, carol.loaded);
-    }
+        report);
+    assertTrue(alice.read("ha.cf").contains("carol"));
+    cluster.afterChange = () -> {};
+    cluster.run("alice", this::addCarol);
+    assertEquals(alice.loaded, bob.loaded);
+    assertEquals(alice.loaded, carol.loaded);
+  }
 
-    @Test
-    void commandLineCanBePastedIntoAShell() {
-        assertEquals(
-                "sudo ha init alice --resource 'a b'\\''c'",
-                ClusterCommand.formatCommandLine(
-                        List.of("init", "alice", "--resource", "a b'c"), true));
-    }
+  @Test
+  void commandLineCanBePastedIntoAShell() {
+    assertEquals(
+        "sudo ha init alice --resource 'a b'\\''c'",
+        ClusterCommand.formatCommandLine(List.of("init", "alice", "--resource", "a b'c"), true));
+  }
 
-    private void observeProgress() {
-        cluster.decorator = it -> progress = new CommandProgress(it, Duration.ZERO);
-    }
+  private void observeProgress() {
+    cluster.decorator = it -> progress = new CommandProgress(it, Duration.ZERO);
+  }
 
-    private static void storeState(InProcessCluster.Host host, String members) throws IOException {
-        Path directory = Files.createDirectories(host.paths.state());
-        for (String name : STATE) {
-            Files.writeString(directory.resolve(name), "list 1 0 " + members + "\n");
-        }
-        Files.writeString(directory.resolve("hb_generation"), "7\n");
+  private static void storeState(InProcessCluster.Host host, String members) throws IOException {
+    Path directory = Files.createDirectories(host.paths.state());
+    for (String name : STATE) {
+      Files.writeString(directory.resolve(name), "list 1 0 " + members + "\n");
     }
+    Files.writeString(directory.resolve("hb_generation"), "7\n");
+  }
 
-    private static List<String> stateOf(InProcessCluster.Host host) throws IOException {
-        try (Stream<Path> files = Files.list(host.paths.state())) {
-            return files.filter(Files::isRegularFile)
-                    .map(it -> it.getFileName().toString())
-                    .toList();
-        }
+  private static List<String> stateOf(InProcessCluster.Host host) throws IOException {
+    try (Stream<Path> files = Files.list(host.paths.state())) {
+      return files.filter(Files::isRegularFile).map(it -> it.getFileName().toString()).toList();
     }
+  }
 
-    private void addCarol(Coordinator coordinator) {
-        new NodeAddition(coordinator, "carol", false, false).run();
-    }
+  private void addCarol(Coordinator coordinator) {
+    new NodeAddition(coordinator, "carol", false, false).run();
+  }
 
-    private void removeCarol(Coordinator coordinator) {
-        new NodeRemoval(coordinator, "carol", false).run();
-    }
+  private void removeCarol(Coordinator coordinator) {
+    new NodeRemoval(coordinator, "carol", false).run();
+  }
 
-    private void rotate(Coordinator coordinator) {
-        new KeyRotation(coordinator).run();
-    }
+  private void rotate(Coordinator coordinator) {
+    new KeyRotation(coordinator).run();
+  }
 
-    /** The command must fail with this message, and leave all files and daemons as they were. */
-    private String assertRefused(String message, Consumer<Coordinator> command) {
-        Object before = filesOfAllHosts();
-        NodeException failure =
-                assertThrows(NodeException.class, () -> cluster.run("alice", command));
-        assertTrue(failure.getMessage().contains(message), failure::getMessage);
-        assertEquals(before, filesOfAllHosts());
-        return failure.getMessage();
-    }
+  /** The command must fail with this message, and leave all files and daemons as they were. */
+  private String assertRefused(String message, Consumer<Coordinator> command) {
+    Object before = filesOfAllHosts();
+    NodeException failure = assertThrows(NodeException.class, () -> cluster.run("alice", command));
+    assertTrue(failure.getMessage().contains(message), failure::getMessage);
+    assertEquals(before, filesOfAllHosts());
+    return failure.getMessage();
+  }
 
-    private Object filesOfAllHosts() {
-        return cluster.hosts.values().stream().map(it -> List.of(it.onDisk(), it.loaded)).toList();
-    }
+  private Object filesOfAllHosts() {
+    return cluster.hosts.values().stream().map(it -> List.of(it.onDisk(), it.loaded)).toList();
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.tools.cluster;
 import heartbeat4j.tools.agent.HostInspection;
 import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.tools.remote.Reachability;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,40 +11,39 @@ import java.util.Optional;
 
 /** A host on which, by default, all services are stopped and no other host answers. */
 final class MockInspection implements HostInspection {
-    final Map<String, Service> services = new HashMap<>();
-    final Map<String, Reachability> hosts = new HashMap<>();
-    final List<String> obstacles = new ArrayList<>();
-    Optional<String> addressOwner = Optional.empty();
+  final Map<String, Service> services = new HashMap<>();
+  final Map<String, Reachability> hosts = new HashMap<>();
+  final List<String> obstacles = new ArrayList<>();
+  Optional<String> addressOwner = Optional.empty();
 
-    /** False for a node with version 4.2.0. */
-    boolean offered = true;
+  /** False for a node with version 4.2.0. */
+  boolean offered = true;
 
-    @Override
-    public Service service(String resource) {
-        return answer(
-                services.getOrDefault(
-                        resource, new Service(true, false, false, "", Optional.empty())));
+  @Override
+  public Service service(String resource) {
+    return answer(
+        services.getOrDefault(resource, new Service(true, false, false, "", Optional.empty())));
+  }
+
+  @Override
+  public Optional<String> ownerOf(String address) {
+    return answer(addressOwner);
+  }
+
+  @Override
+  public List<String> startObstacles() {
+    return answer(obstacles);
+  }
+
+  @Override
+  public Reachability reach(String host) {
+    return answer(hosts.getOrDefault(host, Reachability.SILENT));
+  }
+
+  private <T> T answer(T value) {
+    if (!offered) {
+      throw new NodeException("unknown request");
     }
-
-    @Override
-    public Optional<String> ownerOf(String address) {
-        return answer(addressOwner);
-    }
-
-    @Override
-    public List<String> startObstacles() {
-        return answer(obstacles);
-    }
-
-    @Override
-    public Reachability reach(String host) {
-        return answer(hosts.getOrDefault(host, Reachability.SILENT));
-    }
-
-    private <T> T answer(T value) {
-        if (!offered) {
-            throw new NodeException("unknown request");
-        }
-        return value;
-    }
+    return value;
+  }
 }

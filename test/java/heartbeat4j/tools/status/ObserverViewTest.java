@@ -2,45 +2,43 @@ package heartbeat4j.tools.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.tools.FakeDaemon;
-import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.daemon.control.ControlClient;
 import heartbeat4j.daemon.control.status.StatusFixture;
 import heartbeat4j.daemon.control.status.StatusJson;
 import heartbeat4j.protocol.model.status.StatusDocument;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
+import heartbeat4j.tools.FakeDaemon;
+import heartbeat4j.tools.common.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ObserverViewTest {
-    @TempDir private Path directory;
-    private final StringWriter out = new StringWriter();
+  @TempDir private Path directory;
+  private final StringWriter out = new StringWriter();
 
-    private ExitCode show(StatusDocument document) throws IOException {
-        Path socket = directory.resolve("observe");
-        try (FakeDaemon _ = FakeDaemon.showing(socket, document)) {
-            PrintWriter writer = new PrintWriter(out);
-            return StatusQuery.show(
-                    ControlClient.endpointAt(socket),
-                    writer,
-                    writer,
-                    new StatusOptions(StatusOptions.Format.SHORT, Optional.empty(), false));
-        }
+  private ExitCode show(StatusDocument document) throws IOException {
+    Path socket = directory.resolve("observe");
+    try (FakeDaemon _ = FakeDaemon.showing(socket, document)) {
+      PrintWriter writer = new PrintWriter(out);
+      return StatusQuery.show(
+          ControlClient.endpointAt(socket),
+          writer,
+          writer,
+          new StatusOptions(StatusOptions.Format.SHORT, Optional.empty(), false));
     }
+  }
 
-    @Test
-    void observedStateIsShownWithThePredictedPlacement() throws IOException {
-        assertEquals(ExitCode.DEGRADED, show(StatusFixture.observed(List.of("nobody has it"))));
+  @Test
+  void observedStateIsShownWithThePredictedPlacement() throws IOException {
+    assertEquals(ExitCode.DEGRADED, show(StatusFixture.observed(List.of("nobody has it"))));
 
-        assertEquals(
-                """
+    assertEquals(
+        """
                 third is observing (sends no packets, starts no resources), no hand-over
                 heartbeat 4.0.0 (heartbeat4j), pid 4711, auto_failback off
 
@@ -59,19 +57,18 @@ class ObserverViewTest {
                 Different from heartbeat4j
                   nobody has it
                 """,
-                out.toString());
-    }
+        out.toString());
+  }
 
-    @Test
-    void clusterWithoutDifferencesIsOk() throws IOException {
-        assertEquals(ExitCode.OK, show(StatusFixture.observed(List.of())));
-    }
+  @Test
+  void clusterWithoutDifferencesIsOk() throws IOException {
+    assertEquals(ExitCode.OK, show(StatusFixture.observed(List.of())));
+  }
 
-    @Test
-    void observationSurvivesAJsonRoundTrip() {
-        StatusDocument document = StatusFixture.observed(List.of("one", "two"));
+  @Test
+  void observationSurvivesAJsonRoundTrip() {
+    StatusDocument document = StatusFixture.observed(List.of("one", "two"));
 
-        assertEquals(
-                new StatusJson.Read.Valid(document), StatusJson.read(StatusJson.write(document)));
-    }
+    assertEquals(new StatusJson.Read.Valid(document), StatusJson.read(StatusJson.write(document)));
+  }
 }

@@ -4,55 +4,53 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.tools.FakeDaemon;
-import heartbeat4j.tools.Ha;
-import heartbeat4j.tools.common.ExitCode;
-import heartbeat4j.tools.status.StatusOptions.Format;
 import heartbeat4j.daemon.control.ControlClient;
 import heartbeat4j.daemon.control.status.StatusEditor;
 import heartbeat4j.daemon.control.status.StatusFixture;
 import heartbeat4j.daemon.control.status.StatusJson;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
+import heartbeat4j.tools.FakeDaemon;
+import heartbeat4j.tools.Ha;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.status.StatusOptions.Format;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StatusCommandTest {
-    @TempDir private Path directory;
-    private final StringWriter out = new StringWriter();
-    private final StringWriter err = new StringWriter();
-    private Optional<String> group = Optional.empty();
+  @TempDir private Path directory;
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+  private Optional<String> group = Optional.empty();
 
-    private ExitCode show(StatusDocument document, boolean json) throws IOException {
-        try (FakeDaemon _ = FakeDaemon.showing(directory.resolve("control"), document)) {
-            return show(json);
-        }
+  private ExitCode show(StatusDocument document, boolean json) throws IOException {
+    try (FakeDaemon _ = FakeDaemon.showing(directory.resolve("control"), document)) {
+      return show(json);
     }
+  }
 
-    private ExitCode show(boolean json) {
-        return StatusQuery.show(
-                ControlClient.endpointAt(directory.resolve("control")),
-                new PrintWriter(out),
-                new PrintWriter(err),
-                new StatusOptions(json ? Format.JSON : Format.VERBOSE, group, false));
-    }
+  private ExitCode show(boolean json) {
+    return StatusQuery.show(
+        ControlClient.endpointAt(directory.resolve("control")),
+        new PrintWriter(out),
+        new PrintWriter(err),
+        new StatusOptions(json ? Format.JSON : Format.VERBOSE, group, false));
+  }
 
-    @Test
-    void verboseStatusShowsEveryDetail() throws IOException {
-        assertEquals(ExitCode.OK, show(StatusFixture.healthy(), false));
+  @Test
+  void verboseStatusShowsEveryDetail() throws IOException {
+    assertEquals(ExitCode.OK, show(StatusFixture.healthy(), false));
 
-        assertEquals(
-                """
+    assertEquals(
+        """
                 primary is active, holds the local groups, settled
                 heartbeat 4.0.0 (heartbeat4j), pid 4711, auto_failback on
 
@@ -98,15 +96,15 @@ class StatusCommandTest {
 
                 DROPPED PACKETS  3 wrong signature
                 """,
-                out.toString());
-    }
+        out.toString());
+  }
 
-    @Test
-    void deadPeerNeedsAttention() throws IOException {
-        assertEquals(ExitCode.DEGRADED, show(StatusFixture.peerDead(), false));
+  @Test
+  void deadPeerNeedsAttention() throws IOException {
+    assertEquals(ExitCode.DEGRADED, show(StatusFixture.peerDead(), false));
 
-        assertEquals(
-                """
+    assertEquals(
+        """
                 Needs attention
                   fencing of secondary by null: attempt 3 in 7.3 s; the last one failed: no answer
                     next: repair the device, or power secondary off and run \
@@ -114,131 +112,126 @@ class StatusCommandTest {
                   node secondary is dead
                     next: check the power, network and heartbeat service of secondary
                 """,
-                out.toString().substring(out.toString().indexOf("Needs attention")));
+        out.toString().substring(out.toString().indexOf("Needs attention")));
+  }
+
+  @Test
+  void oneGroupIsShownInDetailAndOnlyItsProblemsCount() throws IOException {
+    group = Optional.of("192.0.2.10");
+
+    assertEquals(ExitCode.OK, show(StatusFixture.peerDead(), false));
+
+    String text = out.toString();
+    assertTrue(text.startsWith("OK: group 192.0.2.10 is running on primary\n"), text);
+    assertTrue(text.contains("    192.0.2.10  status: OK\n"), text);
+    assertTrue(text.contains("confirmed by 192.0.2.254"), text);
+    assertFalse(text.contains("192.0.2.11"), text);
+  }
+
+  @Test
+  void addressPrefixMatchesNoGroup() throws IOException {
+    group = Optional.of("192.0.2.1");
+
+    assertEquals(ExitCode.FAILURE, show(StatusFixture.healthy(), false));
+
+    assertTrue(err.toString().startsWith("ha: 192.0.2.1 matches no group"), err.toString());
+  }
+
+  @Test
+  void transitionIsShownAndIsNotAProblem() throws IOException {
+    assertEquals(ExitCode.OK, show(StatusFixture.handOver(), false));
+
+    assertTrue(out.toString().contains("in transition (standby)"), out.toString());
+  }
+
+  @Test
+  void blockedGroupAndDeadLinkNeedAttention() {
+    StatusDocument text = StatusFixture.healthy();
+    String json =
+        StatusJson.write(text)
+            .replaceFirst("\"state\":\"running\"", "\"state\":\"blocked\"")
+            .replaceFirst("(\"name\":\"secondary\".*?\"state\":)\"up\"", "$1\"dead\"");
+
+    assertEquals(
+        List.of("group 192.0.2.10 is blocked: this node owns it", "link eth0 to secondary is dead"),
+        problemsOf(json));
+  }
+
+  @Test
+  void groupOnTwoNodesOrOnNoneNeedsAttention() {
+    String json = StatusJson.write(StatusFixture.healthy());
+    String twice = json.replace("\"state\":\"stopped\"", "\"state\":\"running\"");
+    String nowhere = json.replace("\"state\":\"running\"", "\"state\":\"stopped\"");
+
+    assertEquals(List.of("group 192.0.2.11 runs on primary and secondary"), problemsOf(twice));
+    assertEquals(List.of("group 192.0.2.10 runs nowhere: this node owns it"), problemsOf(nowhere));
+  }
+
+  private static List<String> problemsOf(String json) {
+    return StatusEditor.assess(json).problems().stream().map(StatusProblem::text).toList();
+  }
+
+  @Test
+  void servicesWithoutAServerAreCountedAndNamed() throws IOException {
+    String json =
+        StatusJson.write(StatusFixture.healthy())
+            .replace(
+                "\"overlaps\":",
+                "\"balancer\":{\"services\":3,\"withoutServer\":"
+                    + "[\"198.51.100.100:80 tcp\"]},\"overlaps\":");
+    StatusDocument document = StatusEditor.assess(json);
+
+    // A document without "problems" and "notes" is read, and written with both empty.
+    String written = StatusJson.write(document);
+    assertTrue(written.contains("tcp\"],\"problems\":[],\"notes\":[]}"), written);
+    assertEquals(ExitCode.DEGRADED, show(document, false));
+    assertTrue(out.toString().contains("LOAD BALANCER  3 services, 1 without a server"), "" + out);
+    assertTrue(out.toString().contains("service 198.51.100.100:80 tcp has no server"), "" + out);
+  }
+
+  @Test
+  void jsonIsPassedOnUnchanged() throws IOException {
+    assertEquals(ExitCode.DEGRADED, show(StatusFixture.peerDead(), true));
+
+    assertEquals(StatusJson.write(StatusFixture.peerDead()) + "\n", out.toString());
+  }
+
+  @Test
+  void commandFailsWhenTheDaemonIsStopped() {
+    assertEquals(ExitCode.FAILURE, show(false));
+    assertEquals("Heartbeat is not running on this machine.\n", out.toString());
+  }
+
+  @Test
+  void coloursAppearOnlyWhenEnabled() {
+    String plain = new StatusView(StatusFixture.peerDead(), false).render();
+    String coloured = new StatusView(StatusFixture.peerDead(), true).render();
+
+    assertFalse(plain.contains("\033"));
+    assertTrue(coloured.contains("\033[31mdead\033[0m"));
+    assertEquals(plain, coloured.replaceAll("\033\\[\\d+m", ""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 0.0 s ago",
+    "9999, 10.0 s ago",
+    "10000, 10 s ago",
+    "119999, 119 s ago",
+    "120000, 2 min ago",
+    "7199999, 119 min ago",
+    "7200000, 2 h ago"
+  })
+  void ageIsFormattedInSecondsMinutesOrHours(long millis, String text) {
+    assertEquals(text, StatusView.formatAgo(millis));
+  }
+
+  @Test
+  void everySubCommandHasHelp() {
+    assertEquals(0, Ha.commandLine().execute("--help"));
+    for (String name : Ha.commandLine().getSubcommands().keySet()) {
+      assertEquals(0, Ha.commandLine().execute(name, "--help"), name);
     }
-
-    @Test
-    void oneGroupIsShownInDetailAndOnlyItsProblemsCount() throws IOException {
-        group = Optional.of("192.0.2.10");
-
-        assertEquals(ExitCode.OK, show(StatusFixture.peerDead(), false));
-
-        String text = out.toString();
-        assertTrue(text.startsWith("OK: group 192.0.2.10 is running on primary\n"), text);
-        assertTrue(text.contains("    192.0.2.10  status: OK\n"), text);
-        assertTrue(text.contains("confirmed by 192.0.2.254"), text);
-        assertFalse(text.contains("192.0.2.11"), text);
-    }
-
-    @Test
-    void addressPrefixMatchesNoGroup() throws IOException {
-        group = Optional.of("192.0.2.1");
-
-        assertEquals(ExitCode.FAILURE, show(StatusFixture.healthy(), false));
-
-        assertTrue(err.toString().startsWith("ha: 192.0.2.1 matches no group"), err.toString());
-    }
-
-    @Test
-    void transitionIsShownAndIsNotAProblem() throws IOException {
-        assertEquals(ExitCode.OK, show(StatusFixture.handOver(), false));
-
-        assertTrue(out.toString().contains("in transition (standby)"), out.toString());
-    }
-
-    @Test
-    void blockedGroupAndDeadLinkNeedAttention() {
-        StatusDocument text = StatusFixture.healthy();
-        String json =
-                StatusJson.write(text)
-                        .replaceFirst("\"state\":\"running\"", "\"state\":\"blocked\"")
-                        .replaceFirst("(\"name\":\"secondary\".*?\"state\":)\"up\"", "$1\"dead\"");
-
-        assertEquals(
-                List.of(
-                        "group 192.0.2.10 is blocked: this node owns it",
-                        "link eth0 to secondary is dead"),
-                problemsOf(json));
-    }
-
-    @Test
-    void groupOnTwoNodesOrOnNoneNeedsAttention() {
-        String json = StatusJson.write(StatusFixture.healthy());
-        String twice = json.replace("\"state\":\"stopped\"", "\"state\":\"running\"");
-        String nowhere = json.replace("\"state\":\"running\"", "\"state\":\"stopped\"");
-
-        assertEquals(List.of("group 192.0.2.11 runs on primary and secondary"), problemsOf(twice));
-        assertEquals(
-                List.of("group 192.0.2.10 runs nowhere: this node owns it"), problemsOf(nowhere));
-    }
-
-    private static List<String> problemsOf(String json) {
-        return StatusEditor.assess(json).problems().stream().map(StatusProblem::text).toList();
-    }
-
-    @Test
-    void servicesWithoutAServerAreCountedAndNamed() throws IOException {
-        String json =
-                StatusJson.write(StatusFixture.healthy())
-                        .replace(
-                                "\"overlaps\":",
-                                "\"balancer\":{\"services\":3,\"withoutServer\":"
-                                        + "[\"198.51.100.100:80 tcp\"]},\"overlaps\":");
-        StatusDocument document = StatusEditor.assess(json);
-
-        // A document without "problems" and "notes" is read, and written with both empty.
-        String written = StatusJson.write(document);
-        assertTrue(written.contains("tcp\"],\"problems\":[],\"notes\":[]}"), written);
-        assertEquals(ExitCode.DEGRADED, show(document, false));
-        assertTrue(
-                out.toString().contains("LOAD BALANCER  3 services, 1 without a server"), "" + out);
-        assertTrue(
-                out.toString().contains("service 198.51.100.100:80 tcp has no server"), "" + out);
-    }
-
-    @Test
-    void jsonIsPassedOnUnchanged() throws IOException {
-        assertEquals(ExitCode.DEGRADED, show(StatusFixture.peerDead(), true));
-
-        assertEquals(StatusJson.write(StatusFixture.peerDead()) + "\n", out.toString());
-    }
-
-    @Test
-    void commandFailsWhenTheDaemonIsStopped() {
-        assertEquals(ExitCode.FAILURE, show(false));
-        assertEquals("Heartbeat is not running on this machine.\n", out.toString());
-    }
-
-    @Test
-    void coloursAppearOnlyWhenEnabled() {
-        String plain = new StatusView(StatusFixture.peerDead(), false).render();
-        String coloured = new StatusView(StatusFixture.peerDead(), true).render();
-
-        assertFalse(plain.contains("\033"));
-        assertTrue(coloured.contains("\033[31mdead\033[0m"));
-        assertEquals(plain, coloured.replaceAll("\033\\[\\d+m", ""));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "0, 0.0 s ago",
-        "9999, 10.0 s ago",
-        "10000, 10 s ago",
-        "119999, 119 s ago",
-        "120000, 2 min ago",
-        "7199999, 119 min ago",
-        "7200000, 2 h ago"
-    })
-    void ageIsFormattedInSecondsMinutesOrHours(long millis, String text) {
-        assertEquals(text, StatusView.formatAgo(millis));
-    }
-
-    @Test
-    void everySubCommandHasHelp() {
-        assertEquals(0, Ha.commandLine().execute("--help"));
-        for (String name : Ha.commandLine().getSubcommands().keySet()) {
-            assertEquals(0, Ha.commandLine().execute(name, "--help"), name);
-        }
-        assertEquals(2, Ha.commandLine().execute("nosuch"));
-    }
+    assertEquals(2, Ha.commandLine().execute("nosuch"));
+  }
 }

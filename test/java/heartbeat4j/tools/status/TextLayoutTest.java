@@ -3,32 +3,31 @@ package heartbeat4j.tools.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
-import java.util.List;
-
 class TextLayoutTest {
-    @Test
-    void textIsTruncatedAtWordBoundaries() {
-        String text = "192.0.2.100 ".repeat(10).strip();
+  @Test
+  void textIsTruncatedAtWordBoundaries() {
+    String text = "192.0.2.100 ".repeat(10).strip();
 
-        for (int width = 10; width < text.length(); width++) {
-            String shown = TextLayout.shorten(text, width);
+    for (int width = 10; width < text.length(); width++) {
+      String shown = TextLayout.shorten(text, width);
 
-            assertTrue(shown.length() <= width, shown);
-            assertEquals("...", shown.replace("192.0.2.100", "").strip());
-        }
+      assertTrue(shown.length() <= width, shown);
+      assertEquals("...", shown.replace("192.0.2.100", "").strip());
     }
+  }
 
-    @Test
-    void tableNeverTruncatesAnAddress() {
-        List<List<Cell>> rows =
-                List.of(
-                        Cell.row(
-                                "IPv6addr::2001:db8:1111:2222:3333:4444:5555:6666/64/eth0",
-                                "IPaddr2::198.51.100.100/24/bond0.100/198.51.100.255",
-                                "198.51.100.254 dead"));
+  @Test
+  void tableNeverTruncatesAnAddress() {
+    List<List<Cell>> rows =
+        List.of(
+            Cell.row(
+                "IPv6addr::2001:db8:1111:2222:3333:4444:5555:6666/64/eth0",
+                "IPaddr2::198.51.100.100/24/bond0.100/198.51.100.255",
+                "198.51.100.254 dead"));
 
-        assertEquals(rows, TextLayout.fitTableToWidth(rows));
-    }
+    assertEquals(rows, TextLayout.fitTableToWidth(rows));
+  }
 }

@@ -1,8 +1,7 @@
 package heartbeat4j.balancer.config;
 
-import heartbeat4j.config.diagnostics.Problems;
 import heartbeat4j.balancer.model.Endpoint;
-
+import heartbeat4j.config.diagnostics.Problems;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -12,73 +11,75 @@ import java.util.regex.Pattern;
 
 /** Resolves the addresses and ports that a file names. */
 final class EndpointResolver {
-    static final String DESCENDING_RANGE_ERROR =
-            "invalid address range: the lower address must come first";
+  static final String DESCENDING_RANGE_ERROR =
+      "invalid address range: the lower address must come first";
 
-    private static final Pattern V4_LIKE = Pattern.compile("[\\d.]+");
-    private static final Pattern NUMBER = Pattern.compile("\\d+");
+  private static final Pattern V4_LIKE = Pattern.compile("[\\d.]+");
+  private static final Pattern NUMBER = Pattern.compile("\\d+");
 
-    private final HostResolver resolver;
-    private final Problems problems;
+  private final HostResolver resolver;
+  private final Problems problems;
 
-    EndpointResolver(HostResolver resolver, Problems problems) {
-        this.resolver = resolver;
-        this.problems = problems;
+  EndpointResolver(HostResolver resolver, Problems problems) {
+    this.resolver = resolver;
+    this.problems = problems;
+  }
+
+  /** Resolves an address (IPv6 in brackets) or a host name, or reports an error. */
+  Optional<InetAddress> resolveAddress(int line, String host, boolean v6) {
+    Optional<InetAddress> found = parseOrResolve(host, v6);
+    if (found.isEmpty()) {
+      problems
+          .at(line)
+          .error(
+              "%s is neither an %s address nor a known host name",
+              host, SectionParser.familyName(v6));
     }
+    return found;
+  }
 
-    /** Resolves an address (IPv6 in brackets) or a host name, or reports an error. */
-    Optional<InetAddress> resolveAddress(int line, String host, boolean v6) {
-        Optional<InetAddress> found = parseOrResolve(host, v6);
-        if (found.isEmpty()) {
-            problems.at(line)
-                    .error(
-                            "%s is neither an %s address nor a known host name",
-                            host, SectionParser.familyName(v6));
-        }
-        return found;
-    }
+  private Optional<InetAddress> parseOrResolve(String host, boolean v6) {
+    boolean literal = v6 ? host.contains(":") : V4_LIKE.matcher(host).matches();
+    return literal ? Endpoint.parseLiteral(host, v6) : resolver.resolve(host, v6);
+  }
 
-    private Optional<InetAddress> parseOrResolve(String host, boolean v6) {
-        boolean literal = v6 ? host.contains(":") : V4_LIKE.matcher(host).matches();
-        return literal ? Endpoint.parseLiteral(host, v6) : resolver.resolve(host, v6);
+  /**
+   * Resolves a port number or service name, or reports an error.
+   *
+   * @param protocol the protocol of the service name; empty for any
+   */
+  OptionalInt resolvePort(int line, String port, String protocol) {
+    OptionalInt found =
+        !NUMBER.matcher(port).matches()
+            ? resolver.resolveServicePort(port, protocol)
+            : port.length() < 9 && Integer.parseInt(port) <= Endpoint.PORT_MAX
+                ? OptionalInt.of(Integer.parseInt(port))
+                : OptionalInt.empty();
+    if (found.isEmpty()) {
+      problems
+          .at(line)
+          .error(
+              port.matches("\\d+")
+                  ? "port %s is out of range; the maximum is 65535"
+                  : "unknown port name %s",
+              port);
     }
+    return found;
+  }
 
-    /**
-     * Resolves a port number or service name, or reports an error.
-     *
-     * @param protocol the protocol of the service name; empty for any
-     */
-    OptionalInt resolvePort(int line, String port, String protocol) {
-        OptionalInt found =
-                !NUMBER.matcher(port).matches()
-                        ? resolver.resolveServicePort(port, protocol)
-                        : port.length() < 9 && Integer.parseInt(port) <= Endpoint.PORT_MAX
-                                ? OptionalInt.of(Integer.parseInt(port))
-                                : OptionalInt.empty();
-        if (found.isEmpty()) {
-            problems.at(line)
-                    .error(
-                            port.matches("\\d+")
-                                    ? "port %s is out of range; the maximum is 65535"
-                                    : "unknown port name %s",
-                            port);
-        }
-        return found;
-    }
+  /** Whether {@code first} is less than or equal to {@code last}. */
+  static boolean isAscendingRange(InetAddress first, InetAddress last) {
+    return Arrays.compareUnsigned(first.getAddress(), last.getAddress()) <= 0;
+  }
 
-    /** Whether {@code first} is less than or equal to {@code last}. */
-    static boolean isAscendingRange(InetAddress first, InetAddress last) {
-        return Arrays.compareUnsigned(first.getAddress(), last.getAddress()) <= 0;
+  /** Returns the next address, wrapping around after the highest. */
+  static InetAddress nextAddress(InetAddress address) {
+    byte[] bytes = address.getAddress();
+    for (int i = bytes.length - 1; i >= 0 && ++bytes[i] == 0; i--) {}
+    try {
+      return InetAddress.getByAddress(bytes);
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException("invalid address length", e);
     }
-
-    /** Returns the next address, wrapping around after the highest. */
-    static InetAddress nextAddress(InetAddress address) {
-        byte[] bytes = address.getAddress();
-        for (int i = bytes.length - 1; i >= 0 && ++bytes[i] == 0; i--) {}
-        try {
-            return InetAddress.getByAddress(bytes);
-        } catch (UnknownHostException e) {
-            throw new IllegalStateException("invalid address length", e);
-        }
-    }
+  }
 }

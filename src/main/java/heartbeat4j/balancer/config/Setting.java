@@ -6,11 +6,11 @@ package heartbeat4j.balancer.config;
  * @param text normalised: without quotation marks and without the parts that ldirectord ignores
  */
 record Setting(int line, String text) {
-    int intValue() {
-        return Integer.parseInt(text);
-    }
+  int intValue() {
+    return Integer.parseInt(text);
+  }
 
-    boolean isYes() {
-        return text.equals("yes");
-    }
+  boolean isYes() {
+    return text.equals("yes");
+  }
 }

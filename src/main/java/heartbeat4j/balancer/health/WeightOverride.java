@@ -2,8 +2,8 @@ package heartbeat4j.balancer.health;
 
 import static heartbeat4j.protocol.model.Invariants.check;
 
-import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.balancer.model.RealServer;
+import heartbeat4j.protocol.model.Moment;
 
 /**
  * A weight that an operator has set for a real server, in every service that it belongs to.
@@ -13,11 +13,11 @@ import heartbeat4j.balancer.model.RealServer;
  * @param until when the configured weight applies again
  */
 public record WeightOverride(int weight, Moment until) {
-    public WeightOverride {
-        check(weight >= 0 && weight <= RealServer.WEIGHT_MAX, "weight %d", weight);
-    }
+  public WeightOverride {
+    check(weight >= 0 && weight <= RealServer.WEIGHT_MAX, "weight %d", weight);
+  }
 
-    public boolean isDraining() {
-        return weight == 0;
-    }
+  public boolean isDraining() {
+    return weight == 0;
+  }
 }

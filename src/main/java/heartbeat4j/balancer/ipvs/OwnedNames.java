@@ -15,52 +15,52 @@ import java.util.TreeSet;
  * carry no owner. The file is in the run directory and disappears with the kernel's state.
  */
 final class OwnedNames {
-    private final Path file;
-    private Set<String> names = Set.of();
-    private boolean loaded;
+  private final Path file;
+  private Set<String> names = Set.of();
+  private boolean loaded;
 
-    OwnedNames(Path file) {
-        this.file = file;
-    }
+  OwnedNames(Path file) {
+    this.file = file;
+  }
 
-    Set<String> all() throws IOException {
-        if (!loaded) {
-            try {
-                names = Collections.unmodifiableSet(new TreeSet<>(Files.readAllLines(file)));
-            } catch (NoSuchFileException _) {
-                names = Set.of();
-            }
-            loaded = true;
-        }
-        return names;
+  Set<String> all() throws IOException {
+    if (!loaded) {
+      try {
+        names = Collections.unmodifiableSet(new TreeSet<>(Files.readAllLines(file)));
+      } catch (NoSuchFileException _) {
+        names = Set.of();
+      }
+      loaded = true;
     }
+    return names;
+  }
 
-    /** Call this before creating the objects, so that a crash leaves none unrecorded. */
-    void add(Collection<String> more) throws IOException {
-        if (!all().containsAll(more)) {
-            Set<String> union = new TreeSet<>(names);
-            union.addAll(more);
-            replaceAndSave(union);
-        }
+  /** Call this before creating the objects, so that a crash leaves none unrecorded. */
+  void add(Collection<String> more) throws IOException {
+    if (!all().containsAll(more)) {
+      Set<String> union = new TreeSet<>(names);
+      union.addAll(more);
+      replaceAndSave(union);
     }
+  }
 
-    /** Call this after deleting the other objects. */
-    void retain(Set<String> remaining) throws IOException {
-        if (!remaining.containsAll(all())) {
-            Set<String> common = new TreeSet<>(names);
-            common.retainAll(remaining);
-            replaceAndSave(common);
-        }
+  /** Call this after deleting the other objects. */
+  void retain(Set<String> remaining) throws IOException {
+    if (!remaining.containsAll(all())) {
+      Set<String> common = new TreeSet<>(names);
+      common.retainAll(remaining);
+      replaceAndSave(common);
     }
+  }
 
-    private void replaceAndSave(Set<String> next) throws IOException {
-        if (next.isEmpty()) {
-            Files.deleteIfExists(file);
-        } else {
-            Path temporary = file.resolveSibling(file.getFileName() + ".new");
-            Files.write(temporary, next);
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        }
-        names = Collections.unmodifiableSet(next);
+  private void replaceAndSave(Set<String> next) throws IOException {
+    if (next.isEmpty()) {
+      Files.deleteIfExists(file);
+    } else {
+      Path temporary = file.resolveSibling(file.getFileName() + ".new");
+      Files.write(temporary, next);
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     }
+    names = Collections.unmodifiableSet(next);
+  }
 }

@@ -13,25 +13,25 @@ import java.util.Optional;
  * @param smtp the mail server; empty for the local sendmail
  */
 public record AlertSettings(
-        List<String> to, int repeatSeconds, List<State> when, String from, Optional<String> smtp) {
-    public static final Path SENDMAIL = Path.of("/usr/sbin/sendmail");
+    List<String> to, int repeatSeconds, List<State> when, String from, Optional<String> smtp) {
+  public static final Path SENDMAIL = Path.of("/usr/sbin/sendmail");
 
-    public AlertSettings {
-        to = List.copyOf(to);
-        when = List.copyOf(when);
-    }
+  public AlertSettings {
+    to = List.copyOf(to);
+    when = List.copyOf(when);
+  }
 
-    public boolean isEnabledIn(State state) {
-        return !to.isEmpty() && when.contains(state);
-    }
+  public boolean isEnabledIn(State state) {
+    return !to.isEmpty() && when.contains(state);
+  }
 
-    /** The load balancer's state, as named by {@code emailalertstatus}. */
-    public enum State {
-        /** Not all real servers have been checked yet. */
-        STARTING,
-        RUNNING,
-        STOPPING,
-        /** The file has just been reloaded. */
-        RELOADING
-    }
+  /** The load balancer's state, as named by {@code emailalertstatus}. */
+  public enum State {
+    /** Not all real servers have been checked yet. */
+    STARTING,
+    RUNNING,
+    STOPPING,
+    /** The file has just been reloaded. */
+    RELOADING
+  }
 }

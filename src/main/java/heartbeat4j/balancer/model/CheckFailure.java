@@ -7,37 +7,37 @@ package heartbeat4j.balancer.model;
  * @param code the HTTP status or the exit code; 0 for the other causes
  */
 public record CheckFailure(Cause cause, int code) {
-    public static final CheckFailure UNSPECIFIED = new CheckFailure(Cause.OTHER);
+  public static final CheckFailure UNSPECIFIED = new CheckFailure(Cause.OTHER);
 
-    /** The health check process sends these names to the daemon. */
-    public enum Cause {
-        REFUSED("connection refused"),
-        RESET("connection reset"),
-        CLOSED("connection closed"),
-        TIMEOUT("timeout"),
-        NO_ROUTE("no route to the server"),
-        NO_PING_REPLY("no ping reply"),
-        TLS("TLS error"),
-        LOGIN("login failed"),
-        EXIT_CODE("check command exited with"),
-        CLIENT_CONNECTIONS("client connections failed"),
-        MISMATCH("unexpected response"),
-        HTTP_STATUS("HTTP"),
-        DISABLED("turned off in the configuration"),
-        OTHER("health check failed");
+  /** The health check process sends these names to the daemon. */
+  public enum Cause {
+    REFUSED("connection refused"),
+    RESET("connection reset"),
+    CLOSED("connection closed"),
+    TIMEOUT("timeout"),
+    NO_ROUTE("no route to the server"),
+    NO_PING_REPLY("no ping reply"),
+    TLS("TLS error"),
+    LOGIN("login failed"),
+    EXIT_CODE("check command exited with"),
+    CLIENT_CONNECTIONS("client connections failed"),
+    MISMATCH("unexpected response"),
+    HTTP_STATUS("HTTP"),
+    DISABLED("turned off in the configuration"),
+    OTHER("health check failed");
 
-        private final String phrase;
+    private final String phrase;
 
-        Cause(String phrase) {
-            this.phrase = phrase;
-        }
+    Cause(String phrase) {
+      this.phrase = phrase;
     }
+  }
 
-    public CheckFailure(Cause cause) {
-        this(cause, 0);
-    }
+  public CheckFailure(Cause cause) {
+    this(cause, 0);
+  }
 
-    public String describe() {
-        return code == 0 ? cause.phrase : cause.phrase + " " + code;
-    }
+  public String describe() {
+    return code == 0 ? cause.phrase : cause.phrase + " " + code;
+  }
 }

@@ -13,40 +13,38 @@ import java.util.regex.Pattern;
  * @param failure has no meaning if the server is healthy
  */
 public record CheckResult(
-        boolean healthy, String text, Duration duration, OptionalInt weight, CheckFailure failure) {
-    /** Longer text is truncated: the daemon keeps one for each of thousands of servers. */
-    private static final int TEXT_CHARS_MAX = 500;
+    boolean healthy, String text, Duration duration, OptionalInt weight, CheckFailure failure) {
+  /** Longer text is truncated: the daemon keeps one for each of thousands of servers. */
+  private static final int TEXT_CHARS_MAX = 500;
 
-    private static final Pattern UNPRINTABLE =
-            Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
+  private static final Pattern UNPRINTABLE =
+      Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
 
-    public CheckResult {
-        text = sanitize(text);
+  public CheckResult {
+    text = sanitize(text);
+  }
+
+  public CheckResult(boolean healthy, String text, Duration duration) {
+    this(healthy, text, duration, OptionalInt.empty(), CheckFailure.UNSPECIFIED);
+  }
+
+  /** Returns a server's text as one short line, safe for a terminal, the log and a mail header. */
+  public static String sanitize(String text) {
+    if (text.length() <= TEXT_CHARS_MAX) {
+      return invisiblesToSpaces(text);
     }
+    return invisiblesToSpaces(text.substring(0, TEXT_CHARS_MAX - 3)) + "...";
+  }
 
-    public CheckResult(boolean healthy, String text, Duration duration) {
-        this(healthy, text, duration, OptionalInt.empty(), CheckFailure.UNSPECIFIED);
-    }
+  /** Replaces control characters, C1 and bidirectional ones included, with spaces. */
+  public static String invisiblesToSpaces(String text) {
+    return text.chars().allMatch(c -> c >= ' ' && c <= '~')
+        ? text
+        : UNPRINTABLE.matcher(text).replaceAll(" ");
+  }
 
-    /**
-     * Returns a server's text as one short line, safe for a terminal, the log and a mail header.
-     */
-    public static String sanitize(String text) {
-        if (text.length() <= TEXT_CHARS_MAX) {
-            return invisiblesToSpaces(text);
-        }
-        return invisiblesToSpaces(text.substring(0, TEXT_CHARS_MAX - 3)) + "...";
-    }
-
-    /** Replaces control characters, C1 and bidirectional ones included, with spaces. */
-    public static String invisiblesToSpaces(String text) {
-        return text.chars().allMatch(c -> c >= ' ' && c <= '~')
-                ? text
-                : UNPRINTABLE.matcher(text).replaceAll(" ");
-    }
-
-    @Override
-    public String toString() {
-        return duration.isZero() ? text : text + " after " + duration.toMillis() + " ms";
-    }
+  @Override
+  public String toString() {
+    return duration.isZero() ? text : text + " after " + duration.toMillis() + " ms";
+  }
 }

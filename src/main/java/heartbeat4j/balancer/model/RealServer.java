@@ -23,29 +23,29 @@ import java.util.OptionalInt;
  * @param initiallyDown whether the notify commands assume that it was down before its first check
  */
 public record RealServer(
-        Endpoint endpoint,
-        ForwardingMethod forward,
-        int weight,
-        OptionalInt lowerThreshold,
-        OptionalInt upperThreshold,
-        ServerCheck healthCheck,
-        Optional<ServerCheck.Agent> agent,
-        Duration interval,
-        int fall,
-        int rise,
-        boolean quiescent,
-        boolean initiallyDown) {
-    public static final int WEIGHT_MAX = 65_535;
+    Endpoint endpoint,
+    ForwardingMethod forward,
+    int weight,
+    OptionalInt lowerThreshold,
+    OptionalInt upperThreshold,
+    ServerCheck healthCheck,
+    Optional<ServerCheck.Agent> agent,
+    Duration interval,
+    int fall,
+    int rise,
+    boolean quiescent,
+    boolean initiallyDown) {
+  public static final int WEIGHT_MAX = 65_535;
 
-    public RealServer {
-        check(weight >= 0 && weight <= WEIGHT_MAX, "weight %d", weight);
-        check(fall > 0 && rise > 0, "fall %d, rise %d", fall, rise);
-    }
+  public RealServer {
+    check(weight >= 0 && weight <= WEIGHT_MAX, "weight %d", weight);
+    check(fall > 0 && rise > 0, "fall %d, rise %d", fall, rise);
+  }
 
-    /** The highest weight that the file or the health check can give this server. */
-    public int weightMax() {
-        return healthCheck instanceof ServerCheck.Program program && program.dynamicWeight()
-                ? Math.max(weight, ServerCheck.Program.DYNAMIC_WEIGHT_MAX)
-                : weight;
-    }
+  /** The highest weight that the file or the health check can give this server. */
+  public int weightMax() {
+    return healthCheck instanceof ServerCheck.Program program && program.dynamicWeight()
+        ? Math.max(weight, ServerCheck.Program.DYNAMIC_WEIGHT_MAX)
+        : weight;
+  }
 }

@@ -10,36 +10,36 @@ import java.util.Optional;
  * @param defaultQuery the default query
  */
 public record SqlDriver(
-        String file, String remedy, String className, String url, String defaultQuery) {
-    private static final String DIRECTORY = "/usr/share/java/";
+    String file, String remedy, String className, String url, String defaultQuery) {
+  private static final String DIRECTORY = "/usr/share/java/";
 
-    public static Optional<SqlDriver> of(ServiceKind kind) {
-        return switch (kind) {
-            case MYSQL ->
-                    Optional.of(
-                            new SqlDriver(
-                                    DIRECTORY + "mariadb-java-client.jar",
-                                    "apt install libmariadb-java",
-                                    "org.mariadb.jdbc.Driver",
-                                    "jdbc:mariadb://%s/%s?allowPublicKeyRetrieval=true",
-                                    "SELECT 1"));
-            case PGSQL ->
-                    Optional.of(
-                            new SqlDriver(
-                                    DIRECTORY + "postgresql.jar",
-                                    "apt install libpostgresql-jdbc-java",
-                                    "org.postgresql.Driver",
-                                    "jdbc:postgresql://%s/%s?gssEncMode=disable",
-                                    "SELECT 1"));
-            case ORACLE ->
-                    Optional.of(
-                            new SqlDriver(
-                                    DIRECTORY + "ojdbc.jar",
-                                    "install Oracle's JDBC driver at this path",
-                                    "oracle.jdbc.OracleDriver",
-                                    "jdbc:oracle:thin:@%s:%s",
-                                    "SELECT 1 FROM dual"));
-            default -> Optional.empty();
-        };
-    }
+  public static Optional<SqlDriver> of(ServiceKind kind) {
+    return switch (kind) {
+      case MYSQL ->
+          Optional.of(
+              new SqlDriver(
+                  DIRECTORY + "mariadb-java-client.jar",
+                  "apt install libmariadb-java",
+                  "org.mariadb.jdbc.Driver",
+                  "jdbc:mariadb://%s/%s?allowPublicKeyRetrieval=true",
+                  "SELECT 1"));
+      case PGSQL ->
+          Optional.of(
+              new SqlDriver(
+                  DIRECTORY + "postgresql.jar",
+                  "apt install libpostgresql-jdbc-java",
+                  "org.postgresql.Driver",
+                  "jdbc:postgresql://%s/%s?gssEncMode=disable",
+                  "SELECT 1"));
+      case ORACLE ->
+          Optional.of(
+              new SqlDriver(
+                  DIRECTORY + "ojdbc.jar",
+                  "install Oracle's JDBC driver at this path",
+                  "oracle.jdbc.OracleDriver",
+                  "jdbc:oracle:thin:@%s:%s",
+                  "SELECT 1 FROM dual"));
+      default -> Optional.empty();
+    };
+  }
 }

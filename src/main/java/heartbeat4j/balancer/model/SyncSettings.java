@@ -10,11 +10,11 @@ import java.util.OptionalInt;
  * @param id absent for the default
  */
 public record SyncSettings(Optional<String> device, OptionalInt id) {
-    public static final String OFF = "no";
-    public static final int ID_MAX = 255;
-    static final SyncSettings DEFAULT = new SyncSettings(Optional.empty(), OptionalInt.empty());
+  public static final String OFF = "no";
+  public static final int ID_MAX = 255;
+  static final SyncSettings DEFAULT = new SyncSettings(Optional.empty(), OptionalInt.empty());
 
-    public boolean isOff() {
-        return device.equals(Optional.of(OFF));
-    }
+  public boolean isOff() {
+    return device.equals(Optional.of(OFF));
+  }
 }

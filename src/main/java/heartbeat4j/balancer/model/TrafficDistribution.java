@@ -10,35 +10,34 @@ import java.util.Optional;
  * @param fallback if present, gets all new connections
  */
 public record TrafficDistribution(
-        VirtualService service, List<Member> members, Optional<VirtualService.Fallback> fallback) {
-    public TrafficDistribution {
-        members = List.copyOf(members);
+    VirtualService service, List<Member> members, Optional<VirtualService.Fallback> fallback) {
+  public TrafficDistribution {
+    members = List.copyOf(members);
+  }
+
+  /**
+   * A real server that keeps its established connections.
+   *
+   * @param weight its part of the new connections; 0 means none
+   * @param undecided its health checks have no certain result since the daemon started
+   */
+  public record Member(Endpoint endpoint, ForwardingMethod forward, int weight, boolean undecided) {
+    public Member(Endpoint endpoint, ForwardingMethod forward, int weight) {
+      this(endpoint, forward, weight, false);
     }
 
-    /**
-     * A real server that keeps its established connections.
-     *
-     * @param weight its part of the new connections; 0 means none
-     * @param undecided its health checks have no certain result since the daemon started
-     */
-    public record Member(
-            Endpoint endpoint, ForwardingMethod forward, int weight, boolean undecided) {
-        public Member(Endpoint endpoint, ForwardingMethod forward, int weight) {
-            this(endpoint, forward, weight, false);
-        }
-
-        public Member withWeight(int other) {
-            return new Member(endpoint, forward, other, undecided);
-        }
+    public Member withWeight(int other) {
+      return new Member(endpoint, forward, other, undecided);
     }
+  }
 
-    /** Whether real servers, rather than the fallback, get new connections. */
-    public boolean isServedByRealServers() {
-        return !refusesConnections() && fallback.isEmpty();
-    }
+  /** Whether real servers, rather than the fallback, get new connections. */
+  public boolean isServedByRealServers() {
+    return !refusesConnections() && fallback.isEmpty();
+  }
 
-    /** Whether no server accepts new connections. */
-    public boolean refusesConnections() {
-        return fallback.isEmpty() && members.stream().allMatch(member -> member.weight() == 0);
-    }
+  /** Whether no server accepts new connections. */
+  public boolean refusesConnections() {
+    return fallback.isEmpty() && members.stream().allMatch(member -> member.weight() == 0);
+  }
 }

@@ -20,60 +20,59 @@ import java.util.OptionalInt;
  * @param failover whether this node is unhealthy while the service is down
  */
 public record VirtualService(
-        ServiceAddress virtual,
-        String scheduler,
-        Optional<String> schedulerFlags,
-        boolean onePacket,
-        OptionalInt persistentSeconds,
-        Optional<InetAddress> netmask,
-        List<RealServer> servers,
-        Optional<Fallback> fallback,
-        Optional<String> fallbackCommand,
-        boolean passive,
-        int quorum,
-        int hysteresis,
-        QuorumCommands quorumCommands,
-        NotifyCommands notifyCommands,
-        boolean failover,
-        boolean cleanStop,
-        AlertSettings alerts,
-        Optional<String> monitorFile) {
-    public VirtualService {
-        servers = List.copyOf(servers);
-        check(quorum > 0 && hysteresis >= 0, "quorum %d, hysteresis %d", quorum, hysteresis);
-    }
+    ServiceAddress virtual,
+    String scheduler,
+    Optional<String> schedulerFlags,
+    boolean onePacket,
+    OptionalInt persistentSeconds,
+    Optional<InetAddress> netmask,
+    List<RealServer> servers,
+    Optional<Fallback> fallback,
+    Optional<String> fallbackCommand,
+    boolean passive,
+    int quorum,
+    int hysteresis,
+    QuorumCommands quorumCommands,
+    NotifyCommands notifyCommands,
+    boolean failover,
+    boolean cleanStop,
+    AlertSettings alerts,
+    Optional<String> monitorFile) {
+  public VirtualService {
+    servers = List.copyOf(servers);
+    check(quorum > 0 && hysteresis >= 0, "quorum %d, hysteresis %d", quorum, hysteresis);
+  }
 
-    /** Whether a real server or the fallback has this forwarding method. */
-    public boolean usesForwardingMethod(ForwardingMethod forward) {
-        return servers.stream().anyMatch(server -> server.forward() == forward)
-                || fallback.filter(it -> it.forward() == forward).isPresent();
-    }
+  /** Whether a real server or the fallback has this forwarding method. */
+  public boolean usesForwardingMethod(ForwardingMethod forward) {
+    return servers.stream().anyMatch(server -> server.forward() == forward)
+        || fallback.filter(it -> it.forward() == forward).isPresent();
+  }
 
-    /**
-     * The commands that run when the service gains or loses quorum.
-     *
-     * @param downOnShutdown whether stopping the daemon counts as a loss of quorum (omega)
-     */
-    public record QuorumCommands(
-            Optional<String> up, Optional<String> down, boolean downOnShutdown) {}
+  /**
+   * The commands that run when the service gains or loses quorum.
+   *
+   * @param downOnShutdown whether stopping the daemon counts as a loss of quorum (omega)
+   */
+  public record QuorumCommands(
+      Optional<String> up, Optional<String> down, boolean downOnShutdown) {}
 
-    /**
-     * The commands that run when a real server recovers or fails.
-     *
-     * @param downOnShutdown whether stopping the daemon counts as a failure (omega)
-     */
-    public record NotifyCommands(
-            Optional<String> up, Optional<String> down, boolean downOnShutdown) {
-        public boolean isEmpty() {
-            return up.isEmpty() && down.isEmpty();
-        }
+  /**
+   * The commands that run when a real server recovers or fails.
+   *
+   * @param downOnShutdown whether stopping the daemon counts as a failure (omega)
+   */
+  public record NotifyCommands(Optional<String> up, Optional<String> down, boolean downOnShutdown) {
+    public boolean isEmpty() {
+      return up.isEmpty() && down.isEmpty();
     }
+  }
 
-    /** The server of last resort. */
-    public record Fallback(Endpoint endpoint, ForwardingMethod forward) {
-        @Override
-        public String toString() {
-            return endpoint + " " + forward.word();
-        }
+  /** The server of last resort. */
+  public record Fallback(Endpoint endpoint, ForwardingMethod forward) {
+    @Override
+    public String toString() {
+      return endpoint + " " + forward.word();
     }
+  }
 }

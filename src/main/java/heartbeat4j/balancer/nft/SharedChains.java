@@ -1,7 +1,6 @@
 package heartbeat4j.balancer.nft;
 
 import heartbeat4j.balancer.nft.NftTransaction.Family;
-
 import java.util.regex.Pattern;
 
 /**
@@ -20,22 +19,22 @@ import java.util.regex.Pattern;
  * drop strays. The kernel cannot change the priority of a chain, so each variant has its own name.
  */
 final class SharedChains {
-    /** The limit on recorded strays; further connections wait for their server's next packet. */
-    private static final int STRAYS_MAX = 65_536;
+  /** The limit on recorded strays; further connections wait for their server's next packet. */
+  private static final int STRAYS_MAX = 65_536;
 
-    /**
-     * The most path MTU errors per second that are copied to the servers; further ones are not
-     * copied.
-     */
-    private static final int PATH_MTU_ERRORS_MAX = 1000;
+  /**
+   * The most path MTU errors per second that are copied to the servers; further ones are not
+   * copied.
+   */
+  private static final int PATH_MTU_ERRORS_MAX = 1000;
 
-    /** Hashes addresses and ports: nft 1.0.6 cannot update a map keyed by them for IPv6. */
-    private static final String FLOW_HASH = "mod 4294967295 seed 0x5eed";
+  /** Hashes addresses and ports: nft 1.0.6 cannot update a map keyed by them for IPv6. */
+  private static final String FLOW_HASH = "mod 4294967295 seed 0x5eed";
 
-    private static final Pattern DECLARATION = Pattern.compile("(?m)^(map|set) (\\w+) ");
+  private static final Pattern DECLARATION = Pattern.compile("(?m)^(map|set) (\\w+) ");
 
-    private static final String INET_CHAINS =
-            """
+  private static final String INET_CHAINS =
+      """
             map strays { typeof numgen inc mod 65536 : meta mark; flags dynamic,timeout; \
             timeout 60s; size %1$d; }
             chain prerouting {
@@ -158,58 +157,51 @@ final class SharedChains {
             ct state invalid meta nfproto ipv6 meta mark @marks6 drop
             }
             """
-                    .formatted(
-                            STRAYS_MAX,
-                            FLOW_HASH,
-                            NftTable.formatMark(ServerMarks.ROW_MASK),
-                            NftTable.formatMark(ServerMarks.MASK),
-                            NftTable.formatMark(ServerMarks.FIRST));
+          .formatted(
+              STRAYS_MAX,
+              FLOW_HASH,
+              NftTable.formatMark(ServerMarks.ROW_MASK),
+              NftTable.formatMark(ServerMarks.MASK),
+              NftTable.formatMark(ServerMarks.FIRST));
 
-    /** Creates the inet table, or resets it to the shared rules. */
-    static String inetTableCommands(boolean afterIpvs) {
-        String sets = "set accepted { type mark; }\nmap here { type mark : inet_service; }\n";
-        return tableResetCommands(
-                Family.INET,
-                mapDeclarations("4", "ipv4_addr") + mapDeclarations("6", "ipv6_addr") + sets,
-                INET_CHAINS + forwardChain(afterIpvs, 0));
-    }
+  /** Creates the inet table, or resets it to the shared rules. */
+  static String inetTableCommands(boolean afterIpvs) {
+    String sets = "set accepted { type mark; }\nmap here { type mark : inet_service; }\n";
+    return tableResetCommands(
+        Family.INET,
+        mapDeclarations("4", "ipv4_addr") + mapDeclarations("6", "ipv6_addr") + sets,
+        INET_CHAINS + forwardChain(afterIpvs, 0));
+  }
 
-    private static String forwardChain(boolean afterIpvs, int priority) {
-        return """
+  private static String forwardChain(boolean afterIpvs, int priority) {
+    return """
         chain %s {
         type filter hook forward priority %d; policy accept;
         ct state new,invalid goto find_strays
         }
         """
-                .formatted(
-                        afterIpvs ? "forward_after_ipvs" : "forward",
-                        afterIpvs ? priority + 120 : priority);
-    }
+        .formatted(
+            afterIpvs ? "forward_after_ipvs" : "forward", afterIpvs ? priority + 120 : priority);
+  }
 
-    /** Empties all chains and the given sets; other sets keep their elements. */
-    private static String tableResetCommands(Family family, String sets, String chains) {
-        String begin = "table " + family.table + " {\n";
-        StringBuilder text = new StringBuilder(begin + sets + "}\n");
-        text.append("flush table " + family.table + "\n");
-        DECLARATION
-                .matcher(sets)
-                .results()
-                .forEach(
-                        it ->
-                                text.append(
-                                        "flush "
-                                                + it.group(1)
-                                                + " "
-                                                + family.table
-                                                + " "
-                                                + it.group(2)
-                                                + "\n"));
-        return text + begin + chains + "}\n";
-    }
+  /** Empties all chains and the given sets; other sets keep their elements. */
+  private static String tableResetCommands(Family family, String sets, String chains) {
+    String begin = "table " + family.table + " {\n";
+    StringBuilder text = new StringBuilder(begin + sets + "}\n");
+    text.append("flush table " + family.table + "\n");
+    DECLARATION
+        .matcher(sets)
+        .results()
+        .forEach(
+            it ->
+                text.append(
+                    "flush " + it.group(1) + " " + family.table + " " + it.group(2) + "\n"));
+    return text + begin + chains + "}\n";
+  }
 
-    /** The maps and sets that exist once per address family. */
-    private static String mapDeclarations(String ipVersion, String address) {
-        return """
+  /** The maps and sets that exist once per address family. */
+  private static String mapDeclarations(String ipVersion, String address) {
+    return """
         map services%1$s { type %2$s . inet_proto . inet_service : verdict; }
         map known%1$s { type %2$s . inet_proto . inet_service : verdict; }
         map gated%1$s { type %2$s . inet_proto . inet_service : verdict; }
@@ -227,22 +219,22 @@ final class SharedChains {
         set bypassed%1$s { type %2$s . inet_service; }
         set away%1$s { type %2$s; }
         """
-                .formatted(ipVersion, address);
-    }
+        .formatted(ipVersion, address);
+  }
 
-    /**
-     * Creates or resets the table of one address family. Only such a table can forward packets
-     * unchanged or duplicate them.
-     *
-     * <p>If several services share a server, the client receives a copy of a stray packet from each
-     * of them. It resets the connections that it does not know, and those resets end here. Its
-     * reply to the remaining copy identifies the service.
-     */
-    static String familyTableCommands(Family family, boolean afterIpvs) {
-        boolean v6 = family == Family.IP6;
-        String ip = v6 ? "ip6" : "ip";
-        String sets =
-                """
+  /**
+   * Creates or resets the table of one address family. Only such a table can forward packets
+   * unchanged or duplicate them.
+   *
+   * <p>If several services share a server, the client receives a copy of a stray packet from each
+   * of them. It resets the connections that it does not know, and those resets end here. Its reply
+   * to the remaining copy identifies the service.
+   */
+  static String familyTableCommands(Family family, boolean afterIpvs) {
+    boolean v6 = family == Family.IP6;
+    String ip = v6 ? "ip6" : "ip";
+    String sets =
+        """
                 map gates { type mark : %1$s; }
                 set local { type mark; }
                 set owned { type %1$s; }
@@ -253,11 +245,11 @@ final class SharedChains {
                 map address { type mark : %1$s; }
                 map port { type mark : inet_service; }
                 """
-                        .formatted(v6 ? "ipv6_addr" : "ipv4_addr");
-        // "dup" lowers the TTL but does not drop a packet that has none left.
-        StringBuilder text =
-                new StringBuilder(
-                        """
+            .formatted(v6 ? "ipv6_addr" : "ipv4_addr");
+    // "dup" lowers the TTL but does not drop a packet that has none left.
+    StringBuilder text =
+        new StringBuilder(
+            """
                         chain too_big {
                         }
                         chain route {
@@ -274,30 +266,30 @@ final class SharedChains {
                         meta mark vmap @marked
                         }
                         """
-                                .formatted(
-                                        ip,
-                                        v6 ? "ip6 hoplimit" : "ip ttl",
-                                        v6
-                                                ? "icmpv6 type packet-too-big"
-                                                : "icmp type destination-unreachable icmp code 4",
-                                        PATH_MTU_ERRORS_MAX));
-        for (int position = SharedServers.SERVICES_MAX; position > 0; position--) {
-            text.append(clientProbeChain(position, ip));
-        }
-        text.append(
-                """
+                .formatted(
+                    ip,
+                    v6 ? "ip6 hoplimit" : "ip ttl",
+                    v6
+                        ? "icmpv6 type packet-too-big"
+                        : "icmp type destination-unreachable icmp code 4",
+                    PATH_MTU_ERRORS_MAX));
+    for (int position = SharedServers.SERVICES_MAX; position > 0; position--) {
+      text.append(clientProbeChain(position, ip));
+    }
+    text.append(
+        """
                         chain find_strays {
                         ct state new,invalid tcp flags & (syn | ack) != syn \
                         meta mark set %s saddr . tcp sport map @shared goto ask1
                         }
                         """
-                        .formatted(ip));
-        return tableResetCommands(family, sets, text + forwardChain(afterIpvs, -10));
-    }
+            .formatted(ip));
+    return tableResetCommands(family, sets, text + forwardChain(afterIpvs, -10));
+  }
 
-    private static String clientProbeChain(int position, String ip) {
-        String next = "meta mark set meta mark map @next goto ask" + (position + 1) + "\n";
-        return """
+  private static String clientProbeChain(int position, String ip) {
+    String next = "meta mark set meta mark map @next goto ask" + (position + 1) + "\n";
+    return """
         chain ask%1$d {
         %2$s saddr set meta mark & %3$s map @address
         tcp sport set meta mark & %3$s map @port
@@ -305,12 +297,12 @@ final class SharedChains {
         %4$sdrop
         }
         """
-                .formatted(
-                        position,
-                        ip,
-                        NftTable.formatMark(ServerMarks.ROW_MASK),
-                        position < SharedServers.SERVICES_MAX ? next : "");
-    }
+        .formatted(
+            position,
+            ip,
+            NftTable.formatMark(ServerMarks.ROW_MASK),
+            position < SharedServers.SERVICES_MAX ? next : "");
+  }
 
-    private SharedChains() {}
+  private SharedChains() {}
 }

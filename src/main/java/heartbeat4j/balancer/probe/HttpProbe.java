@@ -9,18 +9,6 @@ import heartbeat4j.balancer.model.FileText;
 import heartbeat4j.balancer.model.ServerCheck.Http;
 import heartbeat4j.balancer.model.ServerCheck.Scheme;
 import heartbeat4j.balancer.probe.ProbeRunner.ProbeOutcome;
-
-import org.apache.hc.core5.http.ClassicHttpResponse;
-import org.apache.hc.core5.http.Header;
-import org.apache.hc.core5.http.HttpException;
-import org.apache.hc.core5.http.HttpHeaders;
-import org.apache.hc.core5.http.NoHttpResponseException;
-import org.apache.hc.core5.http.config.Http1Config;
-import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
-import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
-import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
-import org.apache.hc.core5.http.protocol.HttpCoreContext;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -35,206 +23,207 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpHeaders;
+import org.apache.hc.core5.http.NoHttpResponseException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
+import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
 
 /** The HTTP and HTTPS health check: requests a page over a new connection each time. */
 final class HttpProbe {
-    /** More redirects are taken for a loop and fail the check. */
-    private static final int REDIRECTS_MAX = 7;
+  /** More redirects are taken for a loop and fail the check. */
+  private static final int REDIRECTS_MAX = 7;
 
-    /** A response with a longer header line, or with more of them, fails the check. */
-    private static final int LINE_BYTES_MAX = 64 << 10;
+  /** A response with a longer header line, or with more of them, fails the check. */
+  private static final int LINE_BYTES_MAX = 64 << 10;
 
-    private static final int HEADERS_MAX = 256;
+  private static final int HEADERS_MAX = 256;
 
-    /** Small buffers: hundreds of checks run concurrently, and most responses are short. */
-    private static final Http1Config HTTP_CONFIG =
-            Http1Config.custom()
-                    .setBufferSize(2048)
-                    .setMaxLineLength(LINE_BYTES_MAX)
-                    .setMaxHeaderCount(HEADERS_MAX)
-                    .build();
+  /** Small buffers: hundreds of checks run concurrently, and most responses are short. */
+  private static final Http1Config HTTP_CONFIG =
+      Http1Config.custom()
+          .setBufferSize(2048)
+          .setMaxLineLength(LINE_BYTES_MAX)
+          .setMaxHeaderCount(HEADERS_MAX)
+          .build();
 
-    /** Scheme and authority, path, and query; each may be empty. */
-    private static final Pattern URL = Pattern.compile("(?s)((?:\\w+:)?//[^/?]*|)([^?]*)(.*)");
+  /** Scheme and authority, path, and query; each may be empty. */
+  private static final Pattern URL = Pattern.compile("(?s)((?:\\w+:)?//[^/?]*|)([^?]*)(.*)");
 
-    /** ldirectord accepts these in a request; a percent sign may already begin an escape. */
-    private static final Pattern ILLEGAL_IN_URI =
-            Pattern.compile("[^!-~]+|[\"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})");
+  /** ldirectord accepts these in a request; a percent sign may already begin an escape. */
+  private static final Pattern ILLEGAL_IN_URI =
+      Pattern.compile("[^!-~]+|[\"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})");
 
-    private final Http httpCheck;
-    private final ProbeSockets sockets;
-    private final URI initialUri;
+  private final Http httpCheck;
+  private final ProbeSockets sockets;
+  private final URI initialUri;
 
-    private HttpProbe(Http httpCheck, ProbeSockets sockets) {
-        this.httpCheck = httpCheck;
-        this.sockets = sockets;
-        String scheme = httpCheck.scheme() == Scheme.HTTPS ? "https" : "http";
-        String origin =
-                httpCheck.request().startsWith("/") ? scheme + "://" + httpCheck.server() : "";
-        this.initialUri = toEscapedUri(origin + httpCheck.request());
+  private HttpProbe(Http httpCheck, ProbeSockets sockets) {
+    this.httpCheck = httpCheck;
+    this.sockets = sockets;
+    String scheme = httpCheck.scheme() == Scheme.HTTPS ? "https" : "http";
+    String origin = httpCheck.request().startsWith("/") ? scheme + "://" + httpCheck.server() : "";
+    this.initialUri = toEscapedUri(origin + httpCheck.request());
+  }
+
+  static ProbeOutcome run(Http httpCheck, ProbeSockets sockets) throws IOException, HttpException {
+    try {
+      return new HttpProbe(httpCheck, sockets).run();
+    } catch (NoHttpResponseException _) {
+      return ProbeOutcome.failure(
+          Cause.CLOSED, "the server closed the connection without a response");
     }
+  }
 
-    static ProbeOutcome run(Http httpCheck, ProbeSockets sockets)
-            throws IOException, HttpException {
+  private ProbeOutcome run() throws IOException, HttpException {
+    URI uri = initialUri;
+    for (int i = 0; i <= REDIRECTS_MAX; i++) {
+      // Close the socket, not the response, which would wait for the rest of the body.
+      try (Socket socket = connect(uri)) {
+        ClassicHttpResponse response = sendRequest(socket, uri);
+        int code = response.getCode();
+        if (httpCheck.healthyCodes().contains(code)) {
+          return httpCheck.digest().isPresent()
+              ? matchDigestAndBody(code, body(response))
+              : matchBody(code, body(response));
+        }
+        Optional<URI> next = redirectTarget(uri, response);
+        if (next.isEmpty()) {
+          return ProbeOutcome.failure(new CheckFailure(Cause.HTTP_STATUS, code), "HTTP " + code);
+        }
+        uri = next.get();
+      }
+    }
+    return ProbeOutcome.failure("more than " + REDIRECTS_MAX + " redirects");
+  }
+
+  private static URI toEscapedUri(String url) {
+    Matcher parts = URL.matcher(url);
+    check(parts.matches(), "%s is not a URL", url);
+    String path = percentEncode(parts.group(2)).replace("[", "%5B").replace("]", "%5D");
+    return URI.create(parts.group(1) + path + percentEncode(parts.group(3)));
+  }
+
+  /** In the file and in a header, each character stands for one byte. */
+  private static String percentEncode(String text) {
+    HexFormat percent = HexFormat.of().withPrefix("%").withUpperCase();
+    return ILLEGAL_IN_URI
+        .matcher(text)
+        .replaceAll(
+            match -> percent.formatHex(match.group().getBytes(StandardCharsets.ISO_8859_1)));
+  }
+
+  private boolean usesProxy(URI uri) {
+    return httpCheck.scheme() == Scheme.PROXY && uri.getScheme().equals("http");
+  }
+
+  private Socket connect(URI uri) throws IOException {
+    if (uri.getHost() == null && !usesProxy(uri)) {
+      throw new IOException("no valid host name in the URL or redirect");
+    }
+    boolean tls = uri.getScheme().equals("https");
+    ProbeSockets factory = tls ? sockets.withTls(httpCheck.trust()) : sockets;
+    if (usesProxy(uri)) {
+      return factory.open(httpCheck.server());
+    }
+    int defaultPort = tls ? 443 : 80;
+    int port = uri.getPort() < 0 ? defaultPort : uri.getPort();
+    return connectToAny(factory, List.of(InetAddress.getAllByName(uri.getHost())), port);
+  }
+
+  /** A service may listen on only one address of a name, such as ::1 of localhost. */
+  static Socket connectToAny(ProbeSockets factory, List<InetAddress> addresses, int port)
+      throws IOException {
+    try {
+      return factory.open(new Endpoint(addresses.getFirst(), port));
+    } catch (ConnectException refusal) {
+      for (InetAddress address : addresses.subList(1, addresses.size())) {
         try {
-            return new HttpProbe(httpCheck, sockets).run();
-        } catch (NoHttpResponseException _) {
-            return ProbeOutcome.failure(
-                    Cause.CLOSED, "the server closed the connection without a response");
+          return factory.open(new Endpoint(address, port));
+        } catch (SocketException e) {
+          refusal.addSuppressed(e);
         }
+      }
+      throw refusal;
     }
+  }
 
-    private ProbeOutcome run() throws IOException, HttpException {
-        URI uri = initialUri;
-        for (int i = 0; i <= REDIRECTS_MAX; i++) {
-            // Close the socket, not the response, which would wait for the rest of the body.
-            try (Socket socket = connect(uri)) {
-                ClassicHttpResponse response = sendRequest(socket, uri);
-                int code = response.getCode();
-                if (httpCheck.healthyCodes().contains(code)) {
-                    return httpCheck.digest().isPresent()
-                            ? matchDigestAndBody(code, body(response))
-                            : matchBody(code, body(response));
-                }
-                Optional<URI> next = redirectTarget(uri, response);
-                if (next.isEmpty()) {
-                    return ProbeOutcome.failure(
-                            new CheckFailure(Cause.HTTP_STATUS, code), "HTTP " + code);
-                }
-                uri = next.get();
-            }
-        }
-        return ProbeOutcome.failure("more than " + REDIRECTS_MAX + " redirects");
+  private ClassicHttpResponse sendRequest(Socket socket, URI uri)
+      throws IOException, HttpException {
+    DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(HTTP_CONFIG);
+    connection.bind(socket);
+    BasicClassicHttpRequest request = new BasicClassicHttpRequest(httpCheck.method(), uri);
+    request.setAbsoluteRequestUri(usesProxy(uri));
+    request.setHeader(
+        HttpHeaders.HOST, targetsCheckedServer(uri) ? httpCheck.host() : uri.getRawAuthority());
+    request.setHeader(HttpHeaders.CONNECTION, "close");
+    request.setHeader(HttpHeaders.USER_AGENT, "heartbeat4j");
+    if (uri.getUserInfo() != null) {
+      byte[] login = uri.getUserInfo().getBytes(StandardCharsets.UTF_8);
+      request.setHeader(
+          HttpHeaders.AUTHORIZATION, "Basic " + Base64.getEncoder().encodeToString(login));
     }
+    return new HttpRequestExecutor().execute(request, connection, HttpCoreContext.create());
+  }
 
-    private static URI toEscapedUri(String url) {
-        Matcher parts = URL.matcher(url);
-        check(parts.matches(), "%s is not a URL", url);
-        String path = percentEncode(parts.group(2)).replace("[", "%5B").replace("]", "%5D");
-        return URI.create(parts.group(1) + path + percentEncode(parts.group(3)));
-    }
+  private boolean targetsCheckedServer(URI uri) {
+    return httpCheck.scheme() != Scheme.PROXY && initialUri.getHost().equals(uri.getHost());
+  }
 
-    /** In the file and in a header, each character stands for one byte. */
-    private static String percentEncode(String text) {
-        HexFormat percent = HexFormat.of().withPrefix("%").withUpperCase();
-        return ILLEGAL_IN_URI
-                .matcher(text)
-                .replaceAll(
-                        match ->
-                                percent.formatHex(
-                                        match.group().getBytes(StandardCharsets.ISO_8859_1)));
+  /** The redirect target. One within the virtual host is requested from the same real server. */
+  private Optional<URI> redirectTarget(URI from, ClassicHttpResponse response) {
+    Header location = response.getFirstHeader(HttpHeaders.LOCATION);
+    if (response.getCode() / 100 != 3 || location == null) {
+      return Optional.empty();
     }
+    URI to = from.resolve(toEscapedUri(location.getValue()));
+    boolean sameVirtualHost =
+        httpCheck.host().replaceFirst(":\\d+$", "").equalsIgnoreCase(to.getHost())
+            && targetsCheckedServer(from)
+            && from.getScheme().equals(to.getScheme());
+    return Optional.of(sameVirtualHost ? from.resolve(pathAndQuery(to)) : to);
+  }
 
-    private boolean usesProxy(URI uri) {
-        return httpCheck.scheme() == Scheme.PROXY && uri.getScheme().equals("http");
-    }
+  private static String pathAndQuery(URI uri) {
+    String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
+    return uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery();
+  }
 
-    private Socket connect(URI uri) throws IOException {
-        if (uri.getHost() == null && !usesProxy(uri)) {
-            throw new IOException("no valid host name in the URL or redirect");
-        }
-        boolean tls = uri.getScheme().equals("https");
-        ProbeSockets factory = tls ? sockets.withTls(httpCheck.trust()) : sockets;
-        if (usesProxy(uri)) {
-            return factory.open(httpCheck.server());
-        }
-        int defaultPort = tls ? 443 : 80;
-        int port = uri.getPort() < 0 ? defaultPort : uri.getPort();
-        return connectToAny(factory, List.of(InetAddress.getAllByName(uri.getHost())), port);
+  private ProbeOutcome matchDigestAndBody(int code, InputStream body) throws IOException {
+    PageDigest page = new PageDigest(body);
+    ProbeOutcome matched = matchBody(code, page);
+    if (!matched.healthy()) {
+      return matched;
     }
+    String found = page.readToEnd(sockets.budget());
+    String wanted = httpCheck.digest().orElseThrow();
+    return found.equals(wanted)
+        ? ProbeOutcome.success("HTTP " + code + ", the digest matches")
+        : ProbeOutcome.failure(
+            Cause.MISMATCH,
+            "HTTP %d, but the page has the digest %s instead of %s".formatted(code, found, wanted));
+  }
 
-    /** A service may listen on only one address of a name, such as ::1 of localhost. */
-    static Socket connectToAny(ProbeSockets factory, List<InetAddress> addresses, int port)
-            throws IOException {
-        try {
-            return factory.open(new Endpoint(addresses.getFirst(), port));
-        } catch (ConnectException refusal) {
-            for (InetAddress address : addresses.subList(1, addresses.size())) {
-                try {
-                    return factory.open(new Endpoint(address, port));
-                } catch (SocketException e) {
-                    refusal.addSuppressed(e);
-                }
-            }
-            throw refusal;
-        }
+  private ProbeOutcome matchBody(int code, InputStream body) throws IOException {
+    if (httpCheck.receive().isEmpty() || httpCheck.method().equals("HEAD")) {
+      return ProbeOutcome.success("HTTP " + code);
     }
+    String wanted = httpCheck.receive().get();
+    return ReceiveSearch.containsMatch(wanted, body, sockets)
+        ? ProbeOutcome.success("HTTP " + code + ", the page matches")
+        : ProbeOutcome.failure(
+            Cause.MISMATCH,
+            "HTTP %d, but the page does not match \"%s\"".formatted(code, FileText.decode(wanted)));
+  }
 
-    private ClassicHttpResponse sendRequest(Socket socket, URI uri)
-            throws IOException, HttpException {
-        DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(HTTP_CONFIG);
-        connection.bind(socket);
-        BasicClassicHttpRequest request = new BasicClassicHttpRequest(httpCheck.method(), uri);
-        request.setAbsoluteRequestUri(usesProxy(uri));
-        request.setHeader(
-                HttpHeaders.HOST,
-                targetsCheckedServer(uri) ? httpCheck.host() : uri.getRawAuthority());
-        request.setHeader(HttpHeaders.CONNECTION, "close");
-        request.setHeader(HttpHeaders.USER_AGENT, "heartbeat4j");
-        if (uri.getUserInfo() != null) {
-            byte[] login = uri.getUserInfo().getBytes(StandardCharsets.UTF_8);
-            request.setHeader(
-                    HttpHeaders.AUTHORIZATION,
-                    "Basic " + Base64.getEncoder().encodeToString(login));
-        }
-        return new HttpRequestExecutor().execute(request, connection, HttpCoreContext.create());
-    }
-
-    private boolean targetsCheckedServer(URI uri) {
-        return httpCheck.scheme() != Scheme.PROXY && initialUri.getHost().equals(uri.getHost());
-    }
-
-    /** The redirect target. One within the virtual host is requested from the same real server. */
-    private Optional<URI> redirectTarget(URI from, ClassicHttpResponse response) {
-        Header location = response.getFirstHeader(HttpHeaders.LOCATION);
-        if (response.getCode() / 100 != 3 || location == null) {
-            return Optional.empty();
-        }
-        URI to = from.resolve(toEscapedUri(location.getValue()));
-        boolean sameVirtualHost =
-                httpCheck.host().replaceFirst(":\\d+$", "").equalsIgnoreCase(to.getHost())
-                        && targetsCheckedServer(from)
-                        && from.getScheme().equals(to.getScheme());
-        return Optional.of(sameVirtualHost ? from.resolve(pathAndQuery(to)) : to);
-    }
-
-    private static String pathAndQuery(URI uri) {
-        String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
-        return uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery();
-    }
-
-    private ProbeOutcome matchDigestAndBody(int code, InputStream body) throws IOException {
-        PageDigest page = new PageDigest(body);
-        ProbeOutcome matched = matchBody(code, page);
-        if (!matched.healthy()) {
-            return matched;
-        }
-        String found = page.readToEnd(sockets.budget());
-        String wanted = httpCheck.digest().orElseThrow();
-        return found.equals(wanted)
-                ? ProbeOutcome.success("HTTP " + code + ", the digest matches")
-                : ProbeOutcome.failure(
-                        Cause.MISMATCH,
-                        "HTTP %d, but the page has the digest %s instead of %s"
-                                .formatted(code, found, wanted));
-    }
-
-    private ProbeOutcome matchBody(int code, InputStream body) throws IOException {
-        if (httpCheck.receive().isEmpty() || httpCheck.method().equals("HEAD")) {
-            return ProbeOutcome.success("HTTP " + code);
-        }
-        String wanted = httpCheck.receive().get();
-        return ReceiveSearch.containsMatch(wanted, body, sockets)
-                ? ProbeOutcome.success("HTTP " + code + ", the page matches")
-                : ProbeOutcome.failure(
-                        Cause.MISMATCH,
-                        "HTTP %d, but the page does not match \"%s\""
-                                .formatted(code, FileText.decode(wanted)));
-    }
-
-    private static InputStream body(ClassicHttpResponse response) throws IOException {
-        return response.getEntity() == null
-                ? InputStream.nullInputStream()
-                : response.getEntity().getContent();
-    }
+  private static InputStream body(ClassicHttpResponse response) throws IOException {
+    return response.getEntity() == null
+        ? InputStream.nullInputStream()
+        : response.getEntity().getContent();
+  }
 }

@@ -1,7 +1,6 @@
 package heartbeat4j.balancer.runtime;
 
 import heartbeat4j.protocol.model.Moment;
-
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,12 +16,12 @@ import java.util.function.Supplier;
  * @param reread reloads the named file if it has changed
  */
 public record DirectorContext(
-        String name,
-        Supplier<Moment> clock,
-        ProgramRunner programs,
-        DirectorLog log,
-        Path sysctlFile,
-        Path overridesFile,
-        Consumer<List<String>> sendOverrides,
-        Consumer<String> reread,
-        Netfilter netfilter) {}
+    String name,
+    Supplier<Moment> clock,
+    ProgramRunner programs,
+    DirectorLog log,
+    Path sysctlFile,
+    Path overridesFile,
+    Consumer<List<String>> sendOverrides,
+    Consumer<String> reread,
+    Netfilter netfilter) {}

@@ -11,36 +11,35 @@ import java.util.Comparator;
  * @param column counted from 1; 0 means the whole line
  */
 public record Problem(String file, int line, int column, Severity severity, String text)
-        implements Comparable<Problem> {
-    private static final Comparator<Problem> ORDER =
-            Comparator.comparing(Problem::file)
-                    .thenComparing(Problem::line)
-                    .thenComparing(Problem::column)
-                    .thenComparing(Problem::severity)
-                    .thenComparing(Problem::text);
+    implements Comparable<Problem> {
+  private static final Comparator<Problem> ORDER =
+      Comparator.comparing(Problem::file)
+          .thenComparing(Problem::line)
+          .thenComparing(Problem::column)
+          .thenComparing(Problem::severity)
+          .thenComparing(Problem::text);
 
-    public Problem {
-        check(line >= 0 && column >= 0, "line %d, column %d", line, column);
-        check(!text.isEmpty(), "problem without text");
-    }
+  public Problem {
+    check(line >= 0 && column >= 0, "line %d, column %d", line, column);
+    check(!text.isEmpty(), "problem without text");
+  }
 
-    public Problem(String file, int line, Severity severity, String text) {
-        this(file, line, 0, severity, text);
-    }
+  public Problem(String file, int line, Severity severity, String text) {
+    this(file, line, 0, severity, text);
+  }
 
-    @Override
-    public int compareTo(Problem other) {
-        return ORDER.compare(this, other);
-    }
+  @Override
+  public int compareTo(Problem other) {
+    return ORDER.compare(this, other);
+  }
 
-    /**
-     * Formats the problem in compiler style: {@code ha.cf:12: text}, with any column after the
-     * line.
-     */
-    @Override
-    public String toString() {
-        String where = line == 0 ? file : file + ":" + line + (column == 0 ? "" : ":" + column);
-        String what = severity == Severity.ERROR ? "" : severity.word() + ": ";
-        return where + ": " + what + text;
-    }
+  /**
+   * Formats the problem in compiler style: {@code ha.cf:12: text}, with any column after the line.
+   */
+  @Override
+  public String toString() {
+    String where = line == 0 ? file : file + ":" + line + (column == 0 ? "" : ":" + column);
+    String what = severity == Severity.ERROR ? "" : severity.word() + ": ";
+    return where + ": " + what + text;
+  }
 }

@@ -2,7 +2,6 @@ package heartbeat4j.config.diagnostics;
 
 import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -12,113 +11,113 @@ import java.util.stream.Stream;
 
 /** Collects the errors, warnings and notes of one validation run. */
 public final class Problems {
-    private static final int PROBLEMS_MAX = 400;
+  private static final int PROBLEMS_MAX = 400;
 
-    private final String mainFile;
-    private final int errorsMax;
-    private final int remarksMax;
-    private final Set<Problem> errors = new LinkedHashSet<>();
-    private final Set<Problem> remarks = new LinkedHashSet<>();
-    private final Set<String> filesWithErrors = new HashSet<>();
-    private int droppedCount;
+  private final String mainFile;
+  private final int errorsMax;
+  private final int remarksMax;
+  private final Set<Problem> errors = new LinkedHashSet<>();
+  private final Set<Problem> remarks = new LinkedHashSet<>();
+  private final Set<String> filesWithErrors = new HashSet<>();
+  private int droppedCount;
 
-    /** Creates a collector for ha.cf and the files that are validated with it. */
-    public Problems() {
-        this("ha.cf", PROBLEMS_MAX, PROBLEMS_MAX);
+  /** Creates a collector for ha.cf and the files that are validated with it. */
+  public Problems() {
+    this("ha.cf", PROBLEMS_MAX, PROBLEMS_MAX);
+  }
+
+  /**
+   * Creates a collector that only counts the problems beyond its limits. Errors have their own
+   * limit, so that warnings cannot displace the reason for a refusal.
+   *
+   * @param mainFile the file of problems that name none
+   * @param remarksMax the limit for warnings and notes together
+   */
+  public Problems(String mainFile, int errorsMax, int remarksMax) {
+    this.mainFile = mainFile;
+    this.errorsMax = errorsMax;
+    this.remarksMax = remarksMax;
+  }
+
+  /** A position to which problems are attached; column 0 means the whole line. */
+  public record Place(Problems problems, String file, int line, int column) {
+    public Place(Problems problems, String file, int line) {
+      this(problems, file, line, 0);
     }
 
-    /**
-     * Creates a collector that only counts the problems beyond its limits. Errors have their own
-     * limit, so that warnings cannot displace the reason for a refusal.
-     *
-     * @param mainFile the file of problems that name none
-     * @param remarksMax the limit for warnings and notes together
-     */
-    public Problems(String mainFile, int errorsMax, int remarksMax) {
-        this.mainFile = mainFile;
-        this.errorsMax = errorsMax;
-        this.remarksMax = remarksMax;
+    @FormatMethod
+    public void error(@FormatString String format, Object... values) {
+      problems.add(this, Severity.ERROR, String.format(format, values));
     }
 
-    /** A position to which problems are attached; column 0 means the whole line. */
-    public record Place(Problems problems, String file, int line, int column) {
-        public Place(Problems problems, String file, int line) {
-            this(problems, file, line, 0);
-        }
-
-        @FormatMethod
-        public void error(@FormatString String format, Object... values) {
-            problems.add(this, Severity.ERROR, String.format(format, values));
-        }
-
-        @FormatMethod
-        public void warn(@FormatString String format, Object... values) {
-            problems.add(this, Severity.WARNING, String.format(format, values));
-        }
-
-        @FormatMethod
-        public void note(@FormatString String format, Object... values) {
-            problems.add(this, Severity.NOTE, String.format(format, values));
-        }
+    @FormatMethod
+    public void warn(@FormatString String format, Object... values) {
+      problems.add(this, Severity.WARNING, String.format(format, values));
     }
 
-    public Place at(String file, int line) {
-        return new Place(this, file, line);
+    @FormatMethod
+    public void note(@FormatString String format, Object... values) {
+      problems.add(this, Severity.NOTE, String.format(format, values));
     }
+  }
 
-    /** A line of the main file. */
-    public Place at(int line) {
-        return at(mainFile, line);
-    }
+  public Place at(String file, int line) {
+    return new Place(this, file, line);
+  }
 
-    public Place at(SourcePosition position) {
-        return new Place(this, position.file(), position.line(), position.column());
-    }
+  /** A line of the main file. */
+  public Place at(int line) {
+    return at(mainFile, line);
+  }
 
-    private void add(Place place, Severity severity, String text) {
-        boolean error = severity == Severity.ERROR;
-        if (error) {
-            filesWithErrors.add(place.file());
-        }
-        Set<Problem> kept = error ? errors : remarks;
-        Problem problem = new Problem(place.file(), place.line(), place.column(), severity, text);
-        if (kept.size() < (error ? errorsMax : remarksMax)) {
-            kept.add(problem);
-        } else if (!kept.contains(problem)) {
-            droppedCount++;
-        }
-    }
+  public Place at(SourcePosition position) {
+    return new Place(this, position.file(), position.line(), position.column());
+  }
 
-    /** Whether further errors are only counted, so that costly suggestions can be skipped. */
-    public boolean hasReachedErrorLimit() {
-        return errors.size() >= errorsMax;
+  private void add(Place place, Severity severity, String text) {
+    boolean error = severity == Severity.ERROR;
+    if (error) {
+      filesWithErrors.add(place.file());
     }
+    Set<Problem> kept = error ? errors : remarks;
+    Problem problem = new Problem(place.file(), place.line(), place.column(), severity, text);
+    if (kept.size() < (error ? errorsMax : remarksMax)) {
+      kept.add(problem);
+    } else if (!kept.contains(problem)) {
+      droppedCount++;
+    }
+  }
 
-    public boolean hasErrors() {
-        return !filesWithErrors.isEmpty();
-    }
+  /** Whether further errors are only counted, so that costly suggestions can be skipped. */
+  public boolean hasReachedErrorLimit() {
+    return errors.size() >= errorsMax;
+  }
 
-    public boolean hasErrors(String file) {
-        return filesWithErrors.contains(file);
-    }
+  public boolean hasErrors() {
+    return !filesWithErrors.isEmpty();
+  }
 
-    /** The number of problems that were kept. */
-    public int count() {
-        return errors.size() + remarks.size();
-    }
+  public boolean hasErrors(String file) {
+    return filesWithErrors.contains(file);
+  }
 
-    /** Returns the problems within the limits, by position. */
-    public List<Problem> sortedWithinLimits() {
-        return Stream.concat(errors.stream(), remarks.stream()).sorted().toList();
-    }
+  /** The number of problems that were kept. */
+  public int count() {
+    return errors.size() + remarks.size();
+  }
 
-    /** Returns {@link #sortedWithinLimits}, followed by a note that counts any dropped problems. */
-    public List<Problem> toSortedList() {
-        List<Problem> sorted = new ArrayList<>(sortedWithinLimits());
-        if (droppedCount > 0) {
-            String text = droppedCount + " more problems are not shown; fix these first";
-            sorted.add(new Problem(mainFile, 0, Severity.NOTE, text));
-        }
-        return List.copyOf(sorted);
+  /** Returns the problems within the limits, by position. */
+  public List<Problem> sortedWithinLimits() {
+    return Stream.concat(errors.stream(), remarks.stream()).sorted().toList();
+  }
+
+  /** Returns {@link #sortedWithinLimits}, followed by a note that counts any dropped problems. */
+  public List<Problem> toSortedList() {
+    List<Problem> sorted = new ArrayList<>(sortedWithinLimits());
+    if (droppedCount > 0) {
+      String text = droppedCount + " more problems are not shown; fix these first";
+      sorted.add(new Problem(mainFile, 0, Severity.NOTE, text));
     }
+    return List.copyOf(sorted);
+  }
 }

@@ -11,7 +11,6 @@ import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,110 +19,104 @@ import java.util.stream.Stream;
 
 /** The short table of a configuration's main settings that {@code ha check} prints. */
 public final class ConfigSummary {
-    private final List<String> lines = new ArrayList<>();
+  private final List<String> lines = new ArrayList<>();
 
-    private ConfigSummary() {}
+  private ConfigSummary() {}
 
-    /** One labelled row for each setting; {@link Explanation} has the full description. */
-    public static List<String> of(Configuration configuration) {
-        ConfigSummary table = new ConfigSummary();
-        List<String> nodes =
-                configuration.nodes().stream()
-                        .map(node -> formatNode(configuration, node))
-                        .toList();
-        table.addRow("Nodes", String.join(", ", nodes));
-        table.addRows(
-                "Links", configuration.media().stream().map(ConfigSummary::formatMedium).toList());
-        table.addRow("Timing", formatTiming(configuration.timing()));
-        table.addRow("Failback", formatFailback(configuration));
-        table.addRow(
-                "Fence device",
-                ConfigText.printable(
-                        configuration.fencing().method().map(FenceMethod::name).orElse("none")));
-        if (nodes.size() > 1) {
-            table.addRow("Guarantee", configuration.guarantee().describe(nodes.size()));
-        }
-        table.addRows(
-                "Groups", configuration.groups().stream().map(ConfigSummary::formatGroup).toList());
-        table.addRows("Health checks", formatChecks(configuration.health()));
-        List<String> unmonitored = HealthExplanation.unmonitoredServices(configuration);
-        if (!unmonitored.isEmpty()) {
-            table.addRow("Not monitored", String.join(" ", unmonitored));
-        }
-        configuration
-                .daemon()
-                .metrics()
-                .ifPresent(address -> table.addRow("Metrics", "http://" + address + "/metrics"));
-        return List.copyOf(table.lines);
+  /** One labelled row for each setting; {@link Explanation} has the full description. */
+  public static List<String> of(Configuration configuration) {
+    ConfigSummary table = new ConfigSummary();
+    List<String> nodes =
+        configuration.nodes().stream().map(node -> formatNode(configuration, node)).toList();
+    table.addRow("Nodes", String.join(", ", nodes));
+    table.addRows(
+        "Links", configuration.media().stream().map(ConfigSummary::formatMedium).toList());
+    table.addRow("Timing", formatTiming(configuration.timing()));
+    table.addRow("Failback", formatFailback(configuration));
+    table.addRow(
+        "Fence device",
+        ConfigText.printable(
+            configuration.fencing().method().map(FenceMethod::name).orElse("none")));
+    if (nodes.size() > 1) {
+      table.addRow("Guarantee", configuration.guarantee().describe(nodes.size()));
     }
-
-    private void addRow(String label, String value) {
-        lines.add("%-15s%s".formatted(label, value));
+    table.addRows(
+        "Groups", configuration.groups().stream().map(ConfigSummary::formatGroup).toList());
+    table.addRows("Health checks", formatChecks(configuration.health()));
+    List<String> unmonitored = HealthExplanation.unmonitoredServices(configuration);
+    if (!unmonitored.isEmpty()) {
+      table.addRow("Not monitored", String.join(" ", unmonitored));
     }
+    configuration
+        .daemon()
+        .metrics()
+        .ifPresent(address -> table.addRow("Metrics", "http://" + address + "/metrics"));
+    return List.copyOf(table.lines);
+  }
 
-    private void addRows(String label, List<String> values) {
-        addRow(label, values.isEmpty() ? "none" : values.getFirst());
-        values.stream().skip(1).forEach(value -> addRow("", value));
-    }
+  private void addRow(String label, String value) {
+    lines.add("%-15s%s".formatted(label, value));
+  }
 
-    private static String formatNode(Configuration configuration, NodeName node) {
-        return ConfigText.printable(node.text())
-                + (node.equals(configuration.self()) ? " (this node)" : "")
-                + (configuration.quorum().witnesses().contains(node) ? " (witness)" : "");
-    }
+  private void addRows(String label, List<String> values) {
+    addRow(label, values.isEmpty() ? "none" : values.getFirst());
+    values.stream().skip(1).forEach(value -> addRow("", value));
+  }
 
-    private static String formatMedium(MediumConfig medium) {
-        return ConfigText.printable(Explanation.describeMedium(medium, ""));
-    }
+  private static String formatNode(Configuration configuration, NodeName node) {
+    return ConfigText.printable(node.text())
+        + (node.equals(configuration.self()) ? " (this node)" : "")
+        + (configuration.quorum().witnesses().contains(node) ? " (witness)" : "");
+  }
 
-    /** As in haresources: the nodes in order of preference, then the resources. */
-    private static String formatGroup(Group group) {
-        List<String> nodes = group.order().stream().map(NodeName::text).toList();
-        List<String> resources = group.resources().stream().map(Resource::text).toList();
-        return ConfigText.printable(String.join(",", nodes) + ": " + String.join(" ", resources));
-    }
+  private static String formatMedium(MediumConfig medium) {
+    return ConfigText.printable(Explanation.describeMedium(medium, ""));
+  }
 
-    private static String formatTiming(Timing timing) {
-        return "keepalive %s, warntime %s, deadtime %s, initdead %s"
-                .formatted(
-                        formatDuration(timing.keepalive()),
-                        formatDuration(timing.warntime()),
-                        formatDuration(timing.deadtime()),
-                        formatDuration(timing.initdead()));
-    }
+  /** As in haresources: the nodes in order of preference, then the resources. */
+  private static String formatGroup(Group group) {
+    List<String> nodes = group.order().stream().map(NodeName::text).toList();
+    List<String> resources = group.resources().stream().map(Resource::text).toList();
+    return ConfigText.printable(String.join(",", nodes) + ": " + String.join(" ", resources));
+  }
 
-    private static String formatFailback(Configuration configuration) {
-        String mode = configuration.failback().name().toLowerCase(Locale.ROOT);
-        if (configuration.failback() == Failback.OFF) {
-            return mode;
-        }
-        HealthConfig health = configuration.health();
-        return mode
-                + (health.preemptDelay().isPositive()
-                        ? ", after " + formatDuration(health.preemptDelay())
-                        : "")
-                + health.failbackWindow()
-                        .map(window -> ", between " + window.description())
-                        .orElse("");
-    }
+  private static String formatTiming(Timing timing) {
+    return "keepalive %s, warntime %s, deadtime %s, initdead %s"
+        .formatted(
+            formatDuration(timing.keepalive()),
+            formatDuration(timing.warntime()),
+            formatDuration(timing.deadtime()),
+            formatDuration(timing.initdead()));
+  }
 
-    private static List<String> formatChecks(HealthConfig health) {
-        return Stream.concat(
-                        health.monitors().stream().map(it -> formatMonitor(it, health)),
-                        health.watches().stream().map(it -> "track " + it.check().name().text()))
-                .map(ConfigText::printable)
-                .toList();
+  private static String formatFailback(Configuration configuration) {
+    String mode = configuration.failback().name().toLowerCase(Locale.ROOT);
+    if (configuration.failback() == Failback.OFF) {
+      return mode;
     }
+    HealthConfig health = configuration.health();
+    return mode
+        + (health.preemptDelay().isPositive()
+            ? ", after " + formatDuration(health.preemptDelay())
+            : "")
+        + health.failbackWindow().map(window -> ", between " + window.description()).orElse("");
+  }
 
-    private static String formatMonitor(Monitor monitor, HealthConfig health) {
-        return "monitor "
-                + monitor.resource().map(Resource::text).orElse(monitor.group().text())
-                + HealthExplanation.applicationOption(monitor, health)
-                        .map(it -> " " + it)
-                        .orElse("");
-    }
+  private static List<String> formatChecks(HealthConfig health) {
+    return Stream.concat(
+            health.monitors().stream().map(it -> formatMonitor(it, health)),
+            health.watches().stream().map(it -> "track " + it.check().name().text()))
+        .map(ConfigText::printable)
+        .toList();
+  }
 
-    private static String formatDuration(Duration time) {
-        return ConfigText.formatDuration(time.toMillis());
-    }
+  private static String formatMonitor(Monitor monitor, HealthConfig health) {
+    return "monitor "
+        + monitor.resource().map(Resource::text).orElse(monitor.group().text())
+        + HealthExplanation.applicationOption(monitor, health).map(it -> " " + it).orElse("");
+  }
+
+  private static String formatDuration(Duration time) {
+    return ConfigText.formatDuration(time.toMillis());
+  }
 }

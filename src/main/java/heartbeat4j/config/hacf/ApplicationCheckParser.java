@@ -3,7 +3,6 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.protocol.model.policy.Monitor;
-
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
@@ -13,74 +12,68 @@ import java.util.Optional;
  * the URL or the arguments, because the daemon logs it.
  */
 final class ApplicationCheckParser {
-    static final String URL = "url";
-    static final String COMMAND = "command";
-    static final String USER = "user";
+  static final String URL = "url";
+  static final String COMMAND = "command";
+  static final String USER = "user";
 
-    private static final int PORT_MAX = 65_535;
-    private static final String EXAMPLE = "as in url=http://localhost:8080/health";
+  private static final int PORT_MAX = 65_535;
+  private static final String EXAMPLE = "as in url=http://localhost:8080/health";
 
-    private ApplicationCheckParser() {}
+  private ApplicationCheckParser() {}
 
-    /** Reports options that contradict each other. */
-    static Monitor.Method parseMethod(DirectiveOptions options) {
-        if (options.has(URL) && options.has(COMMAND)) {
-            options.error(
-                    "url= and command= cannot be combined; remove one, or test both in a script");
-        } else if (options.has(USER) && !options.has(COMMAND) && options.isValid()) {
-            options.error("user= applies only to command=; remove it");
-        }
-        if (options.has(URL)) {
-            return Monitor.Method.URL;
-        }
-        return options.has(COMMAND) ? Monitor.Method.COMMAND : Monitor.Method.STATUS;
+  /** Reports options that contradict each other. */
+  static Monitor.Method parseMethod(DirectiveOptions options) {
+    if (options.has(URL) && options.has(COMMAND)) {
+      options.error("url= and command= cannot be combined; remove one, or test both in a script");
+    } else if (options.has(USER) && !options.has(COMMAND) && options.isValid()) {
+      options.error("user= applies only to command=; remove it");
     }
-
-    /** Empty if the line has no URL or command, or after an error. */
-    static Optional<ApplicationCheck> parse(HostFacts host, DirectiveOptions options) {
-        if (options.has(URL)) {
-            return parseUrl(options);
-        }
-        if (!options.has(COMMAND)) {
-            return Optional.empty();
-        }
-        String text = options.valueOrDefault(COMMAND, "");
-        if (text.matches("([\"'])\\s*\\1")) {
-            options.error("command= is empty; write a command, as in command=\"pg_isready -q\"");
-            return Optional.empty();
-        }
-        String user = options.valueOrDefault(USER, "root");
-        return CommandValidator.parseValue(host, options, text, user)
-                .map(
-                        it ->
-                                new ApplicationCheck.Command(
-                                        it.text(), it.program(), it.arguments(), user));
+    if (options.has(URL)) {
+      return Monitor.Method.URL;
     }
+    return options.has(COMMAND) ? Monitor.Method.COMMAND : Monitor.Method.STATUS;
+  }
 
-    private static Optional<ApplicationCheck> parseUrl(DirectiveOptions options) {
-        String text = options.valueOrDefault(URL, "");
-        if (!text.startsWith("http://") && !text.startsWith("https://")) {
-            options.error(
-                    "url= must begin with http:// or https://, %s; for other protocols, use"
-                            + " command=",
-                    EXAMPLE);
-            return Optional.empty();
-        }
-        try {
-            URI uri = new URI(text);
-            if (uri.getHost() != null && uri.getPort() != 0 && uri.getPort() <= PORT_MAX) {
-                return Optional.of(new ApplicationCheck.Url(uri));
-            }
-            options.error(
-                    "url= has no valid host and port; write them %s, and an @ in a password as"
-                            + " %%40",
-                    EXAMPLE);
-        } catch (URISyntaxException e) {
-            options.error(
-                    "url= is malformed at character %d; write it %s, and percent-encode special"
-                            + " characters, such as %%20 for a space",
-                    e.getIndex() + 1, EXAMPLE);
-        }
-        return Optional.empty();
+  /** Empty if the line has no URL or command, or after an error. */
+  static Optional<ApplicationCheck> parse(HostFacts host, DirectiveOptions options) {
+    if (options.has(URL)) {
+      return parseUrl(options);
     }
+    if (!options.has(COMMAND)) {
+      return Optional.empty();
+    }
+    String text = options.valueOrDefault(COMMAND, "");
+    if (text.matches("([\"'])\\s*\\1")) {
+      options.error("command= is empty; write a command, as in command=\"pg_isready -q\"");
+      return Optional.empty();
+    }
+    String user = options.valueOrDefault(USER, "root");
+    return CommandValidator.parseValue(host, options, text, user)
+        .map(it -> new ApplicationCheck.Command(it.text(), it.program(), it.arguments(), user));
+  }
+
+  private static Optional<ApplicationCheck> parseUrl(DirectiveOptions options) {
+    String text = options.valueOrDefault(URL, "");
+    if (!text.startsWith("http://") && !text.startsWith("https://")) {
+      options.error(
+          "url= must begin with http:// or https://, %s; for other protocols, use" + " command=",
+          EXAMPLE);
+      return Optional.empty();
+    }
+    try {
+      URI uri = new URI(text);
+      if (uri.getHost() != null && uri.getPort() != 0 && uri.getPort() <= PORT_MAX) {
+        return Optional.of(new ApplicationCheck.Url(uri));
+      }
+      options.error(
+          "url= has no valid host and port; write them %s, and an @ in a password as" + " %%40",
+          EXAMPLE);
+    } catch (URISyntaxException e) {
+      options.error(
+          "url= is malformed at character %d; write it %s, and percent-encode special"
+              + " characters, such as %%20 for a space",
+          e.getIndex() + 1, EXAMPLE);
+    }
+    return Optional.empty();
+  }
 }

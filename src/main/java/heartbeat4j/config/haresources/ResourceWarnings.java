@@ -1,5 +1,6 @@
 package heartbeat4j.config.haresources;
 
+import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.hacf.ConfigDraft;
 import heartbeat4j.config.host.AgentChecks;
 import heartbeat4j.config.host.BootServices;
@@ -14,8 +15,6 @@ import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.resource.AddressArgument;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
-import heartbeat4j.config.diagnostics.Problems.Place;
-
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,151 +25,145 @@ import java.util.Set;
 
 /** Warns about resources that are accepted at startup but would fail or surprise at a takeover. */
 final class ResourceWarnings {
-    private static final String PATTERN_CHARACTERS = "+()[]{}*?|^$\\";
+  private static final String PATTERN_CHARACTERS = "+()[]{}*?|^$\\";
 
-    private final ConfigDraft draft;
+  private final ConfigDraft draft;
 
-    /** The prefix of the variables that a lease-aware script uses; IPaddr delegates to IPaddr2. */
-    private static final String LEASE_VARIABLE_PREFIX = "HA_ADDRESS_";
+  /** The prefix of the variables that a lease-aware script uses; IPaddr delegates to IPaddr2. */
+  private static final String LEASE_VARIABLE_PREFIX = "HA_ADDRESS_";
 
-    private final HostFacts host;
-    private final AddressWarnings addresses;
-    private final BootServices bootServices;
-    private final SystemdUnits units;
-    private final AgentChecks agents;
-    private final ExclusionChecks exclusion;
-    private final ReservedIps reservedIps;
-    private final Map<String, Place> places = new HashMap<>();
+  private final HostFacts host;
+  private final AddressWarnings addresses;
+  private final BootServices bootServices;
+  private final SystemdUnits units;
+  private final AgentChecks agents;
+  private final ExclusionChecks exclusion;
+  private final ReservedIps reservedIps;
+  private final Map<String, Place> places = new HashMap<>();
 
-    private final Prerequisites prerequisites;
-    private final Set<Capability> needed = EnumSet.noneOf(Capability.class);
-    private final Set<String> checked = new HashSet<>();
+  private final Prerequisites prerequisites;
+  private final Set<Capability> needed = EnumSet.noneOf(Capability.class);
+  private final Set<String> checked = new HashSet<>();
 
-    ResourceWarnings(ConfigDraft draft) {
-        this.draft = draft;
-        this.host = draft.hostFacts;
-        this.addresses = new AddressWarnings(host);
-        this.exclusion = new ExclusionChecks(draft);
-        this.reservedIps = new ReservedIps(host);
-        this.bootServices = new BootServices(host);
-        this.units = new SystemdUnits(host);
-        this.agents = new AgentChecks(host);
-        this.prerequisites = new Prerequisites(host);
+  ResourceWarnings(ConfigDraft draft) {
+    this.draft = draft;
+    this.host = draft.hostFacts;
+    this.addresses = new AddressWarnings(host);
+    this.exclusion = new ExclusionChecks(draft);
+    this.reservedIps = new ReservedIps(host);
+    this.bootServices = new BootServices(host);
+    this.units = new SystemdUnits(host);
+    this.agents = new AgentChecks(host);
+    this.prerequisites = new Prerequisites(host);
+  }
+
+  void check(Place place, Group group) {
+    String key = group.name().text();
+    places.put(key, place);
+    if (key.chars().anyMatch(c -> PATTERN_CHARACTERS.indexOf(c) >= 0)) {
+      place.warn(
+          "Heartbeat reads the first resource %s as a pattern and never starts this"
+              + " group; heartbeat4j takes it literally",
+          ConfigText.quoted(key));
     }
+    group.resources().forEach(resource -> check(place, resource));
+    checkCapabilities(place, group);
+    exclusion.checkGroup(place, group);
+  }
 
-    void check(Place place, Group group) {
-        String key = group.name().text();
-        places.put(key, place);
-        if (key.chars().anyMatch(c -> PATTERN_CHARACTERS.indexOf(c) >= 0)) {
-            place.warn(
-                    "Heartbeat reads the first resource %s as a pattern and never starts this"
-                            + " group; heartbeat4j takes it literally",
-                    ConfigText.quoted(key));
-        }
-        group.resources().forEach(resource -> check(place, resource));
-        checkCapabilities(place, group);
-        exclusion.checkGroup(place, group);
+  private void check(Place place, Resource resource) {
+    String quotedResource = ConfigText.quoted(resource.text());
+    String script = resource.script();
+    if (script.endsWith("\\")) {
+      place.warn(
+          "%s: a backslash continues a line only as its very last character", quotedResource);
+      return;
     }
+    if (prerequisites.isBuiltInLoadBalancer(resource)) {
+      return;
+    }
+    List<String> missing = prerequisites.describeMissingFiles(resource);
+    missing.forEach(finding -> addresses.reportMissingScript(place, resource, finding));
+    Optional<String> path = prerequisites.scriptPath(resource);
+    if (path.isEmpty()) {
+      if (missing.isEmpty() && AgentAdapter.named(script).isEmpty()) {
+        units.unitOf(resource).ifPresent(unit -> warnIfUnitStartsAtBoot(place, unit));
+      }
+    } else if (checked.add(script)) {
+      SafeFiles.warnIfUnsafe(host, place, path.get(), true);
+      bootServices.bootStartWarning(script).ifPresent(finding -> place.warn("%s", finding));
+      AddressArgument.of(resource).ifPresent(_ -> checkLeaseSupport(place, script, path.get()));
+    }
+    if (script.equals("Filesystem") && resource.arguments().size() > 1) {
+      warnIfUnitStartsAtBoot(place, SystemdUnits.mountUnitName(resource.arguments().get(1)));
+    }
+    if (script.equals("OCF") && missing.isEmpty() && path.isPresent() && host.areFilesKnown()) {
+      agents.checkParameters(place, resource);
+    }
+    agents.checkPortblock(place, resource);
+    reservedIps.warnIfSecondReservedIp(place, resource);
+    if (script.startsWith("IPv6addr") && resource.arguments().size() != 1) {
+      place.warn("%s: \"::\" separates arguments; write the IPv6 address in full", quotedResource);
+    }
+    AddressArgument.of(resource).ifPresent(argument -> addresses.check(place, resource, argument));
+  }
 
-    private void check(Place place, Resource resource) {
-        String quotedResource = ConfigText.quoted(resource.text());
-        String script = resource.script();
-        if (script.endsWith("\\")) {
-            place.warn(
-                    "%s: a backslash continues a line only as its very last character",
-                    quotedResource);
-            return;
-        }
-        if (prerequisites.isBuiltInLoadBalancer(resource)) {
-            return;
-        }
-        List<String> missing = prerequisites.describeMissingFiles(resource);
-        missing.forEach(finding -> addresses.reportMissingScript(place, resource, finding));
-        Optional<String> path = prerequisites.scriptPath(resource);
-        if (path.isEmpty()) {
-            if (missing.isEmpty() && AgentAdapter.named(script).isEmpty()) {
-                units.unitOf(resource).ifPresent(unit -> warnIfUnitStartsAtBoot(place, unit));
-            }
-        } else if (checked.add(script)) {
-            SafeFiles.warnIfUnsafe(host, place, path.get(), true);
-            bootServices.bootStartWarning(script).ifPresent(finding -> place.warn("%s", finding));
-            AddressArgument.of(resource)
-                    .ifPresent(_ -> checkLeaseSupport(place, script, path.get()));
-        }
-        if (script.equals("Filesystem") && resource.arguments().size() > 1) {
-            warnIfUnitStartsAtBoot(place, SystemdUnits.mountUnitName(resource.arguments().get(1)));
-        }
-        if (script.equals("OCF") && missing.isEmpty() && path.isPresent() && host.areFilesKnown()) {
-            agents.checkParameters(place, resource);
-        }
-        agents.checkPortblock(place, resource);
-        reservedIps.warnIfSecondReservedIp(place, resource);
-        if (script.startsWith("IPv6addr") && resource.arguments().size() != 1) {
-            place.warn(
-                    "%s: \"::\" separates arguments; write the IPv6 address in full",
-                    quotedResource);
-        }
-        AddressArgument.of(resource)
-                .ifPresent(argument -> addresses.check(place, resource, argument));
+  /** Each capability is reported once, at the first group that needs it on this node. */
+  private void checkCapabilities(Place place, Group group) {
+    boolean listed = group.order().size() == 1 || group.order().contains(draft.self);
+    if (!listed || draft.witnesses.contains(draft.self)) {
+      return;
     }
+    for (Resource resource : group.resources()) {
+      for (Capability capability : Capability.neededBy(resource)) {
+        if (needed.add(capability) && host.lacksCapability(capability)) {
+          place.warn("%s", capability.missingMessage());
+        }
+      }
+    }
+  }
 
-    /** Each capability is reported once, at the first group that needs it on this node. */
-    private void checkCapabilities(Place place, Group group) {
-        boolean listed = group.order().size() == 1 || group.order().contains(draft.self);
-        if (!listed || draft.witnesses.contains(draft.self)) {
-            return;
-        }
-        for (Resource resource : group.resources()) {
-            for (Capability capability : Capability.neededBy(resource)) {
-                if (needed.add(capability) && host.lacksCapability(capability)) {
-                    place.warn("%s", capability.missingMessage());
-                }
-            }
-        }
+  private void warnIfUnitStartsAtBoot(Place place, String unit) {
+    if (checked.add(unit)) {
+      bootServices.bootStartWarning(unit).ifPresent(finding -> place.warn("%s", finding));
     }
+  }
 
-    private void warnIfUnitStartsAtBoot(Place place, String unit) {
-        if (checked.add(unit)) {
-            bootServices.bootStartWarning(unit).ifPresent(finding -> place.warn("%s", finding));
-        }
+  /** Warns about an address script without lease support; all bundled scripts have it. */
+  private void checkLeaseSupport(Place place, String script, String path) {
+    boolean leaseEnabled = !(draft.lease instanceof AddressLease.Off);
+    if (leaseEnabled
+        && host.readResourceScript(script)
+            .filter(t -> !t.contains(LEASE_VARIABLE_PREFIX))
+            .isPresent()) {
+      place.warn(
+          "%s does not support address leases: if this daemon hangs or is killed, its"
+              + " virtual IPs stay here while the peer takes them over",
+          ConfigText.printable(path));
     }
+  }
 
-    /** Warns about an address script without lease support; all bundled scripts have it. */
-    private void checkLeaseSupport(Place place, String script, String path) {
-        boolean leaseEnabled = !(draft.lease instanceof AddressLease.Off);
-        if (leaseEnabled
-                && host.readResourceScript(script)
-                        .filter(t -> !t.contains(LEASE_VARIABLE_PREFIX))
-                        .isPresent()) {
-            place.warn(
-                    "%s does not support address leases: if this daemon hangs or is killed, its"
-                            + " virtual IPs stay here while the peer takes them over",
-                    ConfigText.printable(path));
-        }
-    }
+  /** Runs the checks that need the whole file. */
+  void runWholeFileChecks(List<Group> groups) {
+    checkOverlappingGroups(groups);
+    OwnAddresses.check(draft, addresses.virtualIps());
+    addresses.checkRoutes();
+    draft.addressFaults.addAll(addresses.faults());
+  }
 
-    /** Runs the checks that need the whole file. */
-    void runWholeFileChecks(List<Group> groups) {
-        checkOverlappingGroups(groups);
-        OwnAddresses.check(draft, addresses.virtualIps());
-        addresses.checkRoutes();
-        draft.addressFaults.addAll(addresses.faults());
-    }
-
-    /** Heartbeat merges two lines if the first resource of one also occurs in the other. */
-    private void checkOverlappingGroups(List<Group> groups) {
-        for (Group group : groups) {
-            for (Resource resource : group.resources()) {
-                Place otherGroupPlace = places.get(resource.text());
-                boolean own = resource.text().equals(group.name().text());
-                if (otherGroupPlace != null && !own) {
-                    otherGroupPlace.warn(
-                            "%s also occurs in the group %s; Heartbeat would mix the two groups"
-                                    + " up and fail to start them",
-                            ConfigText.quoted(resource.text()),
-                            ConfigText.quoted(group.name().text()));
-                }
-            }
+  /** Heartbeat merges two lines if the first resource of one also occurs in the other. */
+  private void checkOverlappingGroups(List<Group> groups) {
+    for (Group group : groups) {
+      for (Resource resource : group.resources()) {
+        Place otherGroupPlace = places.get(resource.text());
+        boolean own = resource.text().equals(group.name().text());
+        if (otherGroupPlace != null && !own) {
+          otherGroupPlace.warn(
+              "%s also occurs in the group %s; Heartbeat would mix the two groups"
+                  + " up and fail to start them",
+              ConfigText.quoted(resource.text()), ConfigText.quoted(group.name().text()));
         }
+      }
     }
+  }
 }

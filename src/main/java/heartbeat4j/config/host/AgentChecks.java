@@ -1,13 +1,12 @@
 package heartbeat4j.config.host;
 
+import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.model.AgentAdapter;
 import heartbeat4j.config.model.AgentInterface;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.FileKind;
 import heartbeat4j.protocol.model.resource.Resource;
-import heartbeat4j.config.diagnostics.Problems.Place;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,144 +15,135 @@ import java.util.stream.Stream;
 
 /** Finds OCF agents that are not installed, and parameters that do not fit them. */
 public final class AgentChecks {
-    private static final String PROVIDERS = "/usr/lib/ocf/resource.d";
-    private static final String DEFAULT_PROVIDER = PROVIDERS + "/heartbeat";
-    private static final String PACKAGE =
-            "the package resource-agents (on Ubuntu, resource-agents-base and -extra)";
+  private static final String PROVIDERS = "/usr/lib/ocf/resource.d";
+  private static final String DEFAULT_PROVIDER = PROVIDERS + "/heartbeat";
+  private static final String PACKAGE =
+      "the package resource-agents (on Ubuntu, resource-agents-base and -extra)";
 
-    /** Matches parameter names in a parameter file as the script OCF does. */
-    private static final Pattern ASSIGNMENT =
-            Pattern.compile(
-                    "^[ \\t]*(?:export[ \\t]+)?(?:OCF_RESKEY_)?([A-Za-z_]\\w*)=",
-                    Pattern.MULTILINE);
+  /** Matches parameter names in a parameter file as the script OCF does. */
+  private static final Pattern ASSIGNMENT =
+      Pattern.compile(
+          "^[ \\t]*(?:export[ \\t]+)?(?:OCF_RESKEY_)?([A-Za-z_]\\w*)=", Pattern.MULTILINE);
 
-    /** Environment variables, and the parameters that the OCF shell library reads. */
-    private static final Pattern UNDECLARED =
-            Pattern.compile("[A-Z0-9_]+|CRM_meta_.*|trace_(ra|file|dir)");
+  /** Environment variables, and the parameters that the OCF shell library reads. */
+  private static final Pattern UNDECLARED =
+      Pattern.compile("[A-Z0-9_]+|CRM_meta_.*|trace_(ra|file|dir)");
 
-    /** In dpkg's status file. That version lists protocols by number. */
-    private static final Pattern IPTABLES_1_8_9 =
-            Pattern.compile("(?m)^Package: iptables\n(?:.+\n){0,10}Version: 1\\.8\\.9\\b");
+  /** In dpkg's status file. That version lists protocols by number. */
+  private static final Pattern IPTABLES_1_8_9 =
+      Pattern.compile("(?m)^Package: iptables\n(?:.+\n){0,10}Version: 1\\.8\\.9\\b");
 
-    /** How portblock searches for its rule in the versions that accept only a protocol's name. */
-    private static final String RULE_BY_PROTOCOL_NAME = "^DROP${w}${1}${w}";
+  /** How portblock searches for its rule in the versions that accept only a protocol's name. */
+  private static final String RULE_BY_PROTOCOL_NAME = "^DROP${w}${1}${w}";
 
-    private final HostFacts host;
+  private final HostFacts host;
 
-    public AgentChecks(HostFacts host) {
-        this.host = host;
+  public AgentChecks(HostFacts host) {
+    this.host = host;
+  }
+
+  /** What is missing for a Heartbeat script name that maps to an OCF agent. */
+  List<String> findMissingPrerequisites(Resource resource, AgentAdapter adapter) {
+    List<String> findings = new ArrayList<>();
+    if (adapter.toOcfArguments(resource.arguments()).isEmpty()) {
+      findings.add(
+          "%s has a wrong number of arguments; write %s"
+              .formatted(ConfigText.quoted(resource.text()), adapter.usage()));
     }
-
-    /** What is missing for a Heartbeat script name that maps to an OCF agent. */
-    List<String> findMissingPrerequisites(Resource resource, AgentAdapter adapter) {
-        List<String> findings = new ArrayList<>();
-        if (adapter.toOcfArguments(resource.arguments()).isEmpty()) {
-            findings.add(
-                    "%s has a wrong number of arguments; write %s"
-                            .formatted(ConfigText.quoted(resource.text()), adapter.usage()));
-        }
-        String agent = DEFAULT_PROVIDER + "/" + adapter.type();
-        if (host.fileKind(agent) != FileKind.EXECUTABLE) {
-            findings.add(
-                    "%s needs the OCF agent %s; install %s"
-                            .formatted(adapter.type(), agent, PACKAGE));
-        }
-        return findings;
+    String agent = DEFAULT_PROVIDER + "/" + adapter.type();
+    if (host.fileKind(agent) != FileKind.EXECUTABLE) {
+      findings.add(
+          "%s needs the OCF agent %s; install %s".formatted(adapter.type(), agent, PACKAGE));
     }
+    return findings;
+  }
 
-    /** What is missing for {@code OCF::[provider::]type::instance}. */
-    Optional<String> findMissingPrerequisites(Resource resource) {
-        String quotedResource = ConfigText.quoted(resource.text());
-        Optional<String> file = parameterFile(resource);
-        if (file.isEmpty()) {
-            return Optional.of(quotedResource + ": write OCF::[PROVIDER::]TYPE::INSTANCE");
-        }
-        if (findAgent(resource.arguments()).isEmpty()) {
-            return Optional.of(
-                    "%s: there is no such agent below %s; install %s, or correct the name"
-                            .formatted(quotedResource, PROVIDERS, PACKAGE));
-        }
-        return file.filter(path -> host.fileKind(path) == FileKind.MISSING)
-                .map(
-                        path ->
-                                "%s: create %s with lines NAME=value"
-                                        .formatted(quotedResource, ConfigText.printable(path)));
+  /** What is missing for {@code OCF::[provider::]type::instance}. */
+  Optional<String> findMissingPrerequisites(Resource resource) {
+    String quotedResource = ConfigText.quoted(resource.text());
+    Optional<String> file = parameterFile(resource);
+    if (file.isEmpty()) {
+      return Optional.of(quotedResource + ": write OCF::[PROVIDER::]TYPE::INSTANCE");
     }
+    if (findAgent(resource.arguments()).isEmpty()) {
+      return Optional.of(
+          "%s: there is no such agent below %s; install %s, or correct the name"
+              .formatted(quotedResource, PROVIDERS, PACKAGE));
+    }
+    return file.filter(path -> host.fileKind(path) == FileKind.MISSING)
+        .map(
+            path ->
+                "%s: create %s with lines NAME=value"
+                    .formatted(quotedResource, ConfigText.printable(path)));
+  }
 
-    /** Empty for any other form than {@code OCF::[provider::]type::instance}. */
-    Optional<String> parameterFile(Resource resource) {
-        List<String> arguments = resource.arguments();
-        if (!resource.script().equals("OCF") || arguments.size() < 2 || arguments.size() > 3) {
-            return Optional.empty();
-        }
-        String type = arguments.get(arguments.size() - 2);
-        return Optional.of(
-                "%s/conf/OCF/%s/%s".formatted(host.configDirectory(), type, arguments.getLast()));
+  /** Empty for any other form than {@code OCF::[provider::]type::instance}. */
+  Optional<String> parameterFile(Resource resource) {
+    List<String> arguments = resource.arguments();
+    if (!resource.script().equals("OCF") || arguments.size() < 2 || arguments.size() > 3) {
+      return Optional.empty();
     }
+    String type = arguments.get(arguments.size() - 2);
+    return Optional.of(
+        "%s/conf/OCF/%s/%s".formatted(host.configDirectory(), type, arguments.getLast()));
+  }
 
-    /** Checks the parameter file of an OCF resource whose agent and file both exist. */
-    public void checkParameters(Place place, Resource resource) {
-        String file = parameterFile(resource).orElseThrow();
-        findAgent(resource.arguments())
-                .ifPresent(
-                        agent ->
-                                host.readText(file)
-                                        .ifPresent(
-                                                text -> checkParameters(place, agent, file, text)));
-    }
+  /** Checks the parameter file of an OCF resource whose agent and file both exist. */
+  public void checkParameters(Place place, Resource resource) {
+    String file = parameterFile(resource).orElseThrow();
+    findAgent(resource.arguments())
+        .ifPresent(
+            agent ->
+                host.readText(file).ifPresent(text -> checkParameters(place, agent, file, text)));
+  }
 
-    /** Warns if the resource is a portblock that does not work with the installed iptables. */
-    public void checkPortblock(Place place, Resource resource) {
-        if (resource.text().matches("(OCF::(heartbeat::)?)?portblock::.*")
-                && host.readText(DEFAULT_PROVIDER + "/portblock")
-                        .orElse("")
-                        .contains(RULE_BY_PROTOCOL_NAME)
-                && IPTABLES_1_8_9
-                        .matcher(host.readText("/var/lib/dpkg/status").orElse(""))
-                        .find()) {
-            place.warn(
-                    "this portblock cannot find its own rule with iptables 1.8.9, so the port"
-                            + " stays blocked; update resource-agents or iptables");
-        }
+  /** Warns if the resource is a portblock that does not work with the installed iptables. */
+  public void checkPortblock(Place place, Resource resource) {
+    if (resource.text().matches("(OCF::(heartbeat::)?)?portblock::.*")
+        && host.readText(DEFAULT_PROVIDER + "/portblock").orElse("").contains(RULE_BY_PROTOCOL_NAME)
+        && IPTABLES_1_8_9.matcher(host.readText("/var/lib/dpkg/status").orElse("")).find()) {
+      place.warn(
+          "this portblock cannot find its own rule with iptables 1.8.9, so the port"
+              + " stays blocked; update resource-agents or iptables");
     }
+  }
 
-    private Optional<String> findAgent(List<String> arguments) {
-        String type = arguments.get(arguments.size() - 2);
-        Stream<String> providers =
-                arguments.size() == 3
-                        ? Stream.of(PROVIDERS + "/" + arguments.getFirst())
-                        : Stream.concat(
-                                Stream.of(DEFAULT_PROVIDER), host.filesIn(PROVIDERS).stream());
-        return providers
-                .map(provider -> provider + "/" + type)
-                .filter(agent -> host.fileKind(agent) == FileKind.EXECUTABLE)
-                .findFirst();
-    }
+  private Optional<String> findAgent(List<String> arguments) {
+    String type = arguments.get(arguments.size() - 2);
+    Stream<String> providers =
+        arguments.size() == 3
+            ? Stream.of(PROVIDERS + "/" + arguments.getFirst())
+            : Stream.concat(Stream.of(DEFAULT_PROVIDER), host.filesIn(PROVIDERS).stream());
+    return providers
+        .map(provider -> provider + "/" + type)
+        .filter(agent -> host.fileKind(agent) == FileKind.EXECUTABLE)
+        .findFirst();
+  }
 
-    private void checkParameters(Place place, String agent, String file, String text) {
-        Optional<AgentInterface> metadata = host.queryAgentMetadata(agent, List.of("meta-data"));
-        if (metadata.isEmpty()) {
-            return;
-        }
-        List<String> known = metadata.get().parameterNames();
-        List<String> assigned = ASSIGNMENT.matcher(text).results().map(it -> it.group(1)).toList();
-        for (String name : assigned) {
-            if (!known.contains(name) && !UNDECLARED.matcher(name).matches()) {
-                place.warn(
-                        "%s: the agent has no parameter %s%s",
-                        ConfigText.printable(file),
-                        ConfigText.quoted(name),
-                        ConfigText.didYouMean(name, known));
-            }
-        }
-        for (AgentInterface.Parameter parameter : metadata.get().parameters()) {
-            if (parameter.required() && !assigned.contains(parameter.name())) {
-                place.warn(
-                        "%s: the agent requires the parameter %s; add a line %s=value",
-                        ConfigText.printable(file),
-                        ConfigText.quoted(parameter.name()),
-                        ConfigText.printable(parameter.name()));
-            }
-        }
+  private void checkParameters(Place place, String agent, String file, String text) {
+    Optional<AgentInterface> metadata = host.queryAgentMetadata(agent, List.of("meta-data"));
+    if (metadata.isEmpty()) {
+      return;
     }
+    List<String> known = metadata.get().parameterNames();
+    List<String> assigned = ASSIGNMENT.matcher(text).results().map(it -> it.group(1)).toList();
+    for (String name : assigned) {
+      if (!known.contains(name) && !UNDECLARED.matcher(name).matches()) {
+        place.warn(
+            "%s: the agent has no parameter %s%s",
+            ConfigText.printable(file),
+            ConfigText.quoted(name),
+            ConfigText.didYouMean(name, known));
+      }
+    }
+    for (AgentInterface.Parameter parameter : metadata.get().parameters()) {
+      if (parameter.required() && !assigned.contains(parameter.name())) {
+        place.warn(
+            "%s: the agent requires the parameter %s; add a line %s=value",
+            ConfigText.printable(file),
+            ConfigText.quoted(parameter.name()),
+            ConfigText.printable(parameter.name()));
+      }
+    }
+  }
 }

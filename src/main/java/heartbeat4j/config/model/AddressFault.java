@@ -1,8 +1,8 @@
 package heartbeat4j.config.model;
 
-import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.config.diagnostics.Problem;
 import heartbeat4j.config.diagnostics.Severity;
+import heartbeat4j.protocol.model.resource.Resource;
 
 /**
  * A virtual IP of haresources that cannot start. The daemon only warns about it at startup, because
@@ -11,7 +11,7 @@ import heartbeat4j.config.diagnostics.Severity;
  * @param malformed whether it is wrong on every host; otherwise this host lacks something now
  */
 public record AddressFault(Resource resource, Problem warning, boolean malformed) {
-    public Problem asError() {
-        return new Problem(warning.file(), warning.line(), Severity.ERROR, warning.text());
-    }
+  public Problem asError() {
+    return new Problem(warning.file(), warning.line(), Severity.ERROR, warning.text());
+  }
 }

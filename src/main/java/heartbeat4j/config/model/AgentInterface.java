@@ -11,30 +11,30 @@ import java.util.Map;
  * @param unfencing the agent expects the action "on" before a node starts resources
  */
 public record AgentInterface(
-        List<Parameter> parameters,
-        List<String> actions,
-        Map<String, String> formerNames,
-        Map<String, String> defaults,
-        boolean unfencing) {
-    /**
-     * One parameter.
-     *
-     * @param required it must be set, because it has no default
-     */
-    public record Parameter(String name, boolean required) {}
+    List<Parameter> parameters,
+    List<String> actions,
+    Map<String, String> formerNames,
+    Map<String, String> defaults,
+    boolean unfencing) {
+  /**
+   * One parameter.
+   *
+   * @param required it must be set, because it has no default
+   */
+  public record Parameter(String name, boolean required) {}
 
-    public AgentInterface {
-        parameters = List.copyOf(parameters);
-        actions = List.copyOf(actions);
-        formerNames = Map.copyOf(formerNames);
-        defaults = Map.copyOf(defaults);
-    }
+  public AgentInterface {
+    parameters = List.copyOf(parameters);
+    actions = List.copyOf(actions);
+    formerNames = Map.copyOf(formerNames);
+    defaults = Map.copyOf(defaults);
+  }
 
-    public AgentInterface(List<Parameter> parameters, List<String> actions) {
-        this(parameters, actions, Map.of(), Map.of(), false);
-    }
+  public AgentInterface(List<Parameter> parameters, List<String> actions) {
+    this(parameters, actions, Map.of(), Map.of(), false);
+  }
 
-    public List<String> parameterNames() {
-        return parameters.stream().map(Parameter::name).toList();
-    }
+  public List<String> parameterNames() {
+    return parameters.stream().map(Parameter::name).toList();
+  }
 }

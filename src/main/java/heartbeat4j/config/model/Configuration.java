@@ -15,7 +15,6 @@ import heartbeat4j.protocol.model.policy.ScriptLimits;
 import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
-
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,180 +45,177 @@ import java.util.TreeSet;
  * @param explicitDirectives the directives that are set in ha.cf
  */
 public record Configuration(
-        NodeName self,
-        List<NodeName> nodes,
-        List<MediumConfig> media,
-        Timing timing,
-        PingNodes pings,
-        Failback failback,
-        int udpport,
-        int hopfudge,
-        Logging logging,
-        Wire wire,
-        Daemon daemon,
-        List<Client> clients,
-        Map<String, ApiPermission> apiauth,
-        FenceConfig fencing,
-        Map<String, String> env,
-        AuthKeys keys,
-        List<Group> groups,
-        GroupMoves groupMoves,
-        Guarantee guarantee,
-        ScriptLimits limits,
-        AddressRules addressRules,
-        Quorum quorum,
-        AddressLease lease,
-        FlapLimit flaps,
-        Tiebreaker tiebreaker,
-        HealthConfig health,
-        Map<String, String> parameters,
-        Set<Directive> explicitDirectives) {
-    public Configuration {
-        nodes = List.copyOf(nodes);
-        media = List.copyOf(media);
-        clients = List.copyOf(clients);
-        apiauth = Collections.unmodifiableMap(new LinkedHashMap<>(apiauth));
-        env = Collections.unmodifiableMap(new LinkedHashMap<>(env));
-        groups = List.copyOf(groups);
-        parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));
-        explicitDirectives = Collections.unmodifiableSet(new TreeSet<>(explicitDirectives));
-        check(nodes.contains(self), "node %s is not in %s", self, nodes);
-        check(!media.isEmpty(), "no medium");
+    NodeName self,
+    List<NodeName> nodes,
+    List<MediumConfig> media,
+    Timing timing,
+    PingNodes pings,
+    Failback failback,
+    int udpport,
+    int hopfudge,
+    Logging logging,
+    Wire wire,
+    Daemon daemon,
+    List<Client> clients,
+    Map<String, ApiPermission> apiauth,
+    FenceConfig fencing,
+    Map<String, String> env,
+    AuthKeys keys,
+    List<Group> groups,
+    GroupMoves groupMoves,
+    Guarantee guarantee,
+    ScriptLimits limits,
+    AddressRules addressRules,
+    Quorum quorum,
+    AddressLease lease,
+    FlapLimit flaps,
+    Tiebreaker tiebreaker,
+    HealthConfig health,
+    Map<String, String> parameters,
+    Set<Directive> explicitDirectives) {
+  public Configuration {
+    nodes = List.copyOf(nodes);
+    media = List.copyOf(media);
+    clients = List.copyOf(clients);
+    apiauth = Collections.unmodifiableMap(new LinkedHashMap<>(apiauth));
+    env = Collections.unmodifiableMap(new LinkedHashMap<>(env));
+    groups = List.copyOf(groups);
+    parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));
+    explicitDirectives = Collections.unmodifiableSet(new TreeSet<>(explicitDirectives));
+    check(nodes.contains(self), "node %s is not in %s", self, nodes);
+    check(!media.isEmpty(), "no medium");
+  }
+
+  /**
+   * The log destinations.
+   *
+   * @param facility the syslog facility; empty for none
+   * @param useLogd as written; heartbeat4j has no logging daemon
+   */
+  public record Logging(
+      Optional<String> facility,
+      Optional<String> logfile,
+      Optional<String> debugfile,
+      Optional<Boolean> useLogd,
+      int debug,
+      boolean badPackets) {}
+
+  /** The encoding of outgoing messages. */
+  public record Wire(
+      MessageFormat format, Compression compression, int thresholdKilobytes, boolean traditional) {}
+
+  /** The two encodings; receivers understand both. */
+  public enum MessageFormat {
+    CLASSIC,
+    NETSTRING
+  }
+
+  /** The compression algorithm for large messages. */
+  public enum Compression {
+    ZLIB,
+    BZ2
+  }
+
+  /** The daemon's identity sources, scheduling priority, watchdog and HTTP listener. */
+  public record Daemon(
+      Source uuidFrom,
+      Source generationFrom,
+      boolean realtime,
+      OptionalInt realtimePriority,
+      Optional<String> watchdog,
+      Optional<ListenAddress> metrics) {}
+
+  /** Where the node's UUID or its generation number comes from. */
+  public enum Source {
+    FILE,
+    NODENAME,
+    TIME
+  }
+
+  /**
+   * A program that the daemon starts and keeps running.
+   *
+   * @param command path and arguments, for {@code sh -c "exec ..."}
+   * @param failfast whether its failure reboots the host
+   */
+  public record Client(String user, String command, boolean failfast) {
+    public String path() {
+      return ConfigText.firstWord(command);
     }
 
-    /**
-     * The log destinations.
-     *
-     * @param facility the syslog facility; empty for none
-     * @param useLogd as written; heartbeat4j has no logging daemon
-     */
-    public record Logging(
-            Optional<String> facility,
-            Optional<String> logfile,
-            Optional<String> debugfile,
-            Optional<Boolean> useLogd,
-            int debug,
-            boolean badPackets) {}
-
-    /** The encoding of outgoing messages. */
-    public record Wire(
-            MessageFormat format,
-            Compression compression,
-            int thresholdKilobytes,
-            boolean traditional) {}
-
-    /** The two encodings; receivers understand both. */
-    public enum MessageFormat {
-        CLASSIC,
-        NETSTRING
+    /** Whether this is ipfail, which moves groups to the node that reaches more ping nodes. */
+    public boolean isIpfail() {
+      return path().endsWith("/ipfail");
     }
+  }
 
-    /** The compression algorithm for large messages. */
-    public enum Compression {
-        ZLIB,
-        BZ2
+  /** How a respawn line for ipfail is handled. */
+  public enum Ipfail {
+    NOT_ASKED_FOR,
+    /** The daemon implements ipfail itself. */
+    BUILT_IN,
+    /** Disabled, because Heartbeat's ipfail exits with auto_failback legacy. */
+    OFF_IN_LEGACY
+  }
+
+  /** The users and groups, by name or ID, that may use the API under a client name. */
+  public record ApiPermission(List<String> users, List<String> groups) {
+    public ApiPermission {
+      users = List.copyOf(users);
+      groups = List.copyOf(groups);
     }
+  }
 
-    /** The daemon's identity sources, scheduling priority, watchdog and HTTP listener. */
-    public record Daemon(
-            Source uuidFrom,
-            Source generationFrom,
-            boolean realtime,
-            OptionalInt realtimePriority,
-            Optional<String> watchdog,
-            Optional<ListenAddress> metrics) {}
+  /** All members but this one. */
+  public List<NodeName> peers() {
+    return nodes.stream().filter(node -> !node.equals(self)).toList();
+  }
 
-    /** Where the node's UUID or its generation number comes from. */
-    public enum Source {
-        FILE,
-        NODENAME,
-        TIME
+  /** The value of a scalar directive, or of its alias, as written. */
+  public Optional<String> parameter(Directive directive) {
+    return Optional.ofNullable(parameters.get(directive.canonical().keyword()));
+  }
+
+  public Ipfail ipfailMode() {
+    if (pings.ipfail()) {
+      return Ipfail.BUILT_IN;
     }
+    return clients.stream().anyMatch(Client::isIpfail)
+        ? Ipfail.OFF_IN_LEGACY
+        : Ipfail.NOT_ASKED_FOR;
+  }
 
-    /**
-     * A program that the daemon starts and keeps running.
-     *
-     * @param command path and arguments, for {@code sh -c "exec ..."}
-     * @param failfast whether its failure reboots the host
-     */
-    public record Client(String user, String command, boolean failfast) {
-        public String path() {
-            return ConfigText.firstWord(command);
-        }
+  /** The clients that run as processes; ipfail is built in. */
+  public List<Client> respawnedPrograms() {
+    return clients.stream().filter(client -> !client.isIpfail()).toList();
+  }
 
-        /** Whether this is ipfail, which moves groups to the node that reaches more ping nodes. */
-        public boolean isIpfail() {
-            return path().endsWith("/ipfail");
-        }
-    }
+  /** The part of the configuration that the protocol core needs. */
+  public Policy policy() {
+    List<LinkName> links = media.stream().flatMap(m -> m.link().stream()).distinct().toList();
+    return new Policy(
+        self,
+        nodes,
+        links,
+        groups,
+        timing,
+        failback,
+        limits,
+        hopfudge,
+        pings,
+        quorum,
+        fencing.rules(),
+        lease,
+        flaps,
+        tiebreaker,
+        health.rules(),
+        addressRules.probe().isPresent(),
+        groupMoves());
+  }
 
-    /** How a respawn line for ipfail is handled. */
-    public enum Ipfail {
-        NOT_ASKED_FOR,
-        /** The daemon implements ipfail itself. */
-        BUILT_IN,
-        /** Disabled, because Heartbeat's ipfail exits with auto_failback legacy. */
-        OFF_IN_LEGACY
-    }
-
-    /** The users and groups, by name or ID, that may use the API under a client name. */
-    public record ApiPermission(List<String> users, List<String> groups) {
-        public ApiPermission {
-            users = List.copyOf(users);
-            groups = List.copyOf(groups);
-        }
-    }
-
-    /** All members but this one. */
-    public List<NodeName> peers() {
-        return nodes.stream().filter(node -> !node.equals(self)).toList();
-    }
-
-    /** The value of a scalar directive, or of its alias, as written. */
-    public Optional<String> parameter(Directive directive) {
-        return Optional.ofNullable(parameters.get(directive.canonical().keyword()));
-    }
-
-    public Ipfail ipfailMode() {
-        if (pings.ipfail()) {
-            return Ipfail.BUILT_IN;
-        }
-        return clients.stream().anyMatch(Client::isIpfail)
-                ? Ipfail.OFF_IN_LEGACY
-                : Ipfail.NOT_ASKED_FOR;
-    }
-
-    /** The clients that run as processes; ipfail is built in. */
-    public List<Client> respawnedPrograms() {
-        return clients.stream().filter(client -> !client.isIpfail()).toList();
-    }
-
-    /** The part of the configuration that the protocol core needs. */
-    public Policy policy() {
-        List<LinkName> links = media.stream().flatMap(m -> m.link().stream()).distinct().toList();
-        return new Policy(
-                self,
-                nodes,
-                links,
-                groups,
-                timing,
-                failback,
-                limits,
-                hopfudge,
-                pings,
-                quorum,
-                fencing.rules(),
-                lease,
-                flaps,
-                tiebreaker,
-                health.rules(),
-                addressRules.probe().isPresent(),
-                groupMoves());
-    }
-
-    /** Omits the environment and the keys, which may be secret. */
-    @Override
-    public String toString() {
-        return "Configuration[" + self + " of " + nodes + ", " + groups.size() + " groups]";
-    }
+  /** Omits the environment and the keys, which may be secret. */
+  @Override
+  public String toString() {
+    return "Configuration[" + self + " of " + nodes + ", " + groups.size() + " groups]";
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.config.model;
 import heartbeat4j.protocol.model.policy.FenceDevice;
 import heartbeat4j.protocol.model.policy.FenceRules;
 import heartbeat4j.protocol.model.policy.StopFailure;
-
 import java.time.Duration;
 import java.util.Optional;
 
@@ -14,25 +13,24 @@ import java.util.Optional;
  * @param waitForAll as in {@link FenceRules}
  */
 public record FenceConfig(
-        Optional<FenceMethod> method, Duration delay, StopFailure stopFailure, boolean waitForAll) {
-    /** A longer delay would prolong the outage too much. */
-    public static final Duration DELAY_MAX = Duration.ofMinutes(10);
+    Optional<FenceMethod> method, Duration delay, StopFailure stopFailure, boolean waitForAll) {
+  /** A longer delay would prolong the outage too much. */
+  public static final Duration DELAY_MAX = Duration.ofMinutes(10);
 
-    /** The default for fence_command and fence_agent; stonith has no delay, as in Heartbeat. */
-    private static final Duration DELAY_OF_COMMAND = Duration.ofSeconds(5);
+  /** The default for fence_command and fence_agent; stonith has no delay, as in Heartbeat. */
+  private static final Duration DELAY_OF_COMMAND = Duration.ofSeconds(5);
 
-    public static Duration defaultDelay(Optional<FenceMethod> method) {
-        return method.filter(it -> !(it instanceof FenceMethod.Stonith)).isPresent()
-                ? DELAY_OF_COMMAND
-                : Duration.ZERO;
-    }
+  public static Duration defaultDelay(Optional<FenceMethod> method) {
+    return method.filter(it -> !(it instanceof FenceMethod.Stonith)).isPresent()
+        ? DELAY_OF_COMMAND
+        : Duration.ZERO;
+  }
 
-    FenceRules rules() {
-        return new FenceRules(
-                method.map(
-                        fenceMethod ->
-                                new FenceDevice(fenceMethod.device(), fenceMethod.limit(), delay)),
-                stopFailure,
-                waitForAll);
-    }
+  FenceRules rules() {
+    return new FenceRules(
+        method.map(
+            fenceMethod -> new FenceDevice(fenceMethod.device(), fenceMethod.limit(), delay)),
+        stopFailure,
+        waitForAll);
+  }
 }

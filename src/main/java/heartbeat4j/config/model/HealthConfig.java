@@ -7,7 +7,6 @@ import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.step.Role;
-
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.List;
@@ -24,80 +23,80 @@ import java.util.Optional;
  * @param nodeSpecificChecks the checks that other nodes need not have
  */
 public record HealthConfig(
-        List<Watch> watches,
-        boolean trackAddressInterfaces,
-        List<Monitor> monitors,
-        Map<Monitor, ApplicationCheck> applicationChecks,
-        Duration preemptDelay,
-        Optional<Window> failbackWindow,
-        List<Notify> notifies,
-        List<CheckName> nodeSpecificChecks) {
-    /** The settings of an ha.cf without health directives. */
-    public static final HealthConfig NONE =
-            new HealthConfig(
-                    List.of(),
-                    true,
-                    List.of(),
-                    Map.of(),
-                    Duration.ZERO,
-                    Optional.empty(),
-                    List.of(),
-                    List.of());
+    List<Watch> watches,
+    boolean trackAddressInterfaces,
+    List<Monitor> monitors,
+    Map<Monitor, ApplicationCheck> applicationChecks,
+    Duration preemptDelay,
+    Optional<Window> failbackWindow,
+    List<Notify> notifies,
+    List<CheckName> nodeSpecificChecks) {
+  /** The settings of an ha.cf without health directives. */
+  public static final HealthConfig NONE =
+      new HealthConfig(
+          List.of(),
+          true,
+          List.of(),
+          Map.of(),
+          Duration.ZERO,
+          Optional.empty(),
+          List.of(),
+          List.of());
 
-    public HealthConfig {
-        watches = List.copyOf(watches);
-        monitors = List.copyOf(monitors);
-        applicationChecks = Map.copyOf(applicationChecks);
-        notifies = List.copyOf(notifies);
-        nodeSpecificChecks = List.copyOf(nodeSpecificChecks);
+  public HealthConfig {
+    watches = List.copyOf(watches);
+    monitors = List.copyOf(monitors);
+    applicationChecks = Map.copyOf(applicationChecks);
+    notifies = List.copyOf(notifies);
+    nodeSpecificChecks = List.copyOf(nodeSpecificChecks);
+  }
+
+  /** A health check: its probe, and how the results are evaluated. */
+  public record Watch(Probe probe, Check check) {}
+
+  /** A daily period in local time; it may span midnight, but never the whole day. */
+  public record Window(LocalTime from, LocalTime to) {
+    /** The text that follows "between", such as "02:00 and 04:00". */
+    public String description() {
+      return from + " and " + to;
     }
 
-    /** A health check: its probe, and how the results are evaluated. */
-    public record Watch(Probe probe, Check check) {}
-
-    /** A daily period in local time; it may span midnight, but never the whole day. */
-    public record Window(LocalTime from, LocalTime to) {
-        /** The text that follows "between", such as "02:00 and 04:00". */
-        public String description() {
-            return from + " and " + to;
-        }
-
-        /** The start is inclusive and the end is exclusive. */
-        public boolean contains(LocalTime time) {
-            boolean started = !time.isBefore(from);
-            boolean beforeEnd = time.isBefore(to);
-            return from.isBefore(to) ? started && beforeEnd : started || beforeEnd;
-        }
+    /** The start is inclusive and the end is exclusive. */
+    public boolean contains(LocalTime time) {
+      boolean started = !time.isBefore(from);
+      boolean beforeEnd = time.isBefore(to);
+      return from.isBefore(to) ? started && beforeEnd : started || beforeEnd;
     }
+  }
 
-    /**
-     * A command that runs when this node's role for a group changes.
-     *
-     * @param role the new role that triggers it; empty for every change
-     * @param group the group that triggers it; empty for all groups
-     * @param command path and arguments, for {@code sh -c "exec ..."}
-     * @param user the user who runs it
-     */
-    public record Notify(
-            Optional<Role> role,
-            Optional<GroupName> group,
-            String command,
-            String user,
-            Duration timeout) {}
+  /**
+   * A command that runs when this node's role for a group changes.
+   *
+   * @param role the new role that triggers it; empty for every change
+   * @param group the group that triggers it; empty for all groups
+   * @param command path and arguments, for {@code sh -c "exec ..."}
+   * @param user the user who runs it
+   */
+  public record Notify(
+      Optional<Role> role,
+      Optional<GroupName> group,
+      String command,
+      String user,
+      Duration timeout) {}
 
-    /** The URL or command for a resource of that group. */
-    public Optional<ApplicationCheck> applicationCheckOf(GroupName group, Resource resource) {
-        return Monitor.ruleFor(group, resource, monitors)
-                .filter(it -> it.names(resource))
-                .map(applicationChecks::get);
-    }
+  /** The URL or command for a resource of that group. */
+  public Optional<ApplicationCheck> applicationCheckOf(GroupName group, Resource resource) {
+    return Monitor.ruleFor(group, resource, monitors)
+        .filter(it -> it.names(resource))
+        .map(applicationChecks::get);
+  }
 
-    HealthRules rules() {
-        return new HealthRules(
-                watches.stream().map(Watch::check).toList(),
-                monitors,
-                preemptDelay,
-                failbackWindow.map(Window::description),
-                nodeSpecificChecks);
-    }
+  HealthRules rules() {
+    return new HealthRules(
+        watches.stream().map(Watch::check).toList(),
+        monitors,
+        preemptDelay,
+        failbackWindow.map(Window::description),
+        nodeSpecificChecks);
+  }
 }

@@ -1,54 +1,53 @@
 package heartbeat4j.config.model;
 
-import heartbeat4j.protocol.membership.PeerVersion;
 import heartbeat4j.config.diagnostics.Problem;
 import heartbeat4j.config.diagnostics.Problems.Place;
 import heartbeat4j.config.diagnostics.Severity;
-
+import heartbeat4j.protocol.membership.PeerVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** The notes about settings that Heartbeat 3 refuses, which matter only during a migration. */
 public final class Heartbeat3Notes {
-    private static final String PREFIX = "Heartbeat 3 does not support ";
-    private static final String SUFFIX = " and would not start";
+  private static final String PREFIX = "Heartbeat 3 does not support ";
+  private static final String SUFFIX = " and would not start";
 
-    private Heartbeat3Notes() {}
+  private Heartbeat3Notes() {}
 
-    public static void add(Place place, String setting) {
-        place.note("%s%s%s", PREFIX, setting, SUFFIX);
+  public static void add(Place place, String setting) {
+    place.note("%s%s%s", PREFIX, setting, SUFFIX);
+  }
+
+  /** The problems without these notes; if they are relevant, one last note names all settings. */
+  public static List<Problem> mergeOrRemove(List<Problem> problems, boolean relevant) {
+    List<Problem> notes =
+        problems.stream().filter(Heartbeat3Notes::isCompatibilityWarning).toList();
+    List<Problem> folded = new ArrayList<>(problems);
+    folded.removeAll(notes);
+    if (relevant && !notes.isEmpty()) {
+      String settings =
+          notes.stream()
+              .map(Heartbeat3Notes::settingWithLocation)
+              .collect(Collectors.joining(", "));
+      String text = "Heartbeat 3 would not start, because it does not support " + settings;
+      folded.add(new Problem(notes.getLast().file(), 0, Severity.NOTE, text));
     }
+    return folded;
+  }
 
-    /** The problems without these notes; if they are relevant, one last note names all settings. */
-    public static List<Problem> mergeOrRemove(List<Problem> problems, boolean relevant) {
-        List<Problem> notes =
-                problems.stream().filter(Heartbeat3Notes::isCompatibilityWarning).toList();
-        List<Problem> folded = new ArrayList<>(problems);
-        folded.removeAll(notes);
-        if (relevant && !notes.isEmpty()) {
-            String settings =
-                    notes.stream()
-                            .map(Heartbeat3Notes::settingWithLocation)
-                            .collect(Collectors.joining(", "));
-            String text = "Heartbeat 3 would not start, because it does not support " + settings;
-            folded.add(new Problem(notes.getLast().file(), 0, Severity.NOTE, text));
-        }
-        return folded;
-    }
+  /** Whether a peer with this software version makes the notes relevant. */
+  public static boolean areRelevantTo(String peerVersion) {
+    return peerVersion.equals(PeerVersion.HEARTBEAT_3);
+  }
 
-    /** Whether a peer with this software version makes the notes relevant. */
-    public static boolean areRelevantTo(String peerVersion) {
-        return peerVersion.equals(PeerVersion.HEARTBEAT_3);
-    }
+  private static boolean isCompatibilityWarning(Problem problem) {
+    return problem.text().startsWith(PREFIX) && problem.text().endsWith(SUFFIX);
+  }
 
-    private static boolean isCompatibilityWarning(Problem problem) {
-        return problem.text().startsWith(PREFIX) && problem.text().endsWith(SUFFIX);
-    }
-
-    private static String settingWithLocation(Problem note) {
-        String text = note.text();
-        String name = text.substring(PREFIX.length(), text.length() - SUFFIX.length());
-        return "%s (%s:%d)".formatted(name, note.file(), note.line());
-    }
+  private static String settingWithLocation(Problem note) {
+    String text = note.text();
+    String name = text.substring(PREFIX.length(), text.length() - SUFFIX.length());
+    return "%s (%s:%d)".formatted(name, note.file(), note.line());
+  }
 }

@@ -9,9 +9,9 @@ import java.net.InetAddress;
  *     one
  */
 public record HostAddress(
-        String networkInterface, boolean loopback, InetAddress address, int prefix, boolean first) {
-    @Override
-    public String toString() {
-        return address.getHostAddress() + "/" + prefix + " on " + networkInterface;
-    }
+    String networkInterface, boolean loopback, InetAddress address, int prefix, boolean first) {
+  @Override
+  public String toString() {
+    return address.getHostAddress() + "/" + prefix + " on " + networkInterface;
+  }
 }

@@ -10,14 +10,14 @@ import java.net.InetAddress;
  * @param text as written in ha.cf
  */
 public record ListenAddress(String text, InetAddress address, int port) {
-    public static final int PORT_MAX = 65_535;
+  public static final int PORT_MAX = 65_535;
 
-    public ListenAddress {
-        check(1 <= port && port <= PORT_MAX, "port %d", port);
-    }
+  public ListenAddress {
+    check(1 <= port && port <= PORT_MAX, "port %d", port);
+  }
 
-    @Override
-    public String toString() {
-        return text;
-    }
+  @Override
+  public String toString() {
+    return text;
+  }
 }

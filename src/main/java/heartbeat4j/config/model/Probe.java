@@ -6,42 +6,41 @@ import java.time.Duration;
 
 /** What a local health check tests. */
 public sealed interface Probe {
-    /**
-     * A command that passes with exit code 0. Checks with the same command, user and times share
-     * one run.
-     *
-     * @param command path and arguments, for {@code sh -c "exec ..."}
-     * @param user the user who runs it
-     * @param interval the time between the starts of two runs; runs never overlap
-     * @param timeout a run that takes longer is killed with its children and fails
-     */
-    record Script(String command, String user, Duration interval, Duration timeout)
-            implements Probe {
-        public Script {
-            check(interval.isPositive(), "interval %s of %s", interval, command);
-            check(timeout.isPositive(), "timeout %s of %s", timeout, command);
-        }
+  /**
+   * A command that passes with exit code 0. Checks with the same command, user and times share one
+   * run.
+   *
+   * @param command path and arguments, for {@code sh -c "exec ..."}
+   * @param user the user who runs it
+   * @param interval the time between the starts of two runs; runs never overlap
+   * @param timeout a run that takes longer is killed with its children and fails
+   */
+  record Script(String command, String user, Duration interval, Duration timeout) implements Probe {
+    public Script {
+      check(interval.isPositive(), "interval %s of %s", interval, command);
+      check(timeout.isPositive(), "timeout %s of %s", timeout, command);
     }
+  }
 
-    /** Passes while the kernel reports that the interface exists, is up and has a carrier. */
-    record Interface(String name) implements Probe {}
+  /** Passes while the kernel reports that the interface exists, is up and has a carrier. */
+  record Interface(String name) implements Probe {}
 
-    /**
-     * Passes while at least {@code quorum} processes of that name run.
-     *
-     * @param name the program's file name, without its directory
-     */
-    record Program(String name, int quorum, Duration interval) implements Probe {
-        public Program {
-            check(quorum >= 1, "quorum %d of %s", quorum, name);
-            check(interval.isPositive(), "interval %s of %s", interval, name);
-        }
+  /**
+   * Passes while at least {@code quorum} processes of that name run.
+   *
+   * @param name the program's file name, without its directory
+   */
+  record Program(String name, int quorum, Duration interval) implements Probe {
+    public Program {
+      check(quorum >= 1, "quorum %d of %s", quorum, name);
+      check(interval.isPositive(), "interval %s of %s", interval, name);
     }
+  }
 
-    /** Passes while the file is missing, is empty or contains 0. */
-    record File(String path, Duration interval) implements Probe {
-        public File {
-            check(interval.isPositive(), "interval %s of %s", interval, path);
-        }
+  /** Passes while the file is missing, is empty or contains 0. */
+  record File(String path, Duration interval) implements Probe {
+    public File {
+      check(interval.isPositive(), "interval %s of %s", interval, path);
     }
+  }
 }

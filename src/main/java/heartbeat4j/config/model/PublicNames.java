@@ -3,7 +3,6 @@ package heartbeat4j.config.model;
 import heartbeat4j.protocol.model.resource.AddressArgument;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
-
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,67 +17,66 @@ import java.util.Optional;
  * would change with a password and allow guessing it offline.
  */
 public final class PublicNames {
-    /** For each assigned name, the last number that was appended to it; 1 for none. */
-    private final Map<String, Integer> taken = new HashMap<>();
+  /** For each assigned name, the last number that was appended to it; 1 for none. */
+  private final Map<String, Integer> taken = new HashMap<>();
 
-    /** The public name of each group by its internal name, in the given order. */
-    public static Map<String, String> ofGroups(List<Group> groups) {
-        PublicNames names = new PublicNames();
-        Map<String, String> all = new LinkedHashMap<>();
-        groups.forEach(
-                group -> all.put(group.name().text(), names.assignUnique(preferredName(group))));
-        return all;
-    }
+  /** The public name of each group by its internal name, in the given order. */
+  public static Map<String, String> ofGroups(List<Group> groups) {
+    PublicNames names = new PublicNames();
+    Map<String, String> all = new LinkedHashMap<>();
+    groups.forEach(group -> all.put(group.name().text(), names.assignUnique(preferredName(group))));
+    return all;
+  }
 
-    /** The first virtual IP, else the first resource without arguments, else the first script. */
-    public static String preferredName(Group group) {
-        Optional<Resource> withoutArguments = Optional.empty();
-        for (Resource resource : group.resources()) {
-            if (isVirtualIp(resource)) {
-                return formatVirtualIp(resource);
-            }
-            if (withoutArguments.isEmpty() && resource.arguments().isEmpty()) {
-                withoutArguments = Optional.of(resource);
-            }
-        }
-        return ConfigText.printable(withoutArguments.orElse(group.resources().getFirst()).script());
+  /** The first virtual IP, else the first resource without arguments, else the first script. */
+  public static String preferredName(Group group) {
+    Optional<Resource> withoutArguments = Optional.empty();
+    for (Resource resource : group.resources()) {
+      if (isVirtualIp(resource)) {
+        return formatVirtualIp(resource);
+      }
+      if (withoutArguments.isEmpty() && resource.arguments().isEmpty()) {
+        withoutArguments = Optional.of(resource);
+      }
     }
+    return ConfigText.printable(withoutArguments.orElse(group.resources().getFirst()).script());
+  }
 
-    /** The address of a virtual IP, else the script. */
-    public static String ofResource(Resource resource) {
-        return isVirtualIp(resource)
-                ? formatVirtualIp(resource)
-                : ConfigText.printable(resource.script());
-    }
+  /** The address of a virtual IP, else the script. */
+  public static String ofResource(Resource resource) {
+    return isVirtualIp(resource)
+        ? formatVirtualIp(resource)
+        : ConfigText.printable(resource.script());
+  }
 
-    /**
-     * Whether the resource is a well-formed virtual IP. The key of any other resource has an empty
-     * place.
-     */
-    private static boolean isVirtualIp(Resource resource) {
-        return !resource.key().place().isEmpty();
-    }
+  /**
+   * Whether the resource is a well-formed virtual IP. The key of any other resource has an empty
+   * place.
+   */
+  private static boolean isVirtualIp(Resource resource) {
+    return !resource.key().place().isEmpty();
+  }
 
-    /** The key has all eight parts of an IPv6 address; operators expect it as they wrote it. */
-    private static String formatVirtualIp(Resource resource) {
-        String canonical = resource.key().what();
-        return canonical.contains(":")
-                ? ConfigText.lowerCase(AddressArgument.of(resource).orElseThrow().address())
-                : canonical;
-    }
+  /** The key has all eight parts of an IPv6 address; operators expect it as they wrote it. */
+  private static String formatVirtualIp(Resource resource) {
+    String canonical = resource.key().what();
+    return canonical.contains(":")
+        ? ConfigText.lowerCase(AddressArgument.of(resource).orElseThrow().address())
+        : canonical;
+  }
 
-    /** For text that may be a truncated resource, such as the name of a monitor. */
-    public static String withoutArguments(String text) {
-        int arguments = text.indexOf("::");
-        return ConfigText.printable(arguments < 0 ? text : text.substring(0, arguments));
-    }
+  /** For text that may be a truncated resource, such as the name of a monitor. */
+  public static String withoutArguments(String text) {
+    int arguments = text.indexOf("::");
+    return ConfigText.printable(arguments < 0 ? text : text.substring(0, arguments));
+  }
 
-    /** Returns that name, with a number if this instance has already assigned it. */
-    public String assignUnique(String name) {
-        String unique = name;
-        while (taken.putIfAbsent(unique, 1) != null) {
-            unique = name + "-" + taken.merge(name, 1, Integer::sum);
-        }
-        return unique;
+  /** Returns that name, with a number if this instance has already assigned it. */
+  public String assignUnique(String name) {
+    String unique = name;
+    while (taken.putIfAbsent(unique, 1) != null) {
+      unique = name + "-" + taken.merge(name, 1, Integer::sum);
     }
+    return unique;
+  }
 }

@@ -6,14 +6,14 @@ import java.nio.file.Path;
 
 /** This machine's name, as {@code uname -n} prints it. */
 public final class HostName {
-    private HostName() {}
+  private HostName() {}
 
-    /** Not cached, because the name may be set late in the boot. */
-    public static String read() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        } catch (IOException e) {
-            return "localhost";
-        }
+  /** Not cached, because the name may be set late in the boot. */
+  public static String read() {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    } catch (IOException e) {
+      return "localhost";
     }
+  }
 }

@@ -11,30 +11,30 @@ import java.util.Properties;
  * @param modified whether the source had uncommitted changes
  */
 public record BuildInfo(boolean release, String commit, boolean modified) {
-    /** Reads the jar by its path, so a daemon must call this before an upgrade replaces it. */
-    public static BuildInfo read() {
-        Properties properties = new Properties();
-        try (InputStream in = BuildInfo.class.getResourceAsStream("build.properties")) {
-            if (in != null) {
-                properties.load(in);
-            }
-        } catch (IOException _) {
-            // The build is only displayed, so the daemon starts without knowing it.
-        }
-        return of(properties);
+  /** Reads the jar by its path, so a daemon must call this before an upgrade replaces it. */
+  public static BuildInfo read() {
+    Properties properties = new Properties();
+    try (InputStream in = BuildInfo.class.getResourceAsStream("build.properties")) {
+      if (in != null) {
+        properties.load(in);
+      }
+    } catch (IOException _) {
+      // The build is only displayed, so the daemon starts without knowing it.
     }
+    return of(properties);
+  }
 
-    static BuildInfo of(Properties properties) {
-        return new BuildInfo(
-                Boolean.parseBoolean(properties.getProperty("release")),
-                properties.getProperty("commit", ""),
-                Boolean.parseBoolean(properties.getProperty("modified")));
-    }
+  static BuildInfo of(Properties properties) {
+    return new BuildInfo(
+        Boolean.parseBoolean(properties.getProperty("release")),
+        properties.getProperty("commit", ""),
+        Boolean.parseBoolean(properties.getProperty("modified")));
+  }
 
-    public String describe() {
-        return (release ? "release" : "development build")
-                + ", commit "
-                + (commit.isEmpty() ? "unknown" : commit)
-                + (modified ? " with uncommitted changes" : "");
-    }
+  public String describe() {
+    return (release ? "release" : "development build")
+        + ", commit "
+        + (commit.isEmpty() ? "unknown" : commit)
+        + (modified ? " with uncommitted changes" : "");
+  }
 }

@@ -2,7 +2,6 @@ package heartbeat4j.daemon.control;
 
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
-
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,33 +11,33 @@ import java.util.List;
  * @param nodes the local node first
  */
 public record HistoryIndex(List<String> nodes, List<Group> groups) {
-    private static final String NODE = "node ";
-    private static final String GROUP = "group ";
+  private static final String NODE = "node ";
+  private static final String GROUP = "group ";
 
-    public HistoryIndex {
-        nodes = List.copyOf(nodes);
-        groups = List.copyOf(groups);
-    }
+  public HistoryIndex {
+    nodes = List.copyOf(nodes);
+    groups = List.copyOf(groups);
+  }
 
-    public List<String> lines() {
-        List<String> lines = new ArrayList<>();
-        nodes.forEach(node -> lines.add(NODE + node));
-        groups.forEach(group -> lines.add(GROUP + group.name() + " " + group.toHaresourcesLine()));
-        return lines;
-    }
+  public List<String> lines() {
+    List<String> lines = new ArrayList<>();
+    nodes.forEach(node -> lines.add(NODE + node));
+    groups.forEach(group -> lines.add(GROUP + group.name() + " " + group.toHaresourcesLine()));
+    return lines;
+  }
 
-    /** Ignores the lines that it does not know. */
-    public static HistoryIndex parse(List<String> lines) {
-        List<String> nodes = new ArrayList<>();
-        List<Group> groups = new ArrayList<>();
-        for (String line : lines) {
-            String[] tokens = line.split(" +", 3);
-            if (line.startsWith(NODE) && ControlRequest.isSingleArgument(tokens[1])) {
-                nodes.add(tokens[1]);
-            } else if (line.startsWith(GROUP) && tokens.length == 3) {
-                Group.parse(new GroupName(tokens[1]), tokens[2]).ifPresent(groups::add);
-            }
-        }
-        return new HistoryIndex(nodes, groups);
+  /** Ignores the lines that it does not know. */
+  public static HistoryIndex parse(List<String> lines) {
+    List<String> nodes = new ArrayList<>();
+    List<Group> groups = new ArrayList<>();
+    for (String line : lines) {
+      String[] tokens = line.split(" +", 3);
+      if (line.startsWith(NODE) && ControlRequest.isSingleArgument(tokens[1])) {
+        nodes.add(tokens[1]);
+      } else if (line.startsWith(GROUP) && tokens.length == 3) {
+        Group.parse(new GroupName(tokens[1]), tokens[2]).ifPresent(groups::add);
+      }
     }
+    return new HistoryIndex(nodes, groups);
+  }
 }

@@ -12,49 +12,49 @@ import java.util.Deque;
  * which no more input is accepted.
  */
 public final class LineBuffer {
-    private final int bytesMax;
-    private final Charset charset;
-    private final ByteArrayOutputStream partial = new ByteArrayOutputStream();
-    private final Deque<String> lines = new ArrayDeque<>();
-    private boolean overflowed;
+  private final int bytesMax;
+  private final Charset charset;
+  private final ByteArrayOutputStream partial = new ByteArrayOutputStream();
+  private final Deque<String> lines = new ArrayDeque<>();
+  private boolean overflowed;
 
-    LineBuffer(int bytesMax) {
-        this(bytesMax, StandardCharsets.UTF_8);
-    }
+  LineBuffer(int bytesMax) {
+    this(bytesMax, StandardCharsets.UTF_8);
+  }
 
-    public LineBuffer(int bytesMax, Charset charset) {
-        this.bytesMax = bytesMax;
-        this.charset = charset;
-    }
+  public LineBuffer(int bytesMax, Charset charset) {
+    this.bytesMax = bytesMax;
+    this.charset = charset;
+  }
 
-    /** Adds input. The caller must bound its size and drain the lines before adding more. */
-    public void add(ByteBuffer bytes) {
-        while (bytes.hasRemaining() && !overflowed) {
-            byte next = bytes.get();
-            if (next == '\n') {
-                lines.add(partial.toString(charset));
-                partial.reset();
-            } else if (partial.size() == bytesMax) {
-                overflowed = true;
-            } else {
-                partial.write(next);
-            }
-        }
-    }
-
-    /** The next whole line without its newline; null when there is none. */
-    public String pollLine() {
-        return lines.poll();
-    }
-
-    /** Removes and returns the incomplete last line. */
-    public String takePartialLine() {
-        String rest = partial.toString(charset);
+  /** Adds input. The caller must bound its size and drain the lines before adding more. */
+  public void add(ByteBuffer bytes) {
+    while (bytes.hasRemaining() && !overflowed) {
+      byte next = bytes.get();
+      if (next == '\n') {
+        lines.add(partial.toString(charset));
         partial.reset();
-        return rest;
+      } else if (partial.size() == bytesMax) {
+        overflowed = true;
+      } else {
+        partial.write(next);
+      }
     }
+  }
 
-    public boolean hasOverflowed() {
-        return overflowed;
-    }
+  /** The next whole line without its newline; null when there is none. */
+  public String pollLine() {
+    return lines.poll();
+  }
+
+  /** Removes and returns the incomplete last line. */
+  public String takePartialLine() {
+    String rest = partial.toString(charset);
+    partial.reset();
+    return rest;
+  }
+
+  public boolean hasOverflowed() {
+    return overflowed;
+  }
 }

@@ -7,41 +7,41 @@ import java.util.Optional;
  * daemons of different releases rely on these texts, so they must never be reworded.
  */
 enum ReplyCode {
-    OK("ok"),
-    REFUSED("refused: "),
-    /** A special case of {@link #ERROR}, which is how a client of an earlier release reads it. */
-    UNKNOWN_COMMAND("error: "),
-    ERROR("error: ");
+  OK("ok"),
+  REFUSED("refused: "),
+  /** A special case of {@link #ERROR}, which is how a client of an earlier release reads it. */
+  UNKNOWN_COMMAND("error: "),
+  ERROR("error: ");
 
-    /** The start of the reason that distinguishes {@link #UNKNOWN_COMMAND} from other errors. */
-    static final String UNKNOWN_COMMAND_MARKER = "unknown command";
+  /** The start of the reason that distinguishes {@link #UNKNOWN_COMMAND} from other errors. */
+  static final String UNKNOWN_COMMAND_MARKER = "unknown command";
 
-    private final String prefix;
+  private final String prefix;
 
-    ReplyCode(String prefix) {
-        this.prefix = prefix;
+  ReplyCode(String prefix) {
+    this.prefix = prefix;
+  }
+
+  /** Empty if the line does not begin a response. */
+  static Optional<ReplyCode> parse(String firstLine) {
+    for (ReplyCode code : values()) {
+      if (code.matches(firstLine)) {
+        return Optional.of(code);
+      }
     }
+    return Optional.empty();
+  }
 
-    /** Empty if the line does not begin a response. */
-    static Optional<ReplyCode> parse(String firstLine) {
-        for (ReplyCode code : values()) {
-            if (code.matches(firstLine)) {
-                return Optional.of(code);
-            }
-        }
-        return Optional.empty();
-    }
+  private boolean matches(String firstLine) {
+    return switch (this) {
+      case OK -> firstLine.equals(prefix);
+      case UNKNOWN_COMMAND -> firstLine.startsWith(prefix + UNKNOWN_COMMAND_MARKER);
+      case REFUSED, ERROR -> firstLine.startsWith(prefix);
+    };
+  }
 
-    private boolean matches(String firstLine) {
-        return switch (this) {
-            case OK -> firstLine.equals(prefix);
-            case UNKNOWN_COMMAND -> firstLine.startsWith(prefix + UNKNOWN_COMMAND_MARKER);
-            case REFUSED, ERROR -> firstLine.startsWith(prefix);
-        };
-    }
-
-    /** The part of the first line that precedes the reason. */
-    String prefix() {
-        return prefix;
-    }
+  /** The part of the first line that precedes the reason. */
+  String prefix() {
+    return prefix;
+  }
 }

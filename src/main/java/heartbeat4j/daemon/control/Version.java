@@ -2,10 +2,10 @@ package heartbeat4j.daemon.control;
 
 /** The version of this build, from the jar's manifest. */
 public final class Version {
-    private Version() {}
+  private Version() {}
 
-    public static String text() {
-        String version = Version.class.getPackage().getImplementationVersion();
-        return (version == null ? "development" : version) + " (heartbeat4j)";
-    }
+  public static String text() {
+    String version = Version.class.getPackage().getImplementationVersion();
+    return (version == null ? "development" : version) + " (heartbeat4j)";
+  }
 }

@@ -5,8 +5,8 @@ import heartbeat4j.protocol.resources.address.HostView;
 
 /** The kernel and network operations that the virtual IP state machine needs, real or simulated. */
 public interface AddressEffects extends HostView {
-    /**
-     * Results come back later, by {@link Engine#onAddressEvent} or {@link Engine#onScriptFinished}.
-     */
-    void execute(AddressAction.Command command);
+  /**
+   * Results come back later, by {@link Engine#onAddressEvent} or {@link Engine#onScriptFinished}.
+   */
+  void execute(AddressAction.Command command);
 }

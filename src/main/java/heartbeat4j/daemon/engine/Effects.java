@@ -1,12 +1,12 @@
 package heartbeat4j.daemon.engine;
 
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.RestartState;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.Notice;
-import heartbeat4j.protocol.membership.Peer;
-import heartbeat4j.protocol.membership.RestartState;
 import heartbeat4j.protocol.model.message.Message;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -20,7 +20,6 @@ import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.model.step.StateChange;
 import heartbeat4j.protocol.model.step.TakeoverWaits;
 import heartbeat4j.protocol.wire.Field;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -32,175 +31,175 @@ import java.util.function.Supplier;
  * The side effects that the engine can request; the daemon and the simulator each implement them.
  */
 public interface Effects {
-    /** Sends a complete packet on all network links. */
-    void transmit(byte[] packet);
+  /** Sends a complete packet on all network links. */
+  void transmit(byte[] packet);
 
-    /**
-     * Sends a packet to one host, unless {@link #transmit} already reaches it on that link.
-     *
-     * @param address the source of a packet that has arrived on the link
-     */
-    default void transmitToUnlisted(LinkName link, String address, byte[] packet) {}
+  /**
+   * Sends a packet to one host, unless {@link #transmit} already reaches it on that link.
+   *
+   * @param address the source of a packet that has arrived on the link
+   */
+  default void transmitToUnlisted(LinkName link, String address, byte[] packet) {}
 
-    /**
-     * Sends the unsigned body of the same message on the serial links, which need no segments.
-     *
-     * @param background it is a retransmission or has no sequence number
-     */
-    default void transmitSerial(byte[] body, boolean heartbeat, boolean background) {}
+  /**
+   * Sends the unsigned body of the same message on the serial links, which need no segments.
+   *
+   * @param background it is a retransmission or has no sequence number
+   */
+  default void transmitSerial(byte[] body, boolean heartbeat, boolean background) {}
 
-    /** Sends a packet to a ping node; the reply goes to {@link Engine#onPingReply}. */
-    void ping(NodeName node, byte[] packet);
+  /** Sends a packet to a ping node; the reply goes to {@link Engine#onPingReply}. */
+  void ping(NodeName node, byte[] packet);
 
-    /**
-     * Runs a resource script; the result goes to {@link Engine#onScriptFinished}. The group is
-     * marked as running before a start.
-     */
-    void runScript(Action.RunScript job);
+  /**
+   * Runs a resource script; the result goes to {@link Engine#onScriptFinished}. The group is marked
+   * as running before a start.
+   */
+  void runScript(Action.RunScript job);
 
-    /** Aborts that call, unless it has ended; its result is delivered as usual. */
-    default void abortScript(JobId job) {}
+  /** Aborts that call, unless it has ended; its result is delivered as usual. */
+  default void abortScript(JobId job) {}
 
-    /** Records for the next daemon that these resources of the group may be running. */
-    default void markGroupHeld(Group line) {}
+  /** Records for the next daemon that these resources of the group may be running. */
+  default void markGroupHeld(Group line) {}
 
-    /** Removes the marker of a group whose resources have all stopped. */
-    void markGroupReleased(GroupName group);
+  /** Removes the marker of a group whose resources have all stopped. */
+  void markGroupReleased(GroupName group);
 
-    /** Prepares for a takeover of these groups, which may begin at that moment. */
-    default void expectTakeover(List<GroupName> groups, Moment from) {}
+  /** Prepares for a takeover of these groups, which may begin at that moment. */
+  default void expectTakeover(List<GroupName> groups, Moment from) {}
 
-    /** Prepares for a handover: a live peer is stopping these groups for this node. */
-    default void expectHandover(List<GroupName> groups) {}
+  /** Prepares for a handover: a live peer is stopping these groups for this node. */
+  default void expectHandover(List<GroupName> groups) {}
 
-    /** Fences a node; the result goes to {@link Engine#onFenceFinished}. */
-    void fence(Action.Fence attempt);
+  /** Fences a node; the result goes to {@link Engine#onFenceFinished}. */
+  void fence(Action.Fence attempt);
 
-    /** Cancels that attempt; its result is still delivered. */
-    void cancelFence(FenceId attempt);
+  /** Cancels that attempt; its result is still delivered. */
+  void cancelFence(FenceId attempt);
 
-    /** Returns the state of the device, or empty when it was not fed in time. */
-    default Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
-        return Optional.of(new Event.WatchdogFailed("no watchdog device"));
-    }
+  /** Returns the state of the device, or empty when it was not fed in time. */
+  default Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
+    return Optional.of(new Event.WatchdogFailed("no watchdog device"));
+  }
 
-    /** See {@link Action.EndSelfFence}. */
-    default void endSelfFence() {}
+  /** See {@link Action.EndSelfFence}. */
+  default void endSelfFence() {}
 
-    /** The daemon is about to exit and must not disarm the watchdog. */
-    default void keepWatchdogArmed() {}
+  /** The daemon is about to exit and must not disarm the watchdog. */
+  default void keepWatchdogArmed() {}
 
-    /** See {@link Action.StorePeerGenerations}. */
-    default void storePeerGenerations(SortedMap<NodeName, Generation> generations) {}
+  /** See {@link Action.StorePeerGenerations}. */
+  default void storePeerGenerations(SortedMap<NodeName, Generation> generations) {}
 
-    /** The generations last stored by this daemon or a previous one. */
-    default SortedMap<NodeName, Generation> storedPeerGenerations() {
-        return new TreeMap<>();
-    }
+  /** The generations last stored by this daemon or a previous one. */
+  default SortedMap<NodeName, Generation> storedPeerGenerations() {
+    return new TreeMap<>();
+  }
 
-    /** See {@link Action.StoreAdminState}. */
-    default void storeAdminState(AdminState state) {}
+  /** See {@link Action.StoreAdminState}. */
+  default void storeAdminState(AdminState state) {}
 
-    /** The state last stored, with the elapsed time subtracted from its timed settings. */
-    default AdminState storedAdminState() {
-        return AdminState.NONE;
-    }
+  /** The state last stored, with the elapsed time subtracted from its timed settings. */
+  default AdminState storedAdminState() {
+    return AdminState.NONE;
+  }
 
-    /** See {@link Action.StoreTakeoverWait}. */
-    default void storeTakeoverWait(TakeoverWaits waits) {}
+  /** See {@link Action.StoreTakeoverWait}. */
+  default void storeTakeoverWait(TakeoverWaits waits) {}
 
-    /** The wait that a former daemon has stored. */
-    default TakeoverWaits storedTakeoverWait() {
-        return TakeoverWaits.NONE;
-    }
+  /** The wait that a former daemon has stored. */
+  default TakeoverWaits storedTakeoverWait() {
+    return TakeoverWaits.NONE;
+  }
 
-    /** See {@link Action.StoreMembers}. */
-    default void storeMembers(MemberState state, boolean promised) {}
+  /** See {@link Action.StoreMembers}. */
+  default void storeMembers(MemberState state, boolean promised) {}
 
-    /** The state last stored by this daemon or a previous one. */
-    default MemberState storedMembers() {
-        return MemberState.NONE;
-    }
+  /** The state last stored by this daemon or a previous one. */
+  default MemberState storedMembers() {
+    return MemberState.NONE;
+  }
 
-    /** Keeps the state for the next daemon; a reboot discards it. */
-    default void storeRestartState(RestartState state) {}
+  /** Keeps the state for the next daemon; a reboot discards it. */
+  default void storeRestartState(RestartState state) {}
 
-    /** Removes and returns the state that the directly preceding daemon has left. */
-    default Optional<RestartState> takeRestartState() {
-        return Optional.empty();
-    }
+  /** Removes and returns the state that the directly preceding daemon has left. */
+  default Optional<RestartState> takeRestartState() {
+    return Optional.empty();
+  }
 
-    /** Reboots this host immediately, without stopping resources. */
-    void reboot(String reason);
+  /** Reboots this host immediately, without stopping resources. */
+  void reboot(String reason);
 
-    /**
-     * Called after each heartbeat of this node, which permits renewing its virtual IPs.
-     *
-     * @param lease their lifetime from now, in seconds; empty for unlimited
-     */
-    void onHeartbeatSent(OptionalInt lease);
+  /**
+   * Called after each heartbeat of this node, which permits renewing its virtual IPs.
+   *
+   * @param lease their lifetime from now, in seconds; empty for unlimited
+   */
+  void onHeartbeatSent(OptionalInt lease);
 
-    /** Executes everything that concerns virtual IPs, including their jobs. */
-    AddressEffects addressEffects();
+  /** Executes everything that concerns virtual IPs, including their jobs. */
+  AddressEffects addressEffects();
 
-    /** The membership table after each heartbeat; not to be kept or read on other threads. */
-    default void observePeers(List<Peer> peers) {}
+  /** The membership table after each heartbeat; not to be kept or read on other threads. */
+  default void observePeers(List<Peer> peers) {}
 
-    /** The host's own heartbeat fields, sent in addition to those of the core. */
-    default List<Message.Text> extraHeartbeatFields() {
-        return List.of();
-    }
+  /** The host's own heartbeat fields, sent in addition to those of the core. */
+  default List<Message.Text> extraHeartbeatFields() {
+    return List.of();
+  }
 
-    /** This node has joined the cluster; called once per generation. */
-    void onJoined();
+  /** This node has joined the cluster; called once per generation. */
+  void onJoined();
 
-    /**
-     * Runs the rc.d handler of this type, if there is one, with the message's fields.
-     *
-     * @param ownState init, up or active
-     */
-    void runHandler(String type, List<Message.Text> fields, String ownState);
+  /**
+   * Runs the rc.d handler of this type, if there is one, with the message's fields.
+   *
+   * @param ownState init, up or active
+   */
+  void runHandler(String type, List<Message.Text> fields, String ownState);
 
-    /**
-     * Passes a message on to client programs.
-     *
-     * @param message evaluated only if a client is listening
-     * @param changed false for messages that only clients which subscribed to everything receive
-     */
-    default void notifyClients(Supplier<List<Field>> message, boolean changed) {}
+  /**
+   * Passes a message on to client programs.
+   *
+   * @param message evaluated only if a client is listening
+   * @param changed false for messages that only clients which subscribed to everything receive
+   */
+  default void notifyClients(Supplier<List<Field>> message, boolean changed) {}
 
-    /** Runs the notify commands for this node's new role in a group. */
-    default void notifyRole(Action.NotifyRole role) {}
+  /** Runs the notify commands for this node's new role in a group. */
+  default void notifyRole(Action.NotifyRole role) {}
 
-    /** Observes a step of the core, before its actions are performed. */
-    default void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {}
+  /** Observes a step of the core, before its actions are performed. */
+  default void onStep(Moment now, Event input, List<StateChange> changes, List<Action> actions) {}
 
-    /** Handles a peer's message from {@link Engine#sendOutOfBand}; it may be a replay. */
-    default void onOutOfBandMessage(Message message) {}
+  /** Handles a peer's message from {@link Engine#sendOutOfBand}; it may be a replay. */
+  default void onOutOfBandMessage(Message message) {}
 
-    void replyToOperator(RequestId request, boolean accepted, String text);
+  void replyToOperator(RequestId request, boolean accepted, String text);
 
-    void log(Notice notice);
+  void log(Notice notice);
 
-    /** A packet was dropped; the text holds no secret. */
-    void onPacketDropped(LinkName link, DropReason reason, String text);
+  /** A packet was dropped; the text holds no secret. */
+  void onPacketDropped(LinkName link, DropReason reason, String text);
 
-    /** A generation above the floor and every earlier one, stored durably; empty on failure. */
-    Optional<Generation> allocateNextGeneration(Generation floor);
+  /** A generation above the floor and every earlier one, stored durably; empty on failure. */
+  Optional<Generation> allocateNextGeneration(Generation floor);
 
-    /** Unix seconds; no timeout depends on it. */
-    long wallSeconds();
+  /** Unix seconds; no timeout depends on it. */
+  long wallSeconds();
 
-    /** The first line of /proc/loadavg. */
-    String loadAverage();
+  /** The first line of /proc/loadavg. */
+  String loadAverage();
 
-    /**
-     * Exits the process and leaves all resources running.
-     *
-     * @param until when the leases of the virtual IPs are to expire
-     */
-    void exitLeavingResourcesRunning(Moment until);
+  /**
+   * Exits the process and leaves all resources running.
+   *
+   * @param until when the leases of the virtual IPs are to expire
+   */
+  void exitLeavingResourcesRunning(Moment until);
 
-    /** Exits the process after all groups are released. */
-    void exit(String reason);
+  /** Exits the process after all groups are released. */
+  void exit(String reason);
 }

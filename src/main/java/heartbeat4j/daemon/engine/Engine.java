@@ -1,5 +1,7 @@
 package heartbeat4j.daemon.engine;
 
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.PreviousGeneration;
 import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.Generation;
@@ -8,19 +10,9 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.Notice;
-import heartbeat4j.protocol.resources.address.AddressAction;
-import heartbeat4j.protocol.resources.address.AddressEvent;
-import heartbeat4j.protocol.resources.address.AddressMachine;
-import heartbeat4j.protocol.resources.address.AddressStatus;
-import heartbeat4j.protocol.resources.address.Vip;
-import heartbeat4j.protocol.membership.Peer;
-import heartbeat4j.protocol.membership.PreviousGeneration;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.ClientEvent;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.node.Node;
-import heartbeat4j.protocol.ownership.ClusterSnapshot;
-import heartbeat4j.protocol.ownership.RestartRules;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.BuiltInAddresses;
@@ -36,9 +28,16 @@ import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.FenceResult;
 import heartbeat4j.protocol.model.step.HostEvidence;
 import heartbeat4j.protocol.model.step.RequestId;
+import heartbeat4j.protocol.node.Node;
+import heartbeat4j.protocol.ownership.ClusterSnapshot;
+import heartbeat4j.protocol.ownership.RestartRules;
+import heartbeat4j.protocol.resources.address.AddressAction;
+import heartbeat4j.protocol.resources.address.AddressEvent;
+import heartbeat4j.protocol.resources.address.AddressMachine;
+import heartbeat4j.protocol.resources.address.AddressStatus;
+import heartbeat4j.protocol.resources.address.Vip;
 import heartbeat4j.protocol.wire.Encoded;
 import heartbeat4j.protocol.wire.MessageCodec;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -51,707 +50,676 @@ import java.util.stream.Stream;
  * no other input is waiting.
  */
 public final class Engine implements EventLoop.Driven {
-    /** Replaces a message that cannot be sent; receivers ignore it. */
-    private static final Body UNSENT = new Body.Custom("h4j_unsent");
+  /** Replaces a message that cannot be sent; receivers ignore it. */
+  private static final Body UNSENT = new Body.Custom("h4j_unsent");
 
-    /** The destination of out-of-band messages, which every other program therefore ignores. */
-    private static final Optional<NodeName> NO_NODE = Optional.of(new NodeName("*"));
+  /** The destination of out-of-band messages, which every other program therefore ignores. */
+  private static final Optional<NodeName> NO_NODE = Optional.of(new NodeName("*"));
 
-    private final Effects effects;
-    private final SignedMessageCodec codec;
-    private final AddressMachine addresses;
-    private final UnlistedSenders unlistedSenders = new UnlistedSenders();
-    private EngineConfig config;
-    private RetransmitBuffer retransmitBuffer = new RetransmitBuffer();
-    private Node node;
-    private List<Check> interfaceChecks = List.of();
-    private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
-    private Message lastUnstamped;
-    private Message lastStamped;
-    private boolean ended;
+  private final Effects effects;
+  private final SignedMessageCodec codec;
+  private final AddressMachine addresses;
+  private final UnlistedSenders unlistedSenders = new UnlistedSenders();
+  private EngineConfig config;
+  private RetransmitBuffer retransmitBuffer = new RetransmitBuffer();
+  private Node node;
+  private List<Check> interfaceChecks = List.of();
+  private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
+  private Message lastUnstamped;
+  private Message lastStamped;
+  private boolean ended;
 
-    /** The last result of feeding the watchdog, and whether the core has yet to learn it. */
-    private Optional<Event.WatchdogReport> watchdogReport = Optional.empty();
+  /** The last result of feeding the watchdog, and whether the core has yet to learn it. */
+  private Optional<Event.WatchdogReport> watchdogReport = Optional.empty();
 
-    private boolean watchdogChanged;
+  private boolean watchdogChanged;
 
-    /** Stored by {@link #prepareNodeListChange}, for the reload that follows it. */
-    private Optional<Generation> preparedGeneration = Optional.empty();
+  /** Stored by {@link #prepareNodeListChange}, for the reload that follows it. */
+  private Optional<Generation> preparedGeneration = Optional.empty();
 
-    private Engine(EngineConfig config, Effects effects, Node node) {
-        this.config = config;
-        this.effects = effects;
-        this.codec = new SignedMessageCodec(config.keyring(), config.encodingOptions());
-        this.node = node;
-        this.addresses =
-                new AddressMachine(
-                        effects.addressEffects(), node, config.policy(), config.addresses());
-    }
+  private Engine(EngineConfig config, Effects effects, Node node) {
+    this.config = config;
+    this.effects = effects;
+    this.codec = new SignedMessageCodec(config.keyring(), config.encodingOptions());
+    this.node = node;
+    this.addresses =
+        new AddressMachine(effects.addressEffects(), node, config.policy(), config.addresses());
+  }
 
-    /**
-     * Creates the engine with the daemon's first generation.
-     *
-     * @param generation already stored durably
-     * @param leftRunning the groups that a previous daemon marked as possibly running
-     */
-    public static Engine create(
-            Moment now,
-            EngineConfig config,
-            Generation generation,
-            List<Group> leftRunning,
-            Effects effects) {
-        Node node =
-                new Node(
-                        now,
-                        config.policy(),
-                        config.uuid(),
-                        generation,
-                        leftRunning,
-                        PreviousGeneration.ofStoredTakeoverWait(effects.storedTakeoverWait()),
-                        config.placement());
-        node.onDaemonStarted(now, effects.wallSeconds());
-        node.restorePersistentState(
-                now,
-                effects.storedPeerGenerations(),
-                effects.storedAdminState(),
-                effects.storedMembers());
-        effects.takeRestartState()
-                .filter(it -> !now.hasReached(it.until()))
-                .ifPresent(node::resumeAfterPlannedRestart);
-        return new Engine(config, effects, node);
-    }
+  /**
+   * Creates the engine with the daemon's first generation.
+   *
+   * @param generation already stored durably
+   * @param leftRunning the groups that a previous daemon marked as possibly running
+   */
+  public static Engine create(
+      Moment now,
+      EngineConfig config,
+      Generation generation,
+      List<Group> leftRunning,
+      Effects effects) {
+    Node node =
+        new Node(
+            now,
+            config.policy(),
+            config.uuid(),
+            generation,
+            leftRunning,
+            PreviousGeneration.ofStoredTakeoverWait(effects.storedTakeoverWait()),
+            config.placement());
+    node.onDaemonStarted(now, effects.wallSeconds());
+    node.restorePersistentState(
+        now, effects.storedPeerGenerations(), effects.storedAdminState(), effects.storedMembers());
+    effects
+        .takeRestartState()
+        .filter(it -> !now.hasReached(it.until()))
+        .ifPresent(node::resumeAfterPlannedRestart);
+    return new Engine(config, effects, node);
+  }
 
-    public void onPacket(Moment now, byte[] packet, LinkName link, String sender) {
-        onPacket(now, packet, link, sender, _ -> {});
-    }
+  public void onPacket(Moment now, byte[] packet, LinkName link, String sender) {
+    onPacket(now, packet, link, sender, _ -> {});
+  }
 
-    /**
-     * Handles a packet for a caller that diagnoses rejected packets.
-     *
-     * @param resultListener receives the decoding result before the core does
-     */
-    public void onPacket(
-            Moment now,
-            byte[] packet,
-            LinkName link,
-            String sender,
-            Consumer<SignedMessageCodec.Result> resultListener) {
-        SignedMessageCodec.Result decoded = codec.verifyAndDecodePacket(packet);
-        resultListener.accept(decoded);
-        onDecodedPacket(now, packet, decoded, link, sender);
-    }
+  /**
+   * Handles a packet for a caller that diagnoses rejected packets.
+   *
+   * @param resultListener receives the decoding result before the core does
+   */
+  public void onPacket(
+      Moment now,
+      byte[] packet,
+      LinkName link,
+      String sender,
+      Consumer<SignedMessageCodec.Result> resultListener) {
+    SignedMessageCodec.Result decoded = codec.verifyAndDecodePacket(packet);
+    resultListener.accept(decoded);
+    onDecodedPacket(now, packet, decoded, link, sender);
+  }
 
-    /** Handles a packet that has been verified with this engine's keys, and decoded. */
-    public void onDecodedPacket(
-            Moment now,
-            byte[] packet,
-            SignedMessageCodec.Result decoded,
-            LinkName link,
-            String sender) {
-        switch (decoded) {
-            case SignedMessageCodec.Result.Accepted(Message message) -> {
-                if (message.body() instanceof Body.Unreadable(String type, String reason)) {
-                    effects.onPacketDropped(
-                            link, DropReason.UNUSABLE, "message [" + type + "]: " + reason);
-                }
-
-                unlistedSenders.onMessage(config.policy(), message, link, sender);
-                if (isSequencedOrForThisNode(message)) {
-                    step(now, new Event.MessageArrived(message, link, Optional.of(sender)));
-                } else if (isOutOfBand(message.header())) {
-                    effects.onOutOfBandMessage(message);
-                }
-            }
-            case SignedMessageCodec.Result.Dropped(DropReason reason, String text) -> {
-                effects.onPacketDropped(link, reason, text);
-                if (reason == DropReason.BAD_SIGNATURE) {
-                    unlistedSenders.onBadSignature(packet, link, sender);
-                    node.findUnseenPeerAt(sender)
-                            .ifPresent(it -> onHostSeen(now, it, HostEvidence.OTHER_KEY, ""));
-                }
-            }
+  /** Handles a packet that has been verified with this engine's keys, and decoded. */
+  public void onDecodedPacket(
+      Moment now, byte[] packet, SignedMessageCodec.Result decoded, LinkName link, String sender) {
+    switch (decoded) {
+      case SignedMessageCodec.Result.Accepted(Message message) -> {
+        if (message.body() instanceof Body.Unreadable(String type, String reason)) {
+          effects.onPacketDropped(link, DropReason.UNUSABLE, "message [" + type + "]: " + reason);
         }
-    }
 
-    /**
-     * Filters out unnumbered messages for other nodes. In a large cluster most packets are such
-     * acknowledgements, and without a sequence number they do not even reveal a lost packet.
-     */
-    private boolean isSequencedOrForThisNode(Message message) {
-        Message.Header header = message.header();
-        return header.sequence() != 0
-                || header.destination().map(config.policy().self()::equals).orElse(true);
-    }
-
-    private boolean isOutOfBand(Message.Header header) {
-        return header.destination().equals(NO_NODE)
-                && config.policy().peers().contains(header.source());
-    }
-
-    /**
-     * Sends a signed message that bypasses the core on every node: it has no sequence number, is
-     * never retransmitted and does not count as a sign of life.
-     *
-     * @param type must begin with {@code NS_}
-     */
-    public void sendOutOfBand(Moment now, Body.Custom type, List<Message.Text> fields) {
-        if (!ended && !node.areHeartbeatsSuspended()) {
-            Message.Header header =
-                    new Message.Header(
-                            config.policy().self(),
-                            node.uuid(),
-                            0,
-                            node.generation(),
-                            0,
-                            "",
-                            config.policy().packetTtl(),
-                            NO_NODE,
-                            NodeUuid.UNKNOWN);
-            send(now, new Message(header, type, fields));
+        unlistedSenders.onMessage(config.policy(), message, link, sender);
+        if (isSequencedOrForThisNode(message)) {
+          step(now, new Event.MessageArrived(message, link, Optional.of(sender)));
+        } else if (isOutOfBand(message.header())) {
+          effects.onOutOfBandMessage(message);
         }
-    }
-
-    /** The membership table; not to be kept or read on other threads. */
-    public List<Peer> peers() {
-        return node.peers();
-    }
-
-    /** Handles a ping node's echo reply, which carries the status sent in that node's name. */
-    public void onPingReply(Moment now, NodeName node, byte[] packet) {
-        switch (codec.verifyAndDecodePacket(packet)) {
-            case SignedMessageCodec.Result.Accepted(Message message)
-                    when message.body() instanceof Body.PingStatus
-                            && message.header().source().equals(node) ->
-                    step(now, new Event.PingReplied(node, message.extra()));
-            case SignedMessageCodec.Result.Accepted _ ->
-                    effects.onPacketDropped(
-                            pingLinkName(node),
-                            DropReason.UNUSABLE,
-                            "not a ping status of " + node);
-            case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
-                    effects.onPacketDropped(pingLinkName(node), reason, text);
+      }
+      case SignedMessageCodec.Result.Dropped(DropReason reason, String text) -> {
+        effects.onPacketDropped(link, reason, text);
+        if (reason == DropReason.BAD_SIGNATURE) {
+          unlistedSenders.onBadSignature(packet, link, sender);
+          node.findUnseenPeerAt(sender)
+              .ifPresent(it -> onHostSeen(now, it, HostEvidence.OTHER_KEY, ""));
         }
+      }
     }
+  }
 
-    private static LinkName pingLinkName(NodeName pingNode) {
-        return new LinkName(pingNode.text());
+  /**
+   * Filters out unnumbered messages for other nodes. In a large cluster most packets are such
+   * acknowledgements, and without a sequence number they do not even reveal a lost packet.
+   */
+  private boolean isSequencedOrForThisNode(Message message) {
+    Message.Header header = message.header();
+    return header.sequence() != 0
+        || header.destination().map(config.policy().self()::equals).orElse(true);
+  }
+
+  private boolean isOutOfBand(Message.Header header) {
+    return header.destination().equals(NO_NODE)
+        && config.policy().peers().contains(header.source());
+  }
+
+  /**
+   * Sends a signed message that bypasses the core on every node: it has no sequence number, is
+   * never retransmitted and does not count as a sign of life.
+   *
+   * @param type must begin with {@code NS_}
+   */
+  public void sendOutOfBand(Moment now, Body.Custom type, List<Message.Text> fields) {
+    if (!ended && !node.areHeartbeatsSuspended()) {
+      Message.Header header =
+          new Message.Header(
+              config.policy().self(),
+              node.uuid(),
+              0,
+              node.generation(),
+              0,
+              "",
+              config.policy().packetTtl(),
+              NO_NODE,
+              NodeUuid.UNKNOWN);
+      send(now, new Message(header, type, fields));
     }
+  }
 
-    @Override
-    public void onTimePassed(Moment now) {
-        step(now, new Event.TimePassed());
+  /** The membership table; not to be kept or read on other threads. */
+  public List<Peer> peers() {
+    return node.peers();
+  }
+
+  /** Handles a ping node's echo reply, which carries the status sent in that node's name. */
+  public void onPingReply(Moment now, NodeName node, byte[] packet) {
+    switch (codec.verifyAndDecodePacket(packet)) {
+      case SignedMessageCodec.Result.Accepted(Message message)
+          when message.body() instanceof Body.PingStatus
+              && message.header().source().equals(node) ->
+          step(now, new Event.PingReplied(node, message.extra()));
+      case SignedMessageCodec.Result.Accepted _ ->
+          effects.onPacketDropped(
+              pingLinkName(node), DropReason.UNUSABLE, "not a ping status of " + node);
+      case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
+          effects.onPacketDropped(pingLinkName(node), reason, text);
     }
+  }
 
-    public void onScriptFinished(Moment now, JobId job, ScriptResult result) {
-        onScriptsFinished(now, List.of(new Event.ScriptFinished(job, result)));
+  private static LinkName pingLinkName(NodeName pingNode) {
+    return new LinkName(pingNode.text());
+  }
+
+  @Override
+  public void onTimePassed(Moment now) {
+    step(now, new Event.TimePassed());
+  }
+
+  public void onScriptFinished(Moment now, JobId job, ScriptResult result) {
+    onScriptsFinished(now, List.of(new Event.ScriptFinished(job, result)));
+  }
+
+  /** Reports several results at once. */
+  public void onScriptsFinished(Moment now, List<Event.ScriptFinished> all) {
+    if (!ended) {
+      all.forEach(end -> addresses.onJobEnded(now, end));
+      performAddressActions(now);
     }
+  }
 
-    /** Reports several results at once. */
-    public void onScriptsFinished(Moment now, List<Event.ScriptFinished> all) {
-        if (!ended) {
-            all.forEach(end -> addresses.onJobEnded(now, end));
-            performAddressActions(now);
-        }
+  public void onAddressEvent(Moment now, AddressEvent event) {
+    if (!ended) {
+      addresses.handle(now, event);
+      performAddressActions(now);
     }
+  }
 
-    public void onAddressEvent(Moment now, AddressEvent event) {
-        if (!ended) {
-            addresses.handle(now, event);
-            performAddressActions(now);
-        }
+  /** The interface of a heartbeat link has lost or regained its carrier. */
+  public void onCarrierChanged(Moment now, LinkName link, boolean present) {
+    step(now, new Event.CarrierChanged(link, present));
+  }
+
+  /** Reports a probe result for the host of a silent peer. */
+  public void onHostSeen(Moment now, NodeName node, HostEvidence evidence, String detail) {
+    step(now, new Event.HostSeen(node, evidence, detail));
+  }
+
+  /** Sets the implicit health checks of the interfaces that carry virtual IPs. */
+  public void setInterfaceChecks(Moment now, List<Check> checks) {
+    interfaceChecks = checks;
+    step(now, new Event.AddressInterfaces(checks));
+  }
+
+  /** Sets which address scripts the built-in implementation replaces. */
+  public void setBuiltInAddresses(Moment now, BuiltInAddresses addresses) {
+    builtIn = addresses;
+    step(now, new Event.AddressesBuiltIn(addresses));
+  }
+
+  /** Reports the result of a health check. */
+  public void onCheckFinished(Moment now, CheckName name, boolean good, String detail) {
+    step(now, new Event.CheckFinished(name, good, detail));
+  }
+
+  /** See {@link Event.BuiltInCheck}. */
+  public void onBuiltInCheck(Moment now, Event.BuiltInCheck result) {
+    step(now, result);
+  }
+
+  public void onHostExamined(Moment now, Event.HostExamined result) {
+    step(now, result);
+  }
+
+  /** The failback window has opened or closed. */
+  public void setFailbackWindowOpen(Moment now, boolean open) {
+    step(now, new Event.FailbackWindow(open));
+  }
+
+  public void onFenceFinished(Moment now, FenceId attempt, FenceResult result) {
+    step(now, new Event.FenceFinished(attempt, result));
+  }
+
+  public void onOperatorCommand(Moment now, RequestId request, Event.OperatorCommand command) {
+    step(now, new Event.CommandReceived(request, command));
+  }
+
+  /** Requests a restart that leaves resources running; the reply precedes the exit. */
+  public void requestRestart(Moment now, RequestId request, int seconds) {
+    step(now, new Event.RestartRequested(request, seconds));
+  }
+
+  public void withdrawRestart(Moment now, RequestId request) {
+    step(now, new Event.RestartWithdrawn(request));
+  }
+
+  public RestartRules restartRules() {
+    return node.restartRules();
+  }
+
+  public void onScriptMessage(Moment now, List<Message.Text> texts) {
+    step(now, new Event.ScriptMessage(texts));
+  }
+
+  public void requestShutdown(Moment now, String reason) {
+    step(now, new Event.ShutdownRequested(reason));
+  }
+
+  /** Reports the named client programs that are now signed on. */
+  public void onClientsChanged(Moment now, List<String> names) {
+    step(now, new Event.ClientsChanged(names));
+  }
+
+  /** Queries a client's status on a peer; the reply goes to the local client {@code asker}. */
+  public void queryClientStatus(Moment now, NodeName node, String client, String asker) {
+    step(now, new Event.ClientQueried(node, client, asker));
+  }
+
+  /** Must precede a {@link #reload} with other nodes. */
+  public CommandResult prepareNodeListChange(Moment now, Policy changed) {
+    if (changed.nodes().equals(config.policy().nodes())) {
+      return CommandResult.accepted();
     }
-
-    /** The interface of a heartbeat link has lost or regained its carrier. */
-    public void onCarrierChanged(Moment now, LinkName link, boolean present) {
-        step(now, new Event.CarrierChanged(link, present));
+    step(now, new Event.NodeListChanging());
+    if (ended) {
+      return CommandResult.accepted();
     }
-
-    /** Reports a probe result for the host of a silent peer. */
-    public void onHostSeen(Moment now, NodeName node, HostEvidence evidence, String detail) {
-        step(now, new Event.HostSeen(node, evidence, detail));
+    Optional<String> obstacle = node.nodeListChangeObstacle(changed);
+    if (obstacle.isPresent()) {
+      return CommandResult.refused(obstacle.get());
     }
+    preparedGeneration = effects.allocateNextGeneration(node.generationFloor());
+    return preparedGeneration.isPresent()
+        ? CommandResult.accepted()
+        : CommandResult.refused(
+            "the node list changed, and the next generation cannot " + "be stored; see the log");
+  }
 
-    /** Sets the implicit health checks of the interfaces that carry virtual IPs. */
-    public void setInterfaceChecks(Moment now, List<Check> checks) {
-        interfaceChecks = checks;
-        step(now, new Event.AddressInterfaces(checks));
+  /** Applies a reloaded configuration. With other nodes, a new generation adopts the groups. */
+  public void reload(Moment now, EngineConfig changed) {
+    config = changed;
+    codec.reconfigure(changed.keyring(), changed.encodingOptions());
+    if (preparedGeneration.isPresent()) {
+      Node previous =
+          switchToNewGeneration(
+              now, preparedGeneration.get(), node.advertisedState().equals(Peer.ACTIVE));
+      preparedGeneration = Optional.empty();
+      node.adoptGroupsFrom(now, previous);
+      effects.log(
+          new Notice(Notice.Level.INFO, "Configuration reloaded.", "the node list has changed"));
+      startNode(now);
+      return;
     }
+    addresses.reconfigure(node, config.policy(), config.addresses());
+    step(now, new Event.PolicyChanged(changed.policy()));
+  }
 
-    /** Sets which address scripts the built-in implementation replaces. */
-    public void setBuiltInAddresses(Moment now, BuiltInAddresses addresses) {
-        builtIn = addresses;
-        step(now, new Event.AddressesBuiltIn(addresses));
+  @Override
+  public Moment wakeAt() {
+    return ended ? Moment.NEVER : Moment.earlier(node.wakeAt(), addresses.wakeAt());
+  }
+
+  /** Unknown until a message from that node has been received. */
+  public NodeUuid uuidOf(NodeName name) {
+    return node.uuidOf(name);
+  }
+
+  public int weightOf(NodeName name) {
+    return node.weightOf(name);
+  }
+
+  public String siteOf(NodeName name) {
+    return node.siteOf(name);
+  }
+
+  /** Client programs should wait before they send more. */
+  public boolean hasAckBacklog() {
+    return node.hasAckBacklog();
+  }
+
+  /** See {@link AddressMachine#isBlockedByUnseenPeer}. */
+  public boolean isBlockedByUnseenPeer(GroupName group) {
+    return addresses.isBlockedByUnseenPeer(group);
+  }
+
+  public Status status(Moment now) {
+    return node.status(now);
+  }
+
+  /** See {@link Node#lastMemberChangeAt}. */
+  public Moment lastMemberChangeAt(Moment now) {
+    return node.lastMemberChangeAt(now);
+  }
+
+  public List<GroupPlacement> groupPlacements(Moment now) {
+    return node.groupPlacements(now);
+  }
+
+  /** See {@link Node#clusterSnapshot}. */
+  public Optional<ClusterSnapshot> clusterSnapshot(Moment now) {
+    return node.clusterSnapshot(now);
+  }
+
+  public List<Vip> managedAddresses() {
+    return addresses.managedVips();
+  }
+
+  public Optional<AddressStatus> addressStatus(Vip vip) {
+    return addresses.status(vip);
+  }
+
+  /** See {@link Node#watchdogUnarmedReason}. */
+  public Optional<String> watchdogUnarmedReason() {
+    return node.watchdogUnarmedReason();
+  }
+
+  /** A sentence that states whether that node would be fenced automatically now. */
+  public String explainFenceDecision(Moment now, NodeName name) {
+    return node.explainFenceDecision(now, name);
+  }
+
+  /** Whether heartbeats are suspended while this node stops groups that peers took over. */
+  @Override
+  public boolean areHeartbeatsSuspended() {
+    return node.areHeartbeatsSuspended();
+  }
+
+  /** The signed messages that this generation has ignored, counted by reason. */
+  public SortedMap<String, Long> ignoredMessageCounts() {
+    return node.ignoredMessageCounts();
+  }
+
+  @Override
+  public boolean hasEnded() {
+    return ended;
+  }
+
+  private void step(Moment now, Event event) {
+    if (ended) {
+      return;
     }
-
-    /** Reports the result of a health check. */
-    public void onCheckFinished(Moment now, CheckName name, boolean good, String detail) {
-        step(now, new Event.CheckFinished(name, good, detail));
+    List<Action> actions = node.step(now, event);
+    effects.onStep(now, event, node.lastStepChanges(), actions);
+    for (Action action : actions) {
+      performAction(now, action);
     }
-
-    /** See {@link Event.BuiltInCheck}. */
-    public void onBuiltInCheck(Moment now, Event.BuiltInCheck result) {
-        step(now, result);
+    if (watchdogChanged) {
+      watchdogChanged = false;
+      watchdogReport.ifPresent(report -> step(now, report));
     }
-
-    public void onHostExamined(Moment now, Event.HostExamined result) {
-        step(now, result);
+    if (!ended) {
+      addresses.evaluate(now);
+      performAddressActions(now);
     }
+  }
 
-    /** The failback window has opened or closed. */
-    public void setFailbackWindowOpen(Moment now, boolean open) {
-        step(now, new Event.FailbackWindow(open));
+  private void performAddressActions(Moment now) {
+    for (AddressAction action : addresses.drainActions()) {
+      switch (action) {
+        case AddressAction.Run(Action.RunScript job) -> effects.runScript(job);
+        case AddressAction.Abort(JobId job) -> effects.abortScript(job);
+        case AddressAction.Command command -> effects.addressEffects().execute(command);
+        case AddressAction.Log(Notice notice) -> effects.log(notice);
+        case AddressAction.Report(Event event) -> step(now, event);
+      }
     }
+  }
 
-    public void onFenceFinished(Moment now, FenceId attempt, FenceResult result) {
-        step(now, new Event.FenceFinished(attempt, result));
-    }
-
-    public void onOperatorCommand(Moment now, RequestId request, Event.OperatorCommand command) {
-        step(now, new Event.CommandReceived(request, command));
-    }
-
-    /** Requests a restart that leaves resources running; the reply precedes the exit. */
-    public void requestRestart(Moment now, RequestId request, int seconds) {
-        step(now, new Event.RestartRequested(request, seconds));
-    }
-
-    public void withdrawRestart(Moment now, RequestId request) {
-        step(now, new Event.RestartWithdrawn(request));
-    }
-
-    public RestartRules restartRules() {
-        return node.restartRules();
-    }
-
-    public void onScriptMessage(Moment now, List<Message.Text> texts) {
-        step(now, new Event.ScriptMessage(texts));
-    }
-
-    public void requestShutdown(Moment now, String reason) {
-        step(now, new Event.ShutdownRequested(reason));
-    }
-
-    /** Reports the named client programs that are now signed on. */
-    public void onClientsChanged(Moment now, List<String> names) {
-        step(now, new Event.ClientsChanged(names));
-    }
-
-    /** Queries a client's status on a peer; the reply goes to the local client {@code asker}. */
-    public void queryClientStatus(Moment now, NodeName node, String client, String asker) {
-        step(now, new Event.ClientQueried(node, client, asker));
-    }
-
-    /** Must precede a {@link #reload} with other nodes. */
-    public CommandResult prepareNodeListChange(Moment now, Policy changed) {
-        if (changed.nodes().equals(config.policy().nodes())) {
-            return CommandResult.accepted();
-        }
-        step(now, new Event.NodeListChanging());
-        if (ended) {
-            return CommandResult.accepted();
-        }
-        Optional<String> obstacle = node.nodeListChangeObstacle(changed);
-        if (obstacle.isPresent()) {
-            return CommandResult.refused(obstacle.get());
-        }
-        preparedGeneration = effects.allocateNextGeneration(node.generationFloor());
-        return preparedGeneration.isPresent()
-                ? CommandResult.accepted()
-                : CommandResult.refused(
-                        "the node list changed, and the next generation cannot "
-                                + "be stored; see the log");
-    }
-
-    /** Applies a reloaded configuration. With other nodes, a new generation adopts the groups. */
-    public void reload(Moment now, EngineConfig changed) {
-        config = changed;
-        codec.reconfigure(changed.keyring(), changed.encodingOptions());
-        if (preparedGeneration.isPresent()) {
-            Node previous =
-                    switchToNewGeneration(
-                            now,
-                            preparedGeneration.get(),
-                            node.advertisedState().equals(Peer.ACTIVE));
-            preparedGeneration = Optional.empty();
-            node.adoptGroupsFrom(now, previous);
-            effects.log(
-                    new Notice(
-                            Notice.Level.INFO,
-                            "Configuration reloaded.",
-                            "the node list has changed"));
-            startNode(now);
-            return;
-        }
-        addresses.reconfigure(node, config.policy(), config.addresses());
-        step(now, new Event.PolicyChanged(changed.policy()));
-    }
-
-    @Override
-    public Moment wakeAt() {
-        return ended ? Moment.NEVER : Moment.earlier(node.wakeAt(), addresses.wakeAt());
-    }
-
-    /** Unknown until a message from that node has been received. */
-    public NodeUuid uuidOf(NodeName name) {
-        return node.uuidOf(name);
-    }
-
-    public int weightOf(NodeName name) {
-        return node.weightOf(name);
-    }
-
-    public String siteOf(NodeName name) {
-        return node.siteOf(name);
-    }
-
-    /** Client programs should wait before they send more. */
-    public boolean hasAckBacklog() {
-        return node.hasAckBacklog();
-    }
-
-    /** See {@link AddressMachine#isBlockedByUnseenPeer}. */
-    public boolean isBlockedByUnseenPeer(GroupName group) {
-        return addresses.isBlockedByUnseenPeer(group);
-    }
-
-    public Status status(Moment now) {
-        return node.status(now);
-    }
-
-    /** See {@link Node#lastMemberChangeAt}. */
-    public Moment lastMemberChangeAt(Moment now) {
-        return node.lastMemberChangeAt(now);
-    }
-
-    public List<GroupPlacement> groupPlacements(Moment now) {
-        return node.groupPlacements(now);
-    }
-
-    /** See {@link Node#clusterSnapshot}. */
-    public Optional<ClusterSnapshot> clusterSnapshot(Moment now) {
-        return node.clusterSnapshot(now);
-    }
-
-    public List<Vip> managedAddresses() {
-        return addresses.managedVips();
-    }
-
-    public Optional<AddressStatus> addressStatus(Vip vip) {
-        return addresses.status(vip);
-    }
-
-    /** See {@link Node#watchdogUnarmedReason}. */
-    public Optional<String> watchdogUnarmedReason() {
-        return node.watchdogUnarmedReason();
-    }
-
-    /** A sentence that states whether that node would be fenced automatically now. */
-    public String explainFenceDecision(Moment now, NodeName name) {
-        return node.explainFenceDecision(now, name);
-    }
-
-    /** Whether heartbeats are suspended while this node stops groups that peers took over. */
-    @Override
-    public boolean areHeartbeatsSuspended() {
-        return node.areHeartbeatsSuspended();
-    }
-
-    /** The signed messages that this generation has ignored, counted by reason. */
-    public SortedMap<String, Long> ignoredMessageCounts() {
-        return node.ignoredMessageCounts();
-    }
-
-    @Override
-    public boolean hasEnded() {
-        return ended;
-    }
-
-    private void step(Moment now, Event event) {
-        if (ended) {
-            return;
-        }
-        List<Action> actions = node.step(now, event);
-        effects.onStep(now, event, node.lastStepChanges(), actions);
-        for (Action action : actions) {
-            performAction(now, action);
-        }
-        if (watchdogChanged) {
-            watchdogChanged = false;
-            watchdogReport.ifPresent(report -> step(now, report));
-        }
-        if (!ended) {
-            addresses.evaluate(now);
-            performAddressActions(now);
-        }
-    }
-
-    private void performAddressActions(Moment now) {
-        for (AddressAction action : addresses.drainActions()) {
-            switch (action) {
-                case AddressAction.Run(Action.RunScript job) -> effects.runScript(job);
-                case AddressAction.Abort(JobId job) -> effects.abortScript(job);
-                case AddressAction.Command command -> effects.addressEffects().execute(command);
-                case AddressAction.Log(Notice notice) -> effects.log(notice);
-                case AddressAction.Report(Event event) -> step(now, event);
-            }
-        }
-    }
-
-    private void performAction(Moment now, Action action) {
-        switch (action) {
-            case Action.Send(Message message) -> send(now, message);
-            case Action.Ping(Message message) -> ping(message);
-            case Action.Resend(long sequence) ->
-                    retransmitBuffer.get(sequence).ifPresent(packet -> transmit(packet, false));
-            case Action.RunScript job -> addresses.submitJob(now, job);
-            case Action.AbortScript(JobId job) -> addresses.abortJob(job);
-            case Action.GroupHeld(Group line) -> {
-                effects.markGroupHeld(line);
-                addresses.onGroupHeld(line);
-            }
-            case Action.GroupReleased(GroupName group) -> {
-                effects.markGroupReleased(group);
-                addresses.onGroupReleased(group);
-            }
-            case Action.PrepareTakeover(List<GroupName> groups, Moment from) -> {
-                effects.expectTakeover(groups, from);
-                addresses.expectTakeover(groups, from);
-            }
-            case Action.AwaitHandOver(List<GroupName> groups) -> {
-                effects.expectHandover(groups);
-                addresses.expectHandover(now, groups);
-            }
-            case Action.DropAddresses _ -> addresses.removeLeasedAddresses();
-            case Action.Fence attempt -> effects.fence(attempt);
-            case Action.CancelFence(FenceId attempt) -> effects.cancelFence(attempt);
-            case Action.FeedWatchdog feed ->
-                    effects.feedWatchdog(feed).ifPresent(this::recordWatchdogReport);
-            case Action.EndSelfFence _ -> endSelfFence();
-            case Action.StorePeerGenerations store -> effects.storePeerGenerations(store.all());
-            case Action.StoreAdminState store -> effects.storeAdminState(store.state());
-            case Action.StoreMembers store -> effects.storeMembers(store.state(), store.promised());
-            case Action.StoreTakeoverWait store -> effects.storeTakeoverWait(store.waits());
-            case Action.Reboot(String reason) -> effects.reboot(reason);
-            case Action.RunHandler(String type, Message message) ->
-                    runHandler(type, MessageCodec.textFields(ensureTimestamped(message)));
-            case Action.NotifyLink(NodeName node, LinkName link, boolean up) ->
-                    notifyLinkChange(ClientNotifications.linkStatusFields(node, link, up));
-            case Action.NotifyRole role -> effects.notifyRole(role);
-            case Action.NotifyClients(ClientEvent clientEvent) -> notifyClients(clientEvent);
-            case Action.Reply(RequestId request, boolean accepted, String text) ->
-                    effects.replyToOperator(request, accepted, text);
-            case Action.Announce(Notice notice) -> effects.log(notice);
-            case Action.Joined _ -> effects.onJoined();
-            case Action.Rejoin(boolean joined, String reason) -> rejoin(now, joined, reason);
-            case Action.LeaveRunning(Moment until) -> {
-                markEnded();
-                addresses.extendLeasesForRestart(until);
-                performAddressActions(now);
-                effects.storeRestartState(node.captureRestartState(now, until));
-                effects.exitLeavingResourcesRunning(until);
-            }
-            case Action.Exit(String reason) -> exit(reason);
-        }
-    }
-
-    private void runHandler(String type, List<Message.Text> fields) {
-        effects.runHandler(type, fields, node.advertisedState());
-    }
-
-    private void notifyLinkChange(List<Message.Text> texts) {
-        runHandler("ifstat", texts);
-        effects.notifyClients(() -> ClientNotifications.toFields(texts), true);
-    }
-
-    private void recordWatchdogReport(Event.WatchdogReport report) {
-        watchdogChanged |= watchdogReport.filter(report::equals).isEmpty();
-        watchdogReport = Optional.of(report);
-    }
-
-    private void endSelfFence() {
-        watchdogReport = Optional.empty();
-        effects.endSelfFence();
-    }
-
-    private void markEnded() {
-        ended = true;
-        if (node.mustKeepWatchdogArmed()) {
-            effects.keepWatchdogArmed();
-        }
-    }
-
-    private void exit(String reason) {
+  private void performAction(Moment now, Action action) {
+    switch (action) {
+      case Action.Send(Message message) -> send(now, message);
+      case Action.Ping(Message message) -> ping(message);
+      case Action.Resend(long sequence) ->
+          retransmitBuffer.get(sequence).ifPresent(packet -> transmit(packet, false));
+      case Action.RunScript job -> addresses.submitJob(now, job);
+      case Action.AbortScript(JobId job) -> addresses.abortJob(job);
+      case Action.GroupHeld(Group line) -> {
+        effects.markGroupHeld(line);
+        addresses.onGroupHeld(line);
+      }
+      case Action.GroupReleased(GroupName group) -> {
+        effects.markGroupReleased(group);
+        addresses.onGroupReleased(group);
+      }
+      case Action.PrepareTakeover(List<GroupName> groups, Moment from) -> {
+        effects.expectTakeover(groups, from);
+        addresses.expectTakeover(groups, from);
+      }
+      case Action.AwaitHandOver(List<GroupName> groups) -> {
+        effects.expectHandover(groups);
+        addresses.expectHandover(now, groups);
+      }
+      case Action.DropAddresses _ -> addresses.removeLeasedAddresses();
+      case Action.Fence attempt -> effects.fence(attempt);
+      case Action.CancelFence(FenceId attempt) -> effects.cancelFence(attempt);
+      case Action.FeedWatchdog feed ->
+          effects.feedWatchdog(feed).ifPresent(this::recordWatchdogReport);
+      case Action.EndSelfFence _ -> endSelfFence();
+      case Action.StorePeerGenerations store -> effects.storePeerGenerations(store.all());
+      case Action.StoreAdminState store -> effects.storeAdminState(store.state());
+      case Action.StoreMembers store -> effects.storeMembers(store.state(), store.promised());
+      case Action.StoreTakeoverWait store -> effects.storeTakeoverWait(store.waits());
+      case Action.Reboot(String reason) -> effects.reboot(reason);
+      case Action.RunHandler(String type, Message message) ->
+          runHandler(type, MessageCodec.textFields(ensureTimestamped(message)));
+      case Action.NotifyLink(NodeName node, LinkName link, boolean up) ->
+          notifyLinkChange(ClientNotifications.linkStatusFields(node, link, up));
+      case Action.NotifyRole role -> effects.notifyRole(role);
+      case Action.NotifyClients(ClientEvent clientEvent) -> notifyClients(clientEvent);
+      case Action.Reply(RequestId request, boolean accepted, String text) ->
+          effects.replyToOperator(request, accepted, text);
+      case Action.Announce(Notice notice) -> effects.log(notice);
+      case Action.Joined _ -> effects.onJoined();
+      case Action.Rejoin(boolean joined, String reason) -> rejoin(now, joined, reason);
+      case Action.LeaveRunning(Moment until) -> {
         markEnded();
-        effects.exit(reason);
+        addresses.extendLeasesForRestart(until);
+        performAddressActions(now);
+        effects.storeRestartState(node.captureRestartState(now, until));
+        effects.exitLeavingResourcesRunning(until);
+      }
+      case Action.Exit(String reason) -> exit(reason);
     }
+  }
 
-    private void send(Moment now, Message message) {
-        Message stamped = ensureTimestamped(message);
-        switch (codec.encodeBody(stamped)) {
-            case Encoded.Refused(String reason) -> {
-                effects.log(new Notice(Notice.Level.ERROR, "message not sent: " + reason, ""));
-                sendPlaceholder(now, stamped);
-            }
-            case Encoded.Body(byte[] body) -> {
-                sendEncoded(now, stamped, body);
-                echoToClients(stamped);
-            }
-        }
-    }
+  private void runHandler(String type, List<Message.Text> fields) {
+    effects.runHandler(type, fields, node.advertisedState());
+  }
 
-    /** Local clients receive this node's messages as they do those of a peer. */
-    private void echoToClients(Message message) {
-        Message.Header header = message.header();
-        boolean toUs = header.destination().map(header.source()::equals).orElse(true);
-        if (toUs && message.body().isSequenced()) {
-            boolean changed = !(message.body() instanceof Body.Status);
-            notifyClients(new ClientEvent.Received(message, changed));
-        }
-    }
+  private void notifyLinkChange(List<Message.Text> texts) {
+    runHandler("ifstat", texts);
+    effects.notifyClients(() -> ClientNotifications.toFields(texts), true);
+  }
 
-    private void notifyClients(ClientEvent clientEvent) {
-        switch (clientEvent) {
-            case ClientEvent.Received(Message message, boolean changed) ->
-                    effects.notifyClients(
-                            () -> MessageCodec.encode(ensureTimestamped(message)), changed);
-            case ClientEvent.NodeDied(NodeName deadNode, String kind) ->
-                    effects.notifyClients(
-                            () ->
-                                    ClientNotifications.nodeDeadFields(
-                                            deadNode, kind, effects.wallSeconds()),
-                            true);
-        }
-    }
+  private void recordWatchdogReport(Event.WatchdogReport report) {
+    watchdogChanged |= watchdogReport.filter(report::equals).isEmpty();
+    watchdogReport = Optional.of(report);
+  }
 
-    /**
-     * Sends a placeholder under the refused message's sequence number. Peers would otherwise
-     * request its retransmission, Heartbeat 3 peers indefinitely.
-     */
-    private void sendPlaceholder(Moment now, Message refused) {
-        if (refused.body().isSequenced()
-                && codec.encodeBody(new Message(refused.header(), UNSENT, List.of()))
-                        instanceof Encoded.Body(byte[] body)) {
-            sendEncoded(now, refused, body);
-        }
-    }
+  private void endSelfFence() {
+    watchdogReport = Optional.empty();
+    effects.endSelfFence();
+  }
 
-    private void sendEncoded(Moment now, Message message, byte[] body) {
-        var packet =
-                new RetransmitBuffer.Sent(
-                        message.header(), message.body() instanceof Body.Status, body);
-        if (message.body().isSequenced()) {
-            retransmitBuffer.add(packet);
-        }
-        transmit(packet, true);
-        if (message.body() instanceof Body.Status) {
-            effects.onHeartbeatSent(node.addressLeaseSeconds());
-            addresses.onHeartbeatSent(now, node.addressLeaseSeconds());
-            effects.observePeers(node.peers());
-        }
+  private void markEnded() {
+    ended = true;
+    if (node.mustKeepWatchdogArmed()) {
+      effects.keepWatchdogArmed();
     }
+  }
 
-    private void transmit(RetransmitBuffer.Sent packet, boolean first) {
-        if (packet.heartbeat()) {
-            List<byte[]> datagrams =
-                    codec.heartbeatDatagrams(
-                            packet.header(), packet.body(), node.allPeersAcceptSegments(), first);
-            datagrams.forEach(effects::transmit);
-            if (first) {
-                unlistedSenders.answer(datagrams, effects);
-            }
-        } else {
-            effects.transmit(codec.signPacket(packet.body()));
-        }
-        boolean background = !first || packet.header().sequence() == 0;
-        effects.transmitSerial(packet.body(), packet.heartbeat(), background);
-    }
+  private void exit(String reason) {
+    markEnded();
+    effects.exit(reason);
+  }
 
-    private void ping(Message message) {
-        switch (codec.encodePing(ensureTimestamped(message))) {
-            case Encoded.Refused(String reason) ->
-                    effects.log(new Notice(Notice.Level.ERROR, "ping not sent: " + reason, ""));
-            case Encoded.Body(byte[] body) ->
-                    effects.ping(message.header().source(), codec.signPacket(body));
-        }
+  private void send(Moment now, Message message) {
+    Message stamped = ensureTimestamped(message);
+    switch (codec.encodeBody(stamped)) {
+      case Encoded.Refused(String reason) -> {
+        effects.log(new Notice(Notice.Level.ERROR, "message not sent: " + reason, ""));
+        sendPlaceholder(now, stamped);
+      }
+      case Encoded.Body(byte[] body) -> {
+        sendEncoded(now, stamped, body);
+        echoToClients(stamped);
+      }
     }
+  }
 
-    /** Adds time and load, using the same values for the sent message and for local hooks. */
-    private Message ensureTimestamped(Message message) {
-        if (message.header().sentAt() != 0) {
-            return message;
-        }
-        if (message.header().sequence() == 0 || !message.equals(lastUnstamped)) {
-            lastUnstamped = message;
-            lastStamped = withTimeAndHostFields(message);
-        }
-        return lastStamped;
+  /** Local clients receive this node's messages as they do those of a peer. */
+  private void echoToClients(Message message) {
+    Message.Header header = message.header();
+    boolean toUs = header.destination().map(header.source()::equals).orElse(true);
+    if (toUs && message.body().isSequenced()) {
+      boolean changed = !(message.body() instanceof Body.Status);
+      notifyClients(new ClientEvent.Received(message, changed));
     }
+  }
 
-    private Message withTimeAndHostFields(Message message) {
-        Message.Header header = message.header();
-        return new Message(
-                new Message.Header(
-                        header.source(),
-                        header.uuid(),
-                        header.sequence(),
-                        header.generation(),
-                        effects.wallSeconds(),
-                        // A local message, which is never sent, has no load field.
-                        header.ttl() > 0 ? effects.loadAverage() : "",
-                        header.ttl(),
-                        header.destination(),
-                        header.destinationUuid()),
-                message.body(),
-                message.body() instanceof Body.Status
-                        ? Stream.concat(
-                                        message.extra().stream(),
-                                        effects.extraHeartbeatFields().stream())
-                                .toList()
-                        : message.extra());
+  private void notifyClients(ClientEvent clientEvent) {
+    switch (clientEvent) {
+      case ClientEvent.Received(Message message, boolean changed) ->
+          effects.notifyClients(() -> MessageCodec.encode(ensureTimestamped(message)), changed);
+      case ClientEvent.NodeDied(NodeName deadNode, String kind) ->
+          effects.notifyClients(
+              () -> ClientNotifications.nodeDeadFields(deadNode, kind, effects.wallSeconds()),
+              true);
     }
+  }
 
-    /** Starts a new generation after releasing all groups; it learns ownership from the peers. */
-    private void rejoin(Moment now, boolean joined, String reason) {
-        Optional<Generation> generation = effects.allocateNextGeneration(node.generationFloor());
-        if (generation.isEmpty()) {
-            node.abandonRejoin().forEach(action -> performAction(now, action));
-            exit(reason + ", and the next generation cannot be stored");
-            return;
-        }
-        switchToNewGeneration(now, generation.get(), joined);
-        node.onRejoined();
-        startNode(now);
+  /**
+   * Sends a placeholder under the refused message's sequence number. Peers would otherwise request
+   * its retransmission, Heartbeat 3 peers indefinitely.
+   */
+  private void sendPlaceholder(Moment now, Message refused) {
+    if (refused.body().isSequenced()
+        && codec.encodeBody(new Message(refused.header(), UNSENT, List.of()))
+            instanceof Encoded.Body(byte[] body)) {
+      sendEncoded(now, refused, body);
     }
+  }
 
-    /** Returns the node of the previous generation. */
-    private Node switchToNewGeneration(Moment now, Generation generation, boolean joined) {
-        Node previous = node;
-        List<Group> active = node.status(now).possiblyActiveGroups();
-        retransmitBuffer = new RetransmitBuffer();
-        watchdogReport = Optional.empty();
-        PreviousGeneration former = node.asPreviousGeneration(joined);
-        node =
-                new Node(
-                        now,
-                        config.policy(),
-                        config.uuid(),
-                        generation,
-                        active,
-                        former,
-                        config.placement());
-        node.continueFrom(previous);
-        node.restorePersistentState(
-                now,
-                effects.storedPeerGenerations(),
-                effects.storedAdminState(),
-                effects.storedMembers());
-        addresses.reconfigure(node, config.policy(), config.addresses());
-        return previous;
+  private void sendEncoded(Moment now, Message message, byte[] body) {
+    var packet =
+        new RetransmitBuffer.Sent(message.header(), message.body() instanceof Body.Status, body);
+    if (message.body().isSequenced()) {
+      retransmitBuffer.add(packet);
     }
+    transmit(packet, true);
+    if (message.body() instanceof Body.Status) {
+      effects.onHeartbeatSent(node.addressLeaseSeconds());
+      addresses.onHeartbeatSent(now, node.addressLeaseSeconds());
+      effects.observePeers(node.peers());
+    }
+  }
 
-    private void startNode(Moment now) {
-        setInterfaceChecks(now, interfaceChecks);
-        setBuiltInAddresses(now, builtIn);
-        onTimePassed(now);
+  private void transmit(RetransmitBuffer.Sent packet, boolean first) {
+    if (packet.heartbeat()) {
+      List<byte[]> datagrams =
+          codec.heartbeatDatagrams(
+              packet.header(), packet.body(), node.allPeersAcceptSegments(), first);
+      datagrams.forEach(effects::transmit);
+      if (first) {
+        unlistedSenders.answer(datagrams, effects);
+      }
+    } else {
+      effects.transmit(codec.signPacket(packet.body()));
     }
+    boolean background = !first || packet.header().sequence() == 0;
+    effects.transmitSerial(packet.body(), packet.heartbeat(), background);
+  }
+
+  private void ping(Message message) {
+    switch (codec.encodePing(ensureTimestamped(message))) {
+      case Encoded.Refused(String reason) ->
+          effects.log(new Notice(Notice.Level.ERROR, "ping not sent: " + reason, ""));
+      case Encoded.Body(byte[] body) ->
+          effects.ping(message.header().source(), codec.signPacket(body));
+    }
+  }
+
+  /** Adds time and load, using the same values for the sent message and for local hooks. */
+  private Message ensureTimestamped(Message message) {
+    if (message.header().sentAt() != 0) {
+      return message;
+    }
+    if (message.header().sequence() == 0 || !message.equals(lastUnstamped)) {
+      lastUnstamped = message;
+      lastStamped = withTimeAndHostFields(message);
+    }
+    return lastStamped;
+  }
+
+  private Message withTimeAndHostFields(Message message) {
+    Message.Header header = message.header();
+    return new Message(
+        new Message.Header(
+            header.source(),
+            header.uuid(),
+            header.sequence(),
+            header.generation(),
+            effects.wallSeconds(),
+            // A local message, which is never sent, has no load field.
+            header.ttl() > 0 ? effects.loadAverage() : "",
+            header.ttl(),
+            header.destination(),
+            header.destinationUuid()),
+        message.body(),
+        message.body() instanceof Body.Status
+            ? Stream.concat(message.extra().stream(), effects.extraHeartbeatFields().stream())
+                .toList()
+            : message.extra());
+  }
+
+  /** Starts a new generation after releasing all groups; it learns ownership from the peers. */
+  private void rejoin(Moment now, boolean joined, String reason) {
+    Optional<Generation> generation = effects.allocateNextGeneration(node.generationFloor());
+    if (generation.isEmpty()) {
+      node.abandonRejoin().forEach(action -> performAction(now, action));
+      exit(reason + ", and the next generation cannot be stored");
+      return;
+    }
+    switchToNewGeneration(now, generation.get(), joined);
+    node.onRejoined();
+    startNode(now);
+  }
+
+  /** Returns the node of the previous generation. */
+  private Node switchToNewGeneration(Moment now, Generation generation, boolean joined) {
+    Node previous = node;
+    List<Group> active = node.status(now).possiblyActiveGroups();
+    retransmitBuffer = new RetransmitBuffer();
+    watchdogReport = Optional.empty();
+    PreviousGeneration former = node.asPreviousGeneration(joined);
+    node =
+        new Node(
+            now, config.policy(), config.uuid(), generation, active, former, config.placement());
+    node.continueFrom(previous);
+    node.restorePersistentState(
+        now, effects.storedPeerGenerations(), effects.storedAdminState(), effects.storedMembers());
+    addresses.reconfigure(node, config.policy(), config.addresses());
+    return previous;
+  }
+
+  private void startNode(Moment now) {
+    setInterfaceChecks(now, interfaceChecks);
+    setBuiltInAddresses(now, builtIn);
+    onTimePassed(now);
+  }
 }

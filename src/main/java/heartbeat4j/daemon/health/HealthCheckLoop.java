@@ -1,9 +1,8 @@
 package heartbeat4j.daemon.health;
 
-import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.linux.Descriptors;
 import heartbeat4j.linux.threads.Threads;
-
+import heartbeat4j.protocol.model.CheckName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,117 +17,115 @@ import java.util.concurrent.atomic.AtomicReference;
  * delays the next.
  */
 final class HealthCheckLoop {
-    /** Receives the results, on any thread. */
-    @FunctionalInterface
-    interface Listener {
-        void onResult(CheckName name, HealthProbe.Result result);
+  /** Receives the results, on any thread. */
+  @FunctionalInterface
+  interface Listener {
+    void onResult(CheckName name, HealthProbe.Result result);
+  }
+
+  private static final long RUNNING = -1;
+
+  private final HealthProbe probe;
+  private final Duration interval;
+  private final Listener listener;
+  private final AtomicReference<List<CheckName>> names;
+  private final AtomicReference<Optional<HealthProbe.Result>> lastResult =
+      new AtomicReference<>(Optional.empty());
+  // When the next run is due, in nanoseconds since start; NOW while one is running.
+  private final AtomicLong nextRunNanos = new AtomicLong(RUNNING);
+  private final long start = System.nanoTime();
+  private final Semaphore trigger = new Semaphore(0);
+  private final Thread thread;
+
+  /**
+   * Starts the first run immediately.
+   *
+   * @param interval from the start of one run to the start of the next
+   * @param names the health checks that share this probe
+   */
+  HealthCheckLoop(HealthProbe probe, Duration interval, List<CheckName> names, Listener listener) {
+    this.probe = probe;
+    this.interval = interval;
+    this.listener = listener;
+    this.names = new AtomicReference<>(List.copyOf(names));
+    this.thread = Threads.start("watch " + names, Threads.restarting(this::run));
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        long runStartNanos = System.nanoTime();
+        nextRunNanos.set(RUNNING);
+        HealthProbe.Result result = runProbe();
+        lastResult.set(Optional.of(result));
+        names.get().forEach(name -> listener.onResult(name, result));
+        long remainingNanos = Math.max(0, interval.toNanos() - (System.nanoTime() - runStartNanos));
+        nextRunNanos.set(System.nanoTime() - start + remainingNanos);
+        boolean unused = trigger.tryAcquire(remainingNanos, TimeUnit.NANOSECONDS);
+        trigger.drainPermits();
+      }
+    } catch (InterruptedException _) {
+      // The thread was interrupted by stop().
+      Thread.currentThread().interrupt();
     }
+  }
 
-    private static final long RUNNING = -1;
-
-    private final HealthProbe probe;
-    private final Duration interval;
-    private final Listener listener;
-    private final AtomicReference<List<CheckName>> names;
-    private final AtomicReference<Optional<HealthProbe.Result>> lastResult =
-            new AtomicReference<>(Optional.empty());
-    // When the next run is due, in nanoseconds since start; NOW while one is running.
-    private final AtomicLong nextRunNanos = new AtomicLong(RUNNING);
-    private final long start = System.nanoTime();
-    private final Semaphore trigger = new Semaphore(0);
-    private final Thread thread;
-
-    /**
-     * Starts the first run immediately.
-     *
-     * @param interval from the start of one run to the start of the next
-     * @param names the health checks that share this probe
-     */
-    HealthCheckLoop(
-            HealthProbe probe, Duration interval, List<CheckName> names, Listener listener) {
-        this.probe = probe;
-        this.interval = interval;
-        this.listener = listener;
-        this.names = new AtomicReference<>(List.copyOf(names));
-        this.thread = Threads.start("watch " + names, Threads.restarting(this::run));
+  /** An unexpected exception fails this run without ending the loop. */
+  private HealthProbe.Result runProbe() throws InterruptedException {
+    try {
+      HealthProbe.Result result = probe.run();
+      // Without a free descriptor, the daemon sees no file and no process.
+      while (!result.healthy() && !Descriptors.areAvailable()) {
+        Thread.sleep(interval);
+        result = probe.run();
+      }
+      return result;
+    } catch (RuntimeException e) {
+      return new HealthProbe.Result(false, "cannot run the health check: " + e);
     }
+  }
 
-    private void run() {
-        try {
-            while (true) {
-                long runStartNanos = System.nanoTime();
-                nextRunNanos.set(RUNNING);
-                HealthProbe.Result result = runProbe();
-                lastResult.set(Optional.of(result));
-                names.get().forEach(name -> listener.onResult(name, result));
-                long remainingNanos =
-                        Math.max(0, interval.toNanos() - (System.nanoTime() - runStartNanos));
-                nextRunNanos.set(System.nanoTime() - start + remainingNanos);
-                boolean unused = trigger.tryAcquire(remainingNanos, TimeUnit.NANOSECONDS);
-                trigger.drainPermits();
-            }
-        } catch (InterruptedException _) {
-            // The thread was interrupted by stop().
-            Thread.currentThread().interrupt();
-        }
-    }
+  /** Triggers the next run now, or as soon as the current one ends. */
+  void triggerNextRun() {
+    trigger.release();
+  }
 
-    /** An unexpected exception fails this run without ending the loop. */
-    private HealthProbe.Result runProbe() throws InterruptedException {
-        try {
-            HealthProbe.Result result = probe.run();
-            // Without a free descriptor, the daemon sees no file and no process.
-            while (!result.healthy() && !Descriptors.areAvailable()) {
-                Thread.sleep(interval);
-                result = probe.run();
-            }
-            return result;
-        } catch (RuntimeException e) {
-            return new HealthProbe.Result(false, "cannot run the health check: " + e);
-        }
-    }
+  /** Replaces the checks that share this probe; new ones get the last result immediately. */
+  void setCheckNames(List<CheckName> changed) {
+    List<CheckName> before = names.getAndSet(List.copyOf(changed));
+    reportLastResult(changed.stream().filter(name -> !before.contains(name)).toList());
+  }
 
-    /** Triggers the next run now, or as soon as the current one ends. */
-    void triggerNextRun() {
-        trigger.release();
-    }
+  /** Reports the last result again for all checks, after the core has lost its state. */
+  void reportLastResult() {
+    reportLastResult(names.get());
+  }
 
-    /** Replaces the checks that share this probe; new ones get the last result immediately. */
-    void setCheckNames(List<CheckName> changed) {
-        List<CheckName> before = names.getAndSet(List.copyOf(changed));
-        reportLastResult(changed.stream().filter(name -> !before.contains(name)).toList());
+  /** Uses a new thread, because the listener may block. */
+  private void reportLastResult(List<CheckName> checks) {
+    if (!checks.isEmpty() && lastResult.get().isPresent()) {
+      Threads.start("last result", () -> checks.forEach(this::reportLastResult));
     }
+  }
 
-    /** Reports the last result again for all checks, after the core has lost its state. */
-    void reportLastResult() {
-        reportLastResult(names.get());
-    }
+  private void reportLastResult(CheckName name) {
+    listener.onResult(name, lastResult.get().orElseThrow());
+  }
 
-    /** Uses a new thread, because the listener may block. */
-    private void reportLastResult(List<CheckName> checks) {
-        if (!checks.isEmpty() && lastResult.get().isPresent()) {
-            Threads.start("last result", () -> checks.forEach(this::reportLastResult));
-        }
-    }
+  boolean runsCheck(CheckName name) {
+    return names.get().contains(name);
+  }
 
-    private void reportLastResult(CheckName name) {
-        listener.onResult(name, lastResult.get().orElseThrow());
-    }
+  /** The time until the next run; empty while one is running. */
+  OptionalLong millisUntilNextRun() {
+    long at = nextRunNanos.get();
+    return at == RUNNING
+        ? OptionalLong.empty()
+        : OptionalLong.of(Math.max(0, (at - (System.nanoTime() - start)) / 1_000_000));
+  }
 
-    boolean runsCheck(CheckName name) {
-        return names.get().contains(name);
-    }
-
-    /** The time until the next run; empty while one is running. */
-    OptionalLong millisUntilNextRun() {
-        long at = nextRunNanos.get();
-        return at == RUNNING
-                ? OptionalLong.empty()
-                : OptionalLong.of(Math.max(0, (at - (System.nanoTime() - start)) / 1_000_000));
-    }
-
-    /** Stops the loop and kills a running script. */
-    void stop() {
-        thread.interrupt();
-    }
+  /** Stops the loop and kills a running script. */
+  void stop() {
+    thread.interrupt();
+  }
 }

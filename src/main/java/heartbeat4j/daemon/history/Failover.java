@@ -15,94 +15,89 @@ import java.util.Optional;
  * @param steps in order, never empty; the first is the moment the service stopped, if known
  */
 public record Failover(
-        String group,
-        String from,
-        String to,
-        String reason,
-        Result result,
-        List<TimedEvent> steps) {
-    public Failover {
-        steps = List.copyOf(steps);
+    String group, String from, String to, String reason, Result result, List<TimedEvent> steps) {
+  public Failover {
+    steps = List.copyOf(steps);
+  }
+
+  /** How the start of the group has ended. */
+  public enum Result {
+    OK,
+    FAILED,
+    /** Still starting, or released again or interrupted before it ran. */
+    INCOMPLETE;
+
+    public String code() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** A measured part of a failover. */
+  public enum Stage {
+    /** From the last heartbeat until the owner is declared dead. */
+    DETECT(EventKind.LAST_HEARTBEAT, EventKind.NODE_DEAD),
+    /** From then until it is fenced, including fence delay and retries. */
+    FENCE(EventKind.NODE_DEAD, EventKind.FENCED),
+    /** From the release until the group has stopped on the previous owner. */
+    STOP(EventKind.GROUP_RELEASED, EventKind.GROUP_STOPPED),
+    /** From the acquisition until all resources run. */
+    START(EventKind.GROUP_ACQUIRED, EventKind.GROUP_RUNNING),
+    /** From the acquisition until the last virtual IP is announced; overlaps with START. */
+    ANNOUNCE(EventKind.GROUP_ACQUIRED, EventKind.ADDRESS_ANNOUNCED);
+
+    private final EventKind begin;
+    private final EventKind end;
+
+    Stage(EventKind begin, EventKind end) {
+      this.begin = begin;
+      this.end = end;
     }
 
-    /** How the start of the group has ended. */
-    public enum Result {
-        OK,
-        FAILED,
-        /** Still starting, or released again or interrupted before it ran. */
-        INCOMPLETE;
-
-        public String code() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+    public String code() {
+      return name().toLowerCase(Locale.ROOT);
     }
+  }
 
-    /** A measured part of a failover. */
-    public enum Stage {
-        /** From the last heartbeat until the owner is declared dead. */
-        DETECT(EventKind.LAST_HEARTBEAT, EventKind.NODE_DEAD),
-        /** From then until it is fenced, including fence delay and retries. */
-        FENCE(EventKind.NODE_DEAD, EventKind.FENCED),
-        /** From the release until the group has stopped on the previous owner. */
-        STOP(EventKind.GROUP_RELEASED, EventKind.GROUP_STOPPED),
-        /** From the acquisition until all resources run. */
-        START(EventKind.GROUP_ACQUIRED, EventKind.GROUP_RUNNING),
-        /** From the acquisition until the last virtual IP is announced; overlaps with START. */
-        ANNOUNCE(EventKind.GROUP_ACQUIRED, EventKind.ADDRESS_ANNOUNCED);
+  /** The Unix time of the first step. */
+  public long startMillis() {
+    return steps.getFirst().millis();
+  }
 
-        private final EventKind begin;
-        private final EventKind end;
+  /**
+   * The time of the acquisition. Failovers are sorted by it, because all attempts to end one outage
+   * have the same start time.
+   */
+  long acquiredMillis() {
+    return lastTimeOf(EventKind.GROUP_ACQUIRED).orElseGet(this::startMillis);
+  }
 
-        Stage(EventKind begin, EventKind end) {
-            this.begin = begin;
-            this.end = end;
-        }
+  public long durationMillis() {
+    return steps.getLast().millis() - startMillis();
+  }
 
-        public String code() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+  /** The milliseconds of each stage that took place, in order. */
+  public Map<Stage, Long> stageDurations() {
+    Map<Stage, Long> stages = new EnumMap<>(Stage.class);
+    for (Stage stage : Stage.values()) {
+      Optional<Long> begin = lastTimeOf(stage.begin);
+      Optional<Long> end = lastTimeOf(stage.end);
+      if (begin.isPresent() && end.isPresent()) {
+        // An operator may fence a node before it is declared dead.
+        stages.put(stage, Math.max(0, end.get() - begin.get()));
+      }
     }
+    return Collections.unmodifiableMap(stages);
+  }
 
-    /** The Unix time of the first step. */
-    public long startMillis() {
-        return steps.getFirst().millis();
-    }
+  private Optional<Long> lastTimeOf(EventKind kind) {
+    return steps.reversed().stream()
+        .filter(step -> step.is(kind))
+        .findFirst()
+        .map(TimedEvent::millis);
+  }
 
-    /**
-     * The time of the acquisition. Failovers are sorted by it, because all attempts to end one
-     * outage have the same start time.
-     */
-    long acquiredMillis() {
-        return lastTimeOf(EventKind.GROUP_ACQUIRED).orElseGet(this::startMillis);
-    }
-
-    public long durationMillis() {
-        return steps.getLast().millis() - startMillis();
-    }
-
-    /** The milliseconds of each stage that took place, in order. */
-    public Map<Stage, Long> stageDurations() {
-        Map<Stage, Long> stages = new EnumMap<>(Stage.class);
-        for (Stage stage : Stage.values()) {
-            Optional<Long> begin = lastTimeOf(stage.begin);
-            Optional<Long> end = lastTimeOf(stage.end);
-            if (begin.isPresent() && end.isPresent()) {
-                // An operator may fence a node before it is declared dead.
-                stages.put(stage, Math.max(0, end.get() - begin.get()));
-            }
-        }
-        return Collections.unmodifiableMap(stages);
-    }
-
-    private Optional<Long> lastTimeOf(EventKind kind) {
-        return steps.reversed().stream()
-                .filter(step -> step.is(kind))
-                .findFirst()
-                .map(TimedEvent::millis);
-    }
-
-    Failover shiftedBy(long millis) {
-        List<TimedEvent> moved = steps.stream().map(step -> step.shiftedBy(millis)).toList();
-        return new Failover(group, from, to, reason, result, moved);
-    }
+  Failover shiftedBy(long millis) {
+    List<TimedEvent> moved = steps.stream().map(step -> step.shiftedBy(millis)).toList();
+    return new Failover(group, from, to, reason, result, moved);
+  }
 }

@@ -7,7 +7,6 @@ import heartbeat4j.protocol.model.status.GroupPlacement;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.step.OwnershipReason;
 import heartbeat4j.protocol.model.step.StateChange;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,65 +17,64 @@ import java.util.Optional;
  * that: they do not say whether a group that it released has run elsewhere.
  */
 final class GroupOutages {
-    /** Omits disabled groups, and groups that this daemon has not seen running. */
-    private Map<GroupName, LastRun> runs = new HashMap<>();
+  /** Omits disabled groups, and groups that this daemon has not seen running. */
+  private Map<GroupName, LastRun> runs = new HashMap<>();
 
-    /**
-     * The last period in which a group was running.
-     *
-     * @param end absent while it still runs
-     * @param ownerDied the end is the owner's last heartbeat
-     */
-    private record LastRun(List<NodeName> owners, Optional<Moment> end, boolean ownerDied) {
-        LastRun endedNoLaterThan(Moment moment, boolean died) {
-            return end.filter(moment::hasReached).isPresent()
-                    ? this
-                    : new LastRun(owners, Optional.of(moment), died);
-        }
-
-        boolean hasRunOnlyOn(NodeName node) {
-            return owners.equals(List.of(node));
-        }
+  /**
+   * The last period in which a group was running.
+   *
+   * @param end absent while it still runs
+   * @param ownerDied the end is the owner's last heartbeat
+   */
+  private record LastRun(List<NodeName> owners, Optional<Moment> end, boolean ownerDied) {
+    LastRun endedNoLaterThan(Moment moment, boolean died) {
+      return end.filter(moment::hasReached).isPresent()
+          ? this
+          : new LastRun(owners, Optional.of(moment), died);
     }
 
-    void recordPlacements(Moment now, List<GroupPlacement> placements) {
-        Map<GroupName, LastRun> current = HashMap.newHashMap(placements.size());
-        for (GroupPlacement placement : placements) {
-            GroupName group = placement.group();
-            if (placement.disabled()) {
-                continue;
-            }
-            if (!placement.owners().isEmpty() && placement.states().contains(GroupState.RUNNING)) {
-                current.put(group, new LastRun(placement.owners(), Optional.empty(), false));
-            } else if (runs.containsKey(group)) {
-                current.put(group, runs.get(group).endedNoLaterThan(now, false));
-            }
-        }
-        runs = current;
+    boolean hasRunOnlyOn(NodeName node) {
+      return owners.equals(List.of(node));
     }
+  }
 
-    void onNodeDied(NodeName node, Moment lastHeartbeat) {
-        runs.replaceAll(
-                (_, run) ->
-                        run.hasRunOnlyOn(node) ? run.endedNoLaterThan(lastHeartbeat, true) : run);
+  void recordPlacements(Moment now, List<GroupPlacement> placements) {
+    Map<GroupName, LastRun> current = HashMap.newHashMap(placements.size());
+    for (GroupPlacement placement : placements) {
+      GroupName group = placement.group();
+      if (placement.disabled()) {
+        continue;
+      }
+      if (!placement.owners().isEmpty() && placement.states().contains(GroupState.RUNNING)) {
+        current.put(group, new LastRun(placement.owners(), Optional.empty(), false));
+      } else if (runs.containsKey(group)) {
+        current.put(group, runs.get(group).endedNoLaterThan(now, false));
+      }
     }
+    runs = current;
+  }
 
-    /**
-     * Returns for how many milliseconds the group had been down when this node acquired or released
-     * it, or {@link HistoryEvent#NO_DURATION}.
-     */
-    long recordOwnerChange(Moment now, GroupName group, StateChange.OwnerChanged change) {
-        if (!runs.containsKey(group) || change.reason() == OwnershipReason.ALREADY_RUNNING) {
-            return HistoryEvent.NO_DURATION;
-        }
-        LastRun run = runs.get(group).endedNoLaterThan(now, false);
-        runs.put(group, run);
-        boolean datedByLastHeartbeat =
-                run.ownerDied()
-                        && change.reason() == OwnershipReason.NODE_FAILURE
-                        && change.peer().filter(run::hasRunOnlyOn).isPresent();
-        return datedByLastHeartbeat
-                ? HistoryEvent.NO_DURATION
-                : now.since(run.end().orElseThrow()).toMillis();
+  void onNodeDied(NodeName node, Moment lastHeartbeat) {
+    runs.replaceAll(
+        (_, run) -> run.hasRunOnlyOn(node) ? run.endedNoLaterThan(lastHeartbeat, true) : run);
+  }
+
+  /**
+   * Returns for how many milliseconds the group had been down when this node acquired or released
+   * it, or {@link HistoryEvent#NO_DURATION}.
+   */
+  long recordOwnerChange(Moment now, GroupName group, StateChange.OwnerChanged change) {
+    if (!runs.containsKey(group) || change.reason() == OwnershipReason.ALREADY_RUNNING) {
+      return HistoryEvent.NO_DURATION;
     }
+    LastRun run = runs.get(group).endedNoLaterThan(now, false);
+    runs.put(group, run);
+    boolean datedByLastHeartbeat =
+        run.ownerDied()
+            && change.reason() == OwnershipReason.NODE_FAILURE
+            && change.peer().filter(run::hasRunOnlyOn).isPresent();
+    return datedByLastHeartbeat
+        ? HistoryEvent.NO_DURATION
+        : now.since(run.end().orElseThrow()).toMillis();
+  }
 }

@@ -24,71 +24,69 @@ import java.util.zip.InflaterInputStream;
  * @param events oldest first
  */
 record HistoryPage(
-        ClockReading now,
-        long daemonId,
-        long first,
-        boolean hasMore,
-        String problem,
-        List<StoredEvent> events) {
-    /** A page ends with the record that reaches this size. */
-    static final int RECORD_BYTES = 32 * 1024;
+    ClockReading now,
+    long daemonId,
+    long first,
+    boolean hasMore,
+    String problem,
+    List<StoredEvent> events) {
+  /** A page ends with the record that reaches this size. */
+  static final int RECORD_BYTES = 32 * 1024;
 
-    /** Decompression stops here. */
-    private static final int INFLATED_BYTES_MAX = 4 * RECORD_BYTES;
+  /** Decompression stops here. */
+  private static final int INFLATED_BYTES_MAX = 4 * RECORD_BYTES;
 
-    private static final int HEADER_FIELDS = 8;
+  private static final int HEADER_FIELDS = 8;
 
-    /** Compressed and in Base64. */
-    String encode() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (OutputStream out = new DeflaterOutputStream(bytes)) {
-            out.write(
-                    RecordFormat.encodeLine(
-                            RecordFormat.VERSION,
-                            Long.toString(now.boot()),
-                            Long.toString(now.uptimeMillis()),
-                            Long.toString(now.wallMillis()),
-                            Long.toString(daemonId),
-                            Long.toString(first),
-                            Boolean.toString(hasMore),
-                            problem));
-            for (StoredEvent event : events) {
-                out.write(RecordFormat.encode(event));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return Base64.getEncoder().encodeToString(bytes.toByteArray());
+  /** Compressed and in Base64. */
+  String encode() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (OutputStream out = new DeflaterOutputStream(bytes)) {
+      out.write(
+          RecordFormat.encodeLine(
+              RecordFormat.VERSION,
+              Long.toString(now.boot()),
+              Long.toString(now.uptimeMillis()),
+              Long.toString(now.wallMillis()),
+              Long.toString(daemonId),
+              Long.toString(first),
+              Boolean.toString(hasMore),
+              problem));
+      for (StoredEvent event : events) {
+        out.write(RecordFormat.encode(event));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+    return Base64.getEncoder().encodeToString(bytes.toByteArray());
+  }
 
-    /** Empty if the page is malformed or has another version. */
-    static Optional<HistoryPage> decode(String text) {
-        try (InputStream in =
-                new InflaterInputStream(
-                        new ByteArrayInputStream(Base64.getDecoder().decode(text)))) {
-            List<byte[]> lines = RecordFormat.splitLines(in.readNBytes(INFLATED_BYTES_MAX));
-            List<String> header =
-                    lines.isEmpty() ? List.of() : RecordFormat.parseFields(lines.get(0));
-            if (header.size() < HEADER_FIELDS || !header.get(0).equals(RecordFormat.VERSION)) {
-                return Optional.empty();
-            }
-            return Optional.of(
-                    new HistoryPage(
-                            new ClockReading(
-                                    Long.parseLong(header.get(1)),
-                                    Long.parseLong(header.get(2)),
-                                    Long.parseLong(header.get(3))),
-                            Long.parseLong(header.get(4)),
-                            Long.parseLong(header.get(5)),
-                            Boolean.parseBoolean(header.get(6)),
-                            HistoryEvent.boundedLine(header.get(7)),
-                            decodeEvents(lines)));
-        } catch (IOException | IllegalArgumentException _) {
-            return Optional.empty();
-        }
+  /** Empty if the page is malformed or has another version. */
+  static Optional<HistoryPage> decode(String text) {
+    try (InputStream in =
+        new InflaterInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(text)))) {
+      List<byte[]> lines = RecordFormat.splitLines(in.readNBytes(INFLATED_BYTES_MAX));
+      List<String> header = lines.isEmpty() ? List.of() : RecordFormat.parseFields(lines.get(0));
+      if (header.size() < HEADER_FIELDS || !header.get(0).equals(RecordFormat.VERSION)) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          new HistoryPage(
+              new ClockReading(
+                  Long.parseLong(header.get(1)),
+                  Long.parseLong(header.get(2)),
+                  Long.parseLong(header.get(3))),
+              Long.parseLong(header.get(4)),
+              Long.parseLong(header.get(5)),
+              Boolean.parseBoolean(header.get(6)),
+              HistoryEvent.boundedLine(header.get(7)),
+              decodeEvents(lines)));
+    } catch (IOException | IllegalArgumentException _) {
+      return Optional.empty();
     }
+  }
 
-    static List<StoredEvent> decodeEvents(List<byte[]> records) {
-        return records.stream().flatMap(it -> RecordFormat.decode(it).stream()).toList();
-    }
+  static List<StoredEvent> decodeEvents(List<byte[]> records) {
+    return records.stream().flatMap(it -> RecordFormat.decode(it).stream()).toList();
+  }
 }

@@ -5,7 +5,6 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupFinder;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
-
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,89 +20,82 @@ import java.util.stream.Collectors;
  *     EventKind#OUTAGE_BEGAN}
  */
 public record HistoryReport(
-        List<Source> sources,
-        List<Group> groups,
-        List<TimedEvent> events,
-        List<Failover> failovers) {
-    /**
-     * A queried node.
-     *
-     * @param included whether its events were received
-     * @param problem why some or all of them are missing; may be empty
-     */
-    public record Source(String node, boolean included, String problem) {}
+    List<Source> sources, List<Group> groups, List<TimedEvent> events, List<Failover> failovers) {
+  /**
+   * A queried node.
+   *
+   * @param included whether its events were received
+   * @param problem why some or all of them are missing; may be empty
+   */
+  public record Source(String node, boolean included, String problem) {}
 
-    public HistoryReport {
-        sources = List.copyOf(sources);
-        groups = List.copyOf(groups);
-        events = List.copyOf(events);
-        failovers = List.copyOf(failovers);
-    }
+  public HistoryReport {
+    sources = List.copyOf(sources);
+    groups = List.copyOf(groups);
+    events = List.copyOf(events);
+    failovers = List.copyOf(failovers);
+  }
 
-    /** The events from that Unix time on; a failover that ends later is kept whole. */
-    public HistoryReport since(long millis) {
-        return filter(it -> it.millis() >= millis, it -> it.steps().getLast().millis() >= millis);
-    }
+  /** The events from that Unix time on; a failover that ends later is kept whole. */
+  public HistoryReport since(long millis) {
+    return filter(it -> it.millis() >= millis, it -> it.steps().getLast().millis() >= millis);
+  }
 
-    /** The events of exactly that group, its failovers, and the gaps that may hide some. */
-    public HistoryReport ofGroup(String group) {
-        return filter(
-                it -> it.event().group().equals(group) || it.is(EventKind.GAP),
-                it -> it.group().equals(group));
-    }
+  /** The events of exactly that group, its failovers, and the gaps that may hide some. */
+  public HistoryReport ofGroup(String group) {
+    return filter(
+        it -> it.event().group().equals(group) || it.is(EventKind.GAP),
+        it -> it.group().equals(group));
+  }
 
-    /** The events on or about that node, and the failovers from and to it. */
-    public HistoryReport ofNode(String node) {
-        return filter(
-                it -> it.node().equals(node) || it.event().peer().equals(node),
-                it -> it.from().equals(node) || it.to().equals(node));
-    }
+  /** The events on or about that node, and the failovers from and to it. */
+  public HistoryReport ofNode(String node) {
+    return filter(
+        it -> it.node().equals(node) || it.event().peer().equals(node),
+        it -> it.from().equals(node) || it.to().equals(node));
+  }
 
-    private HistoryReport filter(Predicate<TimedEvent> event, Predicate<Failover> failover) {
-        List<Failover> kept = failovers.stream().filter(failover).toList();
-        Set<TimedEvent> steps = new HashSet<>();
-        kept.forEach(it -> steps.addAll(it.steps()));
-        return new HistoryReport(
-                sources, groups, events.stream().filter(event.or(steps::contains)).toList(), kept);
-    }
+  private HistoryReport filter(Predicate<TimedEvent> event, Predicate<Failover> failover) {
+    List<Failover> kept = failovers.stream().filter(failover).toList();
+    Set<TimedEvent> steps = new HashSet<>();
+    kept.forEach(it -> steps.addAll(it.steps()));
+    return new HistoryReport(
+        sources, groups, events.stream().filter(event.or(steps::contains)).toList(), kept);
+  }
 
-    public boolean hasNode(String node) {
-        return sources.stream().anyMatch(it -> it.node().equals(node))
-                || events.stream().anyMatch(it -> it.event().peer().equals(node));
-    }
+  public boolean hasNode(String node) {
+    return sources.stream().anyMatch(it -> it.node().equals(node))
+        || events.stream().anyMatch(it -> it.event().peer().equals(node));
+  }
 
-    /**
-     * The groups that a name denotes: configured ones as for other commands, or else groups that
-     * occur only in the events.
-     */
-    public List<String> findGroups(String name) {
-        List<Group> found = GroupFinder.findMatches(groups, name);
-        return (found.isEmpty() ? GroupFinder.findMatches(groupsSeenInEvents(), name) : found)
-                .stream().map(group -> group.name().text()).toList();
-    }
+  /**
+   * The groups that a name denotes: configured ones as for other commands, or else groups that
+   * occur only in the events.
+   */
+  public List<String> findGroups(String name) {
+    List<Group> found = GroupFinder.findMatches(groups, name);
+    return (found.isEmpty() ? GroupFinder.findMatches(groupsSeenInEvents(), name) : found)
+        .stream().map(group -> group.name().text()).toList();
+  }
 
-    private List<Group> groupsSeenInEvents() {
-        return events.stream()
-                .map(TimedEvent::event)
-                .filter(it -> ResourceLabels.isParsableAsResource(it.group()))
-                .collect(Collectors.groupingBy(HistoryEvent::group))
-                .entrySet()
-                .stream()
-                .map(it -> groupFromEvents(it.getKey(), it.getValue()))
-                .toList();
-    }
+  private List<Group> groupsSeenInEvents() {
+    return events.stream()
+        .map(TimedEvent::event)
+        .filter(it -> ResourceLabels.isParsableAsResource(it.group()))
+        .collect(Collectors.groupingBy(HistoryEvent::group))
+        .entrySet()
+        .stream()
+        .map(it -> groupFromEvents(it.getKey(), it.getValue()))
+        .toList();
+  }
 
-    private static Group groupFromEvents(String name, List<HistoryEvent> events) {
-        List<Resource> resources =
-                events.stream()
-                        .map(
-                                it ->
-                                        ResourceLabels.isParsableAsResource(it.resource())
-                                                ? it.resource()
-                                                : name)
-                        .distinct()
-                        .map(Resource::parse)
-                        .toList();
-        return new Group(new GroupName(name), new NodeName("unknown"), resources);
-    }
+  private static Group groupFromEvents(String name, List<HistoryEvent> events) {
+    List<Resource> resources =
+        events.stream()
+            .map(it -> ResourceLabels.isParsableAsResource(it.resource()) ? it.resource() : name)
+            .distinct()
+            .map(Resource::parse)
+            .toList();
+    return new Group(new GroupName(name), new NodeName("unknown"), resources);
+  }
 }

@@ -10,12 +10,12 @@ import java.util.Map;
  * @param received the newest message of each peer that has sent one since the previous event
  */
 record StoredEvent(
-        String node,
-        ClockReading at,
-        MessageId sent,
-        Map<String, MessageId> received,
-        HistoryEvent event) {
-    StoredEvent withEvent(HistoryEvent changed) {
-        return new StoredEvent(node, at, sent, received, changed);
-    }
+    String node,
+    ClockReading at,
+    MessageId sent,
+    Map<String, MessageId> received,
+    HistoryEvent event) {
+  StoredEvent withEvent(HistoryEvent changed) {
+    return new StoredEvent(node, at, sent, received, changed);
+  }
 }

@@ -4,11 +4,10 @@ import static org.apache.hc.core5.http.HttpStatus.SC_NOT_FOUND;
 import static org.apache.hc.core5.http.HttpStatus.SC_OK;
 import static org.apache.hc.core5.http.HttpStatus.SC_SERVICE_UNAVAILABLE;
 
-import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.balancer.DirectorView;
 import heartbeat4j.daemon.monitoring.PublicStatus.ResourceGroup;
 import heartbeat4j.daemon.monitoring.PublicStatus.VirtualService;
-
+import heartbeat4j.protocol.model.Moment;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -16,129 +15,128 @@ import java.util.Optional;
 
 /** Maps a path to its response; runs on the listener's threads, never on the event loop. */
 final class Endpoints {
-    /** How outdated the answer of /health and /owner can be. */
-    static final Duration STATUS_AGE_MAX = Duration.ofMillis(100);
+  /** How outdated the answer of /health and /owner can be. */
+  static final Duration STATUS_AGE_MAX = Duration.ofMillis(100);
 
-    /** Rendered metrics are reused for this long, as long as the event loop answers. */
-    static final Duration METRICS_AGE_MAX = Duration.ofSeconds(1);
+  /** Rendered metrics are reused for this long, as long as the event loop answers. */
+  static final Duration METRICS_AGE_MAX = Duration.ofSeconds(1);
 
-    /** The rendered status page and the state of the load balancer are reused for this long. */
-    static final Duration PAGE_AGE_MAX = Duration.ofMillis(200);
+  /** The rendered status page and the state of the load balancer are reused for this long. */
+  static final Duration PAGE_AGE_MAX = Duration.ofMillis(200);
 
-    private static final String OWNER = "/owner/";
-    private static final Response STALLED =
-            Response.text(SC_SERVICE_UNAVAILABLE, "the event loop does not answer");
+  private static final String OWNER = "/owner/";
+  private static final Response STALLED =
+      Response.text(SC_SERVICE_UNAVAILABLE, "the event loop does not answer");
 
-    private final StatusSource source;
-    private final DurationHistogram loopDelay;
-    private final TakeoverStatistics takeovers;
-    private final GroupChangeTimes changeTimes = new GroupChangeTimes();
-    private final SharedSnapshot<StatusSource.NodeState, PublicStatus> status;
-    private final SharedSnapshot<List<DirectorView.Service>, List<VirtualService>> services;
+  private final StatusSource source;
+  private final DurationHistogram loopDelay;
+  private final TakeoverStatistics takeovers;
+  private final GroupChangeTimes changeTimes = new GroupChangeTimes();
+  private final SharedSnapshot<StatusSource.NodeState, PublicStatus> status;
+  private final SharedSnapshot<List<DirectorView.Service>, List<VirtualService>> services;
 
-    private Optional<Rendered> cachedMetrics = Optional.empty();
-    private Optional<Rendered> cachedPage = Optional.empty();
+  private Optional<Rendered> cachedMetrics = Optional.empty();
+  private Optional<Rendered> cachedPage = Optional.empty();
 
-    private record Rendered(Moment at, boolean up, Response response) {}
+  private record Rendered(Moment at, boolean up, Response response) {}
 
-    Endpoints(StatusSource source, DurationHistogram loopDelay, TakeoverStatistics takeovers) {
-        this.source = source;
-        this.loopDelay = loopDelay;
-        this.takeovers = takeovers;
-        status =
-                new SharedSnapshot<>(
-                        source::now, STATUS_AGE_MAX, source::requestNodeState, PublicStatus::of);
-        services =
-                new SharedSnapshot<>(
-                        source::now,
-                        PAGE_AGE_MAX,
-                        source::requestVirtualServices,
-                        all -> all.stream().map(VirtualService::of).toList());
+  Endpoints(StatusSource source, DurationHistogram loopDelay, TakeoverStatistics takeovers) {
+    this.source = source;
+    this.loopDelay = loopDelay;
+    this.takeovers = takeovers;
+    status =
+        new SharedSnapshot<>(
+            source::now, STATUS_AGE_MAX, source::requestNodeState, PublicStatus::of);
+    services =
+        new SharedSnapshot<>(
+            source::now,
+            PAGE_AGE_MAX,
+            source::requestVirtualServices,
+            all -> all.stream().map(VirtualService::of).toList());
+  }
+
+  /**
+   * Returns the response for a path, which is decoded and has no query. No response echoes the
+   * path.
+   */
+  Response responseFor(String path) throws InterruptedException {
+    if (path.startsWith(OWNER)) {
+      String group = path.substring(OWNER.length());
+      return status.get().map(it -> ownerResponse(it, group)).orElse(STALLED);
     }
+    return switch (path) {
+      case "/" -> pageResponse(status.get());
+      case "/health" -> status.get().map(Endpoints::healthResponse).orElse(STALLED);
+      case "/metrics" -> metricsResponse(status.get());
+      default -> Response.text(SC_NOT_FOUND, "use /, /metrics, /health or /owner/GROUP");
+    };
+  }
 
-    /**
-     * Returns the response for a path, which is decoded and has no query. No response echoes the
-     * path.
-     */
-    Response responseFor(String path) throws InterruptedException {
-        if (path.startsWith(OWNER)) {
-            String group = path.substring(OWNER.length());
-            return status.get().map(it -> ownerResponse(it, group)).orElse(STALLED);
-        }
-        return switch (path) {
-            case "/" -> pageResponse(status.get());
-            case "/health" -> status.get().map(Endpoints::healthResponse).orElse(STALLED);
-            case "/metrics" -> metricsResponse(status.get());
-            default -> Response.text(SC_NOT_FOUND, "use /, /metrics, /health or /owner/GROUP");
-        };
-    }
+  /** Ignores cluster problems: the survivor of a failover must stay in service. */
+  private static Response healthResponse(PublicStatus status) {
+    return status.operational()
+        ? Response.text(SC_OK, "ok")
+        : Response.text(SC_SERVICE_UNAVAILABLE, "this node is not an active member");
+  }
 
-    /** Ignores cluster problems: the survivor of a failover must stay in service. */
-    private static Response healthResponse(PublicStatus status) {
-        return status.operational()
-                ? Response.text(SC_OK, "ok")
-                : Response.text(SC_SERVICE_UNAVAILABLE, "this node is not an active member");
+  private static Response ownerResponse(PublicStatus status, String name) {
+    ResourceGroup group = status.groups().get(name);
+    if (group == null) {
+      return Response.text(SC_NOT_FOUND, "no such group; ha check --verbose lists the paths");
     }
+    return status.isServing(group)
+        ? Response.text(SC_OK, "owner")
+        : Response.text(SC_SERVICE_UNAVAILABLE, "not the owner; state: " + group.cluster().local());
+  }
 
-    private static Response ownerResponse(PublicStatus status, String name) {
-        ResourceGroup group = status.groups().get(name);
-        if (group == null) {
-            return Response.text(SC_NOT_FOUND, "no such group; ha check --verbose lists the paths");
-        }
-        return status.isServing(group)
-                ? Response.text(SC_OK, "owner")
-                : Response.text(
-                        SC_SERVICE_UNAVAILABLE, "not the owner; state: " + group.cluster().local());
-    }
+  private boolean isCachedResponseCurrent(Rendered last, boolean up, Duration ageMax) {
+    return last.up() == up && !source.now().hasReached(last.at().plus(ageMax));
+  }
 
-    private boolean isCachedResponseCurrent(Rendered last, boolean up, Duration ageMax) {
-        return last.up() == up && !source.now().hasReached(last.at().plus(ageMax));
+  private synchronized Response pageResponse(Optional<PublicStatus> current)
+      throws InterruptedException {
+    if (cachedPage.isPresent()
+        && isCachedResponseCurrent(cachedPage.get(), current.isPresent(), PAGE_AGE_MAX)) {
+      return cachedPage.get().response();
     }
+    String html =
+        current.isPresent()
+            ? StatusPage.render(current.get(), services.get(), source.failovers())
+            : StatusPage.renderUnknown();
+    Response response =
+        Response.gzipped(
+            current.isPresent() ? SC_OK : SC_SERVICE_UNAVAILABLE,
+            StatusPage.CONTENT_TYPE,
+            out -> out.write(html.getBytes(StandardCharsets.UTF_8)));
+    cachedPage = Optional.of(new Rendered(source.now(), current.isPresent(), response));
+    return response;
+  }
 
-    private synchronized Response pageResponse(Optional<PublicStatus> current)
-            throws InterruptedException {
-        if (cachedPage.isPresent()
-                && isCachedResponseCurrent(cachedPage.get(), current.isPresent(), PAGE_AGE_MAX)) {
-            return cachedPage.get().response();
-        }
-        String html =
-                current.isPresent()
-                        ? StatusPage.render(current.get(), services.get(), source.failovers())
-                        : StatusPage.renderUnknown();
-        Response response =
-                Response.gzipped(
-                        current.isPresent() ? SC_OK : SC_SERVICE_UNAVAILABLE,
-                        StatusPage.CONTENT_TYPE,
-                        out -> out.write(html.getBytes(StandardCharsets.UTF_8)));
-        cachedPage = Optional.of(new Rendered(source.now(), current.isPresent(), response));
-        return response;
+  /** One thread renders at a time, which bounds the heap that rendering needs. */
+  private synchronized Response metricsResponse(Optional<PublicStatus> current)
+      throws InterruptedException {
+    Optional<Rendered> recent =
+        cachedMetrics.filter(
+            it -> isCachedResponseCurrent(it, current.isPresent(), METRICS_AGE_MAX));
+    if (recent.isPresent()) {
+      return recent.get().response();
     }
-
-    /** One thread renders at a time, which bounds the heap that rendering needs. */
-    private synchronized Response metricsResponse(Optional<PublicStatus> current)
-            throws InterruptedException {
-        Optional<Rendered> recent =
-                cachedMetrics.filter(
-                        it -> isCachedResponseCurrent(it, current.isPresent(), METRICS_AGE_MAX));
-        if (recent.isPresent()) {
-            return recent.get().response();
-        }
-        Optional<List<VirtualService>> virtualServices = services.get();
-        Response response =
-                Response.gzipped(
-                        SC_OK,
-                        MetricWriter.CONTENT_TYPE,
-                        out -> {
-                            Metrics metrics = new Metrics(out);
-                            metrics.writeDaemon(current.isPresent(), loopDelay);
-                            metrics.writeTakeovers(takeovers);
-                            if (current.isPresent()) {
-                                metrics.writeCluster(current.get());
-                                metrics.writeGroupChanges(changeTimes.update(current.get()));
-                            }
-                            metrics.writeDirector(virtualServices);
-                        });
-        cachedMetrics = Optional.of(new Rendered(source.now(), current.isPresent(), response));
-        return response;
-    }
+    Optional<List<VirtualService>> virtualServices = services.get();
+    Response response =
+        Response.gzipped(
+            SC_OK,
+            MetricWriter.CONTENT_TYPE,
+            out -> {
+              Metrics metrics = new Metrics(out);
+              metrics.writeDaemon(current.isPresent(), loopDelay);
+              metrics.writeTakeovers(takeovers);
+              if (current.isPresent()) {
+                metrics.writeCluster(current.get());
+                metrics.writeGroupChanges(changeTimes.update(current.get()));
+              }
+              metrics.writeDirector(virtualServices);
+            });
+    cachedMetrics = Optional.of(new Rendered(source.now(), current.isPresent(), response));
+    return response;
+  }
 }

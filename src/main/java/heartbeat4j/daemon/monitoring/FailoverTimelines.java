@@ -2,187 +2,187 @@ package heartbeat4j.daemon.monitoring;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.PublicNames;
-import heartbeat4j.protocol.model.Formats;
-import heartbeat4j.protocol.model.resource.Resource;
-import heartbeat4j.protocol.model.step.OwnershipReason;
 import heartbeat4j.daemon.history.EventKind;
 import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.daemon.history.HistoryEvent;
 import heartbeat4j.daemon.history.TimedEvent;
-
+import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.step.OwnershipReason;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
 /** Draws this node's recent failovers on the status page, without arguments and script output. */
 final class FailoverTimelines {
-    static final int FAILOVERS_MAX = 5;
+  static final int FAILOVERS_MAX = 5;
 
-    /** The number of steps shown. A longer timeline keeps its first steps and its last one. */
-    static final int STEPS_MAX = 20;
+  /** The number of steps shown. A longer timeline keeps its first steps and its last one. */
+  static final int STEPS_MAX = 20;
 
-    /** Further groups of one incident are only counted. */
-    private static final int NAMES_MAX = 30;
+  /** Further groups of one incident are only counted. */
+  private static final int NAMES_MAX = 30;
 
-    private static final Comparator<Failover> WORST_FIRST =
-            Comparator.comparing((Failover it) -> Tone.ofResult(it.result()))
-                    .thenComparingLong(it -> -it.durationMillis());
+  private static final Comparator<Failover> WORST_FIRST =
+      Comparator.comparing((Failover it) -> Tone.ofResult(it.result()))
+          .thenComparingLong(it -> -it.durationMillis());
 
-    /** The causes whose code does not explain them. */
-    private static final Map<String, String> CAUSES =
-            Map.of(
-                    OwnershipReason.UNOWNED.code(), "no node was running the group",
-                    OwnershipReason.OPERATOR.code(), "requested by an operator",
-                    OwnershipReason.HEALTH.code(), "a health check or monitor failed",
-                    OwnershipReason.PING_NODES.code(), "this node reached more ping nodes",
-                    OwnershipReason.QUORUM.code(), "the owner lost quorum",
-                    OwnershipReason.CONFLICT.code(), "two nodes owned the group",
-                    OwnershipReason.CONFIGURATION.code(), "the configuration changed",
-                    OwnershipReason.WATCHDOG.code(), "the owner had no armed watchdog",
-                    OwnershipReason.LEGACY_PEER.code(), "requested by Heartbeat 3");
+  /** The causes whose code does not explain them. */
+  private static final Map<String, String> CAUSES =
+      Map.of(
+          OwnershipReason.UNOWNED.code(), "no node was running the group",
+          OwnershipReason.OPERATOR.code(), "requested by an operator",
+          OwnershipReason.HEALTH.code(), "a health check or monitor failed",
+          OwnershipReason.PING_NODES.code(), "this node reached more ping nodes",
+          OwnershipReason.QUORUM.code(), "the owner lost quorum",
+          OwnershipReason.CONFLICT.code(), "two nodes owned the group",
+          OwnershipReason.CONFIGURATION.code(), "the configuration changed",
+          OwnershipReason.WATCHDOG.code(), "the owner had no armed watchdog",
+          OwnershipReason.LEGACY_PEER.code(), "requested by Heartbeat 3");
 
-    private final Html html;
-    private final PublicStatus status;
+  private final Html html;
+  private final PublicStatus status;
 
-    FailoverTimelines(Html html, PublicStatus status) {
-        this.html = html;
-        this.status = status;
+  FailoverTimelines(Html html, PublicStatus status) {
+    this.html = html;
+    this.status = status;
+  }
+
+  /** Adds the section. The failovers are passed oldest first, and shown newest first. */
+  void addSection(List<Failover> all) {
+    List<Incident> incidents = Incident.of(all.stream().filter(this::shouldShow).toList());
+    html.add("<section id=failovers><h2>Recent failovers to {}</h2>", status.self());
+    if (incidents.isEmpty()) {
+      html.add("<p class=note>None. <code>ha history</code> covers all nodes.</p>");
     }
+    incidents.reversed().stream().limit(FAILOVERS_MAX).forEach(this::addTimeline);
+    html.addOmittedNote(incidents.size(), FAILOVERS_MAX, "ha history");
+    html.add("</section>");
+  }
 
-    /** Adds the section. The failovers are passed oldest first, and shown newest first. */
-    void addSection(List<Failover> all) {
-        List<Incident> incidents = Incident.of(all.stream().filter(this::shouldShow).toList());
-        html.add("<section id=failovers><h2>Recent failovers to {}</h2>", status.self());
-        if (incidents.isEmpty()) {
-            html.add("<p class=note>None. <code>ha history</code> covers all nodes.</p>");
-        }
-        incidents.reversed().stream().limit(FAILOVERS_MAX).forEach(this::addTimeline);
-        html.addOmittedNote(incidents.size(), FAILOVERS_MAX, "ha history");
-        html.add("</section>");
+  /** A disabled group changes its owner without starting. */
+  private boolean shouldShow(Failover failover) {
+    PublicStatus.ResourceGroup group = status.groups().get(publicName(failover));
+    boolean disabled = group != null && group.disabled();
+    return !isInitialStart(failover)
+        && !(disabled && failover.result() == Failover.Result.INCOMPLETE);
+  }
+
+  private String publicName(Failover failover) {
+    return status.publicName().apply(failover.group());
+  }
+
+  private static boolean isInitialStart(Failover failover) {
+    return failover.from().isEmpty()
+        && failover.reason().equals(OwnershipReason.UNOWNED.code())
+        && !failover.steps().getFirst().is(EventKind.OUTAGE_BEGAN)
+        && failover.result() != Failover.Result.FAILED;
+  }
+
+  private void addTimeline(Incident incident) {
+    List<Failover> failovers = incident.failovers().stream().sorted(WORST_FIRST).toList();
+    Failover worst = failovers.getFirst();
+    if (failovers.size() == 1) {
+      addHeading(publicName(worst), worst);
+    } else {
+      addHeading(failovers.size() + " groups", worst);
+      addOtherGroups(worst, failovers.subList(1, failovers.size()));
     }
+    addSteps(worst);
+  }
 
-    /** A disabled group changes its owner without starting. */
-    private boolean shouldShow(Failover failover) {
-        PublicStatus.ResourceGroup group = status.groups().get(publicName(failover));
-        boolean disabled = group != null && group.disabled();
-        return !isInitialStart(failover)
-                && !(disabled && failover.result() == Failover.Result.INCOMPLETE);
+  private void addHeading(String subject, Failover failover) {
+    html.add(
+        "<h3>{}{} ",
+        subject,
+        failover.from().isEmpty() ? "" : " from " + ConfigText.printable(failover.from()));
+    addResult(failover);
+    html.add(
+        "</h3><p class=note>{} &middot; {} &middot; <span class=time>total {}</span>",
+        PageTimes.formatDate(failover.startMillis()),
+        describeCause(failover.reason()),
+        failover.result() == Failover.Result.INCOMPLETE
+            ? "unknown"
+            : Formats.secondsWithMillis(failover.durationMillis()));
+    failover
+        .stageDurations()
+        .forEach(
+            (stage, millis) ->
+                html.add(
+                    " &middot; <span class=time>{} {}</span>",
+                    stage.code(),
+                    Formats.secondsWithMillis(millis)));
+    html.add("</p>");
+  }
+
+  /** A failure is a matter of the past once its group runs, is disabled or has been removed. */
+  private void addResult(Failover failover) {
+    PublicStatus.ResourceGroup group = status.groups().get(publicName(failover));
+    String code = failover.result().code();
+    if (failover.result() == Failover.Result.OK
+        || (group != null && !group.disabled() && !group.cluster().isStarted())) {
+      html.addState(Tone.ofResult(failover.result()), code);
+    } else {
+      boolean runs = group != null && group.cluster().isStarted();
+      html.addState(Tone.DISABLED, code + (runs ? ", but the group runs now" : ""));
     }
+  }
 
-    private String publicName(Failover failover) {
-        return status.publicName().apply(failover.group());
+  private static String describeCause(String code) {
+    return CAUSES.getOrDefault(code, code.replace('_', ' '));
+  }
+
+  private void addOtherGroups(Failover shown, List<Failover> others) {
+    html.add("<p class=note>The steps are those of {}. Other groups:", publicName(shown));
+    for (int i = 0; i < Math.min(others.size(), NAMES_MAX); i++) {
+      Failover other = others.get(i);
+      html.add("{} {}", i == 0 ? "" : ",", publicName(other));
+      if (other.result() != Failover.Result.OK) {
+        html.add(" ");
+        addResult(other);
+      }
     }
+    html.add("</p>");
+    html.addOmittedNote(others.size(), NAMES_MAX, "ha history");
+  }
 
-    private static boolean isInitialStart(Failover failover) {
-        return failover.from().isEmpty()
-                && failover.reason().equals(OwnershipReason.UNOWNED.code())
-                && !failover.steps().getFirst().is(EventKind.OUTAGE_BEGAN)
-                && failover.result() != Failover.Result.FAILED;
+  private void addSteps(Failover failover) {
+    String group = publicName(failover);
+    html.add("<ol>");
+    List<TimedEvent> steps = failover.steps();
+    for (int i = 0; i < steps.size(); i++) {
+      if (i < STEPS_MAX - 1 || i == steps.size() - 1) {
+        addStep(failover, group, steps.get(Math.max(0, i - 1)), steps.get(i));
+      }
     }
+    html.add("</ol>");
+    html.addOmittedNote(steps.size(), STEPS_MAX, "ha history");
+  }
 
-    private void addTimeline(Incident incident) {
-        List<Failover> failovers = incident.failovers().stream().sorted(WORST_FIRST).toList();
-        Failover worst = failovers.getFirst();
-        if (failovers.size() == 1) {
-            addHeading(publicName(worst), worst);
-        } else {
-            addHeading(failovers.size() + " groups", worst);
-            addOtherGroups(worst, failovers.subList(1, failovers.size()));
-        }
-        addSteps(worst);
-    }
-
-    private void addHeading(String subject, Failover failover) {
-        html.add(
-                "<h3>{}{} ",
-                subject,
-                failover.from().isEmpty() ? "" : " from " + ConfigText.printable(failover.from()));
-        addResult(failover);
-        html.add(
-                "</h3><p class=note>{} &middot; {} &middot; <span class=time>total {}</span>",
-                PageTimes.formatDate(failover.startMillis()),
-                describeCause(failover.reason()),
-                failover.result() == Failover.Result.INCOMPLETE
-                        ? "unknown"
-                        : Formats.secondsWithMillis(failover.durationMillis()));
-        failover.stageDurations()
-                .forEach(
-                        (stage, millis) ->
-                                html.add(
-                                        " &middot; <span class=time>{} {}</span>",
-                                        stage.code(),
-                                        Formats.secondsWithMillis(millis)));
-        html.add("</p>");
-    }
-
-    /** A failure is a matter of the past once its group runs, is disabled or has been removed. */
-    private void addResult(Failover failover) {
-        PublicStatus.ResourceGroup group = status.groups().get(publicName(failover));
-        String code = failover.result().code();
-        if (failover.result() == Failover.Result.OK
-                || (group != null && !group.disabled() && !group.cluster().isStarted())) {
-            html.addState(Tone.ofResult(failover.result()), code);
-        } else {
-            boolean runs = group != null && group.cluster().isStarted();
-            html.addState(Tone.DISABLED, code + (runs ? ", but the group runs now" : ""));
-        }
-    }
-
-    private static String describeCause(String code) {
-        return CAUSES.getOrDefault(code, code.replace('_', ' '));
-    }
-
-    private void addOtherGroups(Failover shown, List<Failover> others) {
-        html.add("<p class=note>The steps are those of {}. Other groups:", publicName(shown));
-        for (int i = 0; i < Math.min(others.size(), NAMES_MAX); i++) {
-            Failover other = others.get(i);
-            html.add("{} {}", i == 0 ? "" : ",", publicName(other));
-            if (other.result() != Failover.Result.OK) {
-                html.add(" ");
-                addResult(other);
-            }
-        }
-        html.add("</p>");
-        html.addOmittedNote(others.size(), NAMES_MAX, "ha history");
-    }
-
-    private void addSteps(Failover failover) {
-        String group = publicName(failover);
-        html.add("<ol>");
-        List<TimedEvent> steps = failover.steps();
-        for (int i = 0; i < steps.size(); i++) {
-            if (i < STEPS_MAX - 1 || i == steps.size() - 1) {
-                addStep(failover, group, steps.get(Math.max(0, i - 1)), steps.get(i));
-            }
-        }
-        html.add("</ol>");
-        html.addOmittedNote(steps.size(), STEPS_MAX, "ha history");
-    }
-
-    /** The bar spans the time since the previous step. */
-    private void addStep(Failover failover, String group, TimedEvent previous, TimedEvent step) {
-        long offset = step.millis() - failover.startMillis();
-        long total = Math.max(1, failover.durationMillis());
-        long begin = (previous.millis() - failover.startMillis()) * 1000 / total;
-        long end = offset * 1000 / total;
-        html.add(
-                """
+  /** The bar spans the time since the previous step. */
+  private void addStep(Failover failover, String group, TimedEvent previous, TimedEvent step) {
+    long offset = step.millis() - failover.startMillis();
+    long total = Math.max(1, failover.durationMillis());
+    long begin = (previous.millis() - failover.startMillis()) * 1000 / total;
+    long end = offset * 1000 / total;
+    html.add(
+        """
                 <li><span class=time>+{}</span> <span>{}</span><svg aria-hidden=true>\
                 <rect x='{}%' width='{}%' y='3' height='8'/><circle cx='{}%' cy='7' r='4'/></svg>
                 """,
-                Formats.secondsWithMillis(offset),
-                describeRedactedStep(step, group),
-                begin / 10.0,
-                Math.max(0, end - begin) / 10.0,
-                end / 10.0);
-    }
+        Formats.secondsWithMillis(offset),
+        describeRedactedStep(step, group),
+        begin / 10.0,
+        Math.max(0, end - begin) / 10.0,
+        end / 10.0);
+  }
 
-    private static String describeRedactedStep(TimedEvent step, String group) {
-        HistoryEvent event = step.event().redacted().withGroup(group);
-        String resource = step.event().resource();
-        if (resource.isEmpty()) {
-            return event.describe();
-        }
-        return event.withResource(PublicNames.ofResource(Resource.parse(resource))).describe();
+  private static String describeRedactedStep(TimedEvent step, String group) {
+    HistoryEvent event = step.event().redacted().withGroup(group);
+    String resource = step.event().resource();
+    if (resource.isEmpty()) {
+      return event.describe();
     }
+    return event.withResource(PublicNames.ofResource(Resource.parse(resource))).describe();
+  }
 }

@@ -10,9 +10,9 @@ import java.util.Base64;
  * upgrade replaces the jar under a running daemon.
  */
 final class PageAssets {
-    /** Without the script, an animation greys the data out when the page's refresh is overdue. */
-    static final String STYLE =
-            """
+  /** Without the script, an animation greys the data out when the page's refresh is overdue. */
+  static final String STYLE =
+      """
             :root { color-scheme: light dark; --page: #f3f5f8; --card: #fff; --text: #1b2330;
               --muted: #566173; --line: #dde2ea; --accent: #2563c9; --good: #17703a;
               --warn: #8f5600; --bad: #bd2222 }
@@ -88,13 +88,13 @@ final class PageAssets {
             @keyframes grey { to { filter: grayscale(1); opacity: .6 } }
             """;
 
-    /**
-     * Replaces only the sections that have changed, so that a selection in the others stays. One
-     * request is outstanding at a time. It may take longer than the state stays current, so that a
-     * slow daemon still updates the page, and the pause after it grows with its duration.
-     */
-    static final String SCRIPT =
-            """
+  /**
+   * Replaces only the sections that have changed, so that a selection in the others stays. One
+   * request is outstanding at a time. It may take longer than the state stays current, so that a
+   * slow daemon still updates the page, and the pause after it grows with its duration.
+   */
+  static final String SCRIPT =
+      """
             const POLL_MS = 400, STALE_MS = 3000, RETRY_MS = 2000, TIMEOUT_MS = 20000;
             const root = document.documentElement, main = document.querySelector('main');
             let updated = Date.now(), failed = false, title = document.title;
@@ -140,22 +140,21 @@ final class PageAssets {
             setTimeout(poll, POLL_MS);
             """;
 
-    /** The Content-Security-Policy: only this style sheet and script, and no other origin. */
-    static final String POLICY =
-            "default-src 'none'; connect-src 'self'; base-uri 'none'; form-action 'none'; "
-                    + ("frame-ancestors 'none'; style-src " + cspHash(STYLE))
-                    + ("; script-src " + cspHash(SCRIPT));
+  /** The Content-Security-Policy: only this style sheet and script, and no other origin. */
+  static final String POLICY =
+      "default-src 'none'; connect-src 'self'; base-uri 'none'; form-action 'none'; "
+          + ("frame-ancestors 'none'; style-src " + cspHash(STYLE))
+          + ("; script-src " + cspHash(SCRIPT));
 
-    private PageAssets() {}
+  private PageAssets() {}
 
-    private static String cspHash(String text) {
-        try {
-            byte[] digest =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(text.getBytes(StandardCharsets.UTF_8));
-            return "'sha256-" + Base64.getEncoder().encodeToString(digest) + "'";
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+  private static String cspHash(String text) {
+    try {
+      byte[] digest =
+          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+      return "'sha256-" + Base64.getEncoder().encodeToString(digest) + "'";
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
     }
+  }
 }

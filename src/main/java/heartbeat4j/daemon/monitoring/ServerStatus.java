@@ -2,10 +2,10 @@ package heartbeat4j.daemon.monitoring;
 
 /** The state of a real server, as the load balancer reports it. */
 enum ServerStatus {
-    UNKNOWN,
-    IN,
-    OUT,
-    DRAINED,
-    MAINTENANCE,
-    FULL
+  UNKNOWN,
+  IN,
+  OUT,
+  DRAINED,
+  MAINTENANCE,
+  FULL
 }

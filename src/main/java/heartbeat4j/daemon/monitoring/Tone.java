@@ -1,12 +1,11 @@
 package heartbeat4j.daemon.monitoring;
 
+import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.LinkStatus;
 import heartbeat4j.protocol.model.status.NodeStatus;
 import heartbeat4j.protocol.model.status.OpenEnum;
 import heartbeat4j.protocol.model.status.StatusProblem;
-import heartbeat4j.daemon.history.Failover;
-
 import java.util.Locale;
 
 /**
@@ -14,78 +13,78 @@ import java.util.Locale;
  * does not know is a warning.
  */
 enum Tone {
-    CRITICAL,
-    UNKNOWN,
-    WARNING,
-    DISABLED,
-    OK;
+  CRITICAL,
+  UNKNOWN,
+  WARNING,
+  DISABLED,
+  OK;
 
-    static Tone ofNode(OpenEnum<NodeStatus> state) {
-        if (state.constant().isEmpty()) {
-            return WARNING;
-        }
-        return switch (state.constant().get()) {
-            case ACTIVE, UP, PING -> OK;
-            case INIT, OBSERVING -> WARNING;
-            case DEAD -> CRITICAL;
-        };
+  static Tone ofNode(OpenEnum<NodeStatus> state) {
+    if (state.constant().isEmpty()) {
+      return WARNING;
     }
+    return switch (state.constant().get()) {
+      case ACTIVE, UP, PING -> OK;
+      case INIT, OBSERVING -> WARNING;
+      case DEAD -> CRITICAL;
+    };
+  }
 
-    static Tone ofLink(OpenEnum<LinkStatus> state) {
-        if (state.constant().isEmpty()) {
-            return WARNING;
-        }
-        return switch (state.constant().get()) {
-            case UP -> OK;
-            case DEAD -> CRITICAL;
-        };
+  static Tone ofLink(OpenEnum<LinkStatus> state) {
+    if (state.constant().isEmpty()) {
+      return WARNING;
     }
+    return switch (state.constant().get()) {
+      case UP -> OK;
+      case DEAD -> CRITICAL;
+    };
+  }
 
-    static Tone ofGroup(OpenEnum<GroupStatus> state) {
-        if (state.constant().isEmpty()) {
-            return WARNING;
-        }
-        return switch (state.constant().get()) {
-            case RUNNING -> OK;
-            case DISABLED -> DISABLED;
-            case STARTING, STOPPING, MAINTENANCE, OBSERVED -> WARNING;
-            case UNKNOWN -> UNKNOWN;
-            case STOPPED, PARTIAL, FAILED, BLOCKED -> CRITICAL;
-        };
+  static Tone ofGroup(OpenEnum<GroupStatus> state) {
+    if (state.constant().isEmpty()) {
+      return WARNING;
     }
+    return switch (state.constant().get()) {
+      case RUNNING -> OK;
+      case DISABLED -> DISABLED;
+      case STARTING, STOPPING, MAINTENANCE, OBSERVED -> WARNING;
+      case UNKNOWN -> UNKNOWN;
+      case STOPPED, PARTIAL, FAILED, BLOCKED -> CRITICAL;
+    };
+  }
 
-    static Tone ofServer(OpenEnum<ServerStatus> state) {
-        if (state.constant().isEmpty()) {
-            return WARNING;
-        }
-        return switch (state.constant().get()) {
-            case IN -> OK;
-            case DRAINED, MAINTENANCE, FULL -> WARNING;
-            case UNKNOWN -> UNKNOWN;
-            case OUT -> CRITICAL;
-        };
+  static Tone ofServer(OpenEnum<ServerStatus> state) {
+    if (state.constant().isEmpty()) {
+      return WARNING;
     }
+    return switch (state.constant().get()) {
+      case IN -> OK;
+      case DRAINED, MAINTENANCE, FULL -> WARNING;
+      case UNKNOWN -> UNKNOWN;
+      case OUT -> CRITICAL;
+    };
+  }
 
-    static Tone ofService(PublicStatus.VirtualService service) {
-        return service.up() ? OK : CRITICAL;
-    }
+  static Tone ofService(PublicStatus.VirtualService service) {
+    return service.up() ? OK : CRITICAL;
+  }
 
-    static Tone ofResult(Failover.Result result) {
-        return switch (result) {
-            case OK -> OK;
-            case INCOMPLETE -> WARNING;
-            case FAILED -> CRITICAL;
-        };
-    }
+  static Tone ofResult(Failover.Result result) {
+    return switch (result) {
+      case OK -> OK;
+      case INCOMPLETE -> WARNING;
+      case FAILED -> CRITICAL;
+    };
+  }
 
-    static Tone ofSeverity(StatusProblem.Severity severity) {
-        return switch (severity) {
-            case WARNING -> WARNING;
-            case CRITICAL -> CRITICAL;
-        };
-    }
+  static Tone ofSeverity(StatusProblem.Severity severity) {
+    return switch (severity) {
+      case WARNING -> WARNING;
+      case CRITICAL -> CRITICAL;
+    };
+  }
 
-    String styleClass() {
-        return name().toLowerCase(Locale.ROOT);
-    }
+  String styleClass() {
+    return name().toLowerCase(Locale.ROOT);
+  }
 }

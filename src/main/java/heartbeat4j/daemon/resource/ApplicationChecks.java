@@ -1,8 +1,5 @@
 package heartbeat4j.daemon.resource;
 
-import heartbeat4j.config.model.ApplicationCheck;
-import heartbeat4j.protocol.model.resource.JobId;
-import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.balancer.model.CheckResult;
 import heartbeat4j.balancer.model.Endpoint;
 import heartbeat4j.balancer.model.ServerCheck;
@@ -10,9 +7,11 @@ import heartbeat4j.balancer.model.StatusCodes;
 import heartbeat4j.balancer.model.TlsTrust;
 import heartbeat4j.balancer.probe.CheckSupervisor;
 import heartbeat4j.balancer.runtime.DirectorLog;
+import heartbeat4j.config.model.ApplicationCheck;
 import heartbeat4j.linux.process.OperatorCommands;
 import heartbeat4j.linux.process.ScriptRunner;
-
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.ScriptResult;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Comparator;
@@ -30,165 +29,161 @@ import java.util.regex.Pattern;
  * check's secrets. Called on the event loop's thread.
  */
 final class ApplicationChecks implements AutoCloseable {
-    /** A redirect passes and is not followed, because it may lead to another host. */
-    private static final StatusCodes HEALTHY_CODES =
-            new StatusCodes(List.of(new StatusCodes.Range(200, 399)));
+  /** A redirect passes and is not followed, because it may lead to another host. */
+  private static final StatusCodes HEALTHY_CODES =
+      new StatusCodes(List.of(new StatusCodes.Range(200, 399)));
 
-    /**
-     * How much longer than its timeout a request may take while the health check process starts.
-     * The result is then unknown, so that the group's next script need not wait.
-     */
-    private static final Duration PROCESS_DELAY_MAX = Duration.ofSeconds(10);
+  /**
+   * How much longer than its timeout a request may take while the health check process starts. The
+   * result is then unknown, so that the group's next script need not wait.
+   */
+  private static final Duration PROCESS_DELAY_MAX = Duration.ofSeconds(10);
 
-    /** The words of a URL or an argument; masking shorter ones would garble ordinary text. */
-    private static final Pattern PRIVATE_WORD =
-            Pattern.compile("(?:(?<![^\\s])-[A-Za-z])?+([^\\s\"'=:@&?/]{5,})");
+  /** The words of a URL or an argument; masking shorter ones would garble ordinary text. */
+  private static final Pattern PRIVATE_WORD =
+      Pattern.compile("(?:(?<![^\\s])-[A-Za-z])?+([^\\s\"'=:@&?/]{5,})");
 
-    private static final Pattern PUBLIC_WORD = Pattern.compile("localhost|https|127\\.0\\.0\\.1");
+  private static final Pattern PUBLIC_WORD = Pattern.compile("localhost|https|127\\.0\\.0\\.1");
 
-    private final ScriptRunner runner;
-    private final DirectorLog log;
+  private final ScriptRunner runner;
+  private final DirectorLog log;
 
-    /** The answer to each job with a URL; the request, an abort or the deadline completes it. */
-    private final Map<JobId, CompletableFuture<ScriptResult>> answers = new ConcurrentHashMap<>();
+  /** The answer to each job with a URL; the request, an abort or the deadline completes it. */
+  private final Map<JobId, CompletableFuture<ScriptResult>> answers = new ConcurrentHashMap<>();
 
-    /** At most one request for each check, so that none pile up while no process can run. */
-    private final Map<ServerCheck, CompletableFuture<CheckResult>> requests =
-            new ConcurrentHashMap<>();
+  /** At most one request for each check, so that none pile up while no process can run. */
+  private final Map<ServerCheck, CompletableFuture<CheckResult>> requests =
+      new ConcurrentHashMap<>();
 
-    /** Created for the first URL. */
-    private Optional<CheckSupervisor> supervisor = Optional.empty();
+  /** Created for the first URL. */
+  private Optional<CheckSupervisor> supervisor = Optional.empty();
 
-    ApplicationChecks(ScriptRunner runner, DirectorLog log) {
-        this.runner = runner;
-        this.log = log;
+  ApplicationChecks(ScriptRunner runner, DirectorLog log) {
+    this.runner = runner;
+    this.log = log;
+  }
+
+  /**
+   * Returns at once.
+   *
+   * @param whenDone called exactly once, on any thread
+   */
+  void run(
+      JobId job,
+      ApplicationCheck check,
+      Map<String, String> environment,
+      Duration timeout,
+      Consumer<ScriptResult> whenDone) {
+    Consumer<ScriptResult> masking = result -> whenDone.accept(withoutSecrets(result, check));
+    switch (check) {
+      case ApplicationCheck.Url url -> request(job, toServerCheck(url, timeout), masking);
+      case ApplicationCheck.Command command ->
+          runner.runAsUser(
+              job,
+              command.user(),
+              command.line(),
+              List.of(),
+              environment,
+              timeout,
+              result -> masking.accept(describe(result)));
     }
+  }
 
-    /**
-     * Returns at once.
-     *
-     * @param whenDone called exactly once, on any thread
-     */
-    void run(
-            JobId job,
-            ApplicationCheck check,
-            Map<String, String> environment,
-            Duration timeout,
-            Consumer<ScriptResult> whenDone) {
-        Consumer<ScriptResult> masking = result -> whenDone.accept(withoutSecrets(result, check));
-        switch (check) {
-            case ApplicationCheck.Url url -> request(job, toServerCheck(url, timeout), masking);
-            case ApplicationCheck.Command command ->
-                    runner.runAsUser(
-                            job,
-                            command.user(),
-                            command.line(),
-                            List.of(),
-                            environment,
-                            timeout,
-                            result -> masking.accept(describe(result)));
-        }
-    }
+  private static ServerCheck toServerCheck(ApplicationCheck.Url url, Duration timeout) {
+    return new ServerCheck.Http(
+        // The probe takes the server from a request that is a full URL.
+        new Endpoint(InetAddress.getLoopbackAddress(), 0),
+        ServerCheck.Scheme.HTTP,
+        "GET",
+        url.uri().toString(),
+        url.hostAndPort(),
+        Optional.empty(),
+        Optional.empty(),
+        HEALTHY_CODES,
+        new TlsTrust(url.uri().getHost(), Optional.empty()),
+        timeout);
+  }
 
-    private static ServerCheck toServerCheck(ApplicationCheck.Url url, Duration timeout) {
-        return new ServerCheck.Http(
-                // The probe takes the server from a request that is a full URL.
-                new Endpoint(InetAddress.getLoopbackAddress(), 0),
-                ServerCheck.Scheme.HTTP,
-                "GET",
-                url.uri().toString(),
-                url.hostAndPort(),
-                Optional.empty(),
-                Optional.empty(),
-                HEALTHY_CODES,
-                new TlsTrust(url.uri().getHost(), Optional.empty()),
-                timeout);
-    }
+  private void request(JobId job, ServerCheck check, Consumer<ScriptResult> whenDone) {
+    CompletableFuture<ScriptResult> answer = new CompletableFuture<>();
+    answers.put(job, answer);
+    var _ =
+        submitOnce(check)
+            .thenAccept(
+                it ->
+                    answer.complete(new ScriptResult(it.healthy() ? 0 : 1, false, "", it.text())));
+    var _ =
+        answer
+            .completeOnTimeout(
+                notRun("the health check process does not answer"),
+                check.totalTimeout().plus(PROCESS_DELAY_MAX).toMillis(),
+                TimeUnit.MILLISECONDS)
+            .thenAccept(
+                result -> {
+                  answers.remove(job);
+                  whenDone.accept(result);
+                });
+  }
 
-    private void request(JobId job, ServerCheck check, Consumer<ScriptResult> whenDone) {
-        CompletableFuture<ScriptResult> answer = new CompletableFuture<>();
-        answers.put(job, answer);
-        var _ =
-                submitOnce(check)
-                        .thenAccept(
-                                it ->
-                                        answer.complete(
-                                                new ScriptResult(
-                                                        it.healthy() ? 0 : 1,
-                                                        false,
-                                                        "",
-                                                        it.text())));
-        var _ =
-                answer.completeOnTimeout(
-                                notRun("the health check process does not answer"),
-                                check.totalTimeout().plus(PROCESS_DELAY_MAX).toMillis(),
-                                TimeUnit.MILLISECONDS)
-                        .thenAccept(
-                                result -> {
-                                    answers.remove(job);
-                                    whenDone.accept(result);
-                                });
+  private CompletableFuture<CheckResult> submitOnce(ServerCheck check) {
+    CompletableFuture<CheckResult> request = new CompletableFuture<>();
+    CompletableFuture<CheckResult> pending = requests.putIfAbsent(check, request);
+    if (pending != null) {
+      return pending;
     }
+    if (supervisor.isEmpty()) {
+      supervisor = Optional.of(new CheckSupervisor(log));
+    }
+    supervisor
+        .get()
+        .submitCheck(
+            check,
+            result -> {
+              requests.remove(check);
+              request.complete(result);
+            });
+    return request;
+  }
 
-    private CompletableFuture<CheckResult> submitOnce(ServerCheck check) {
-        CompletableFuture<CheckResult> request = new CompletableFuture<>();
-        CompletableFuture<CheckResult> pending = requests.putIfAbsent(check, request);
-        if (pending != null) {
-            return pending;
-        }
-        if (supervisor.isEmpty()) {
-            supervisor = Optional.of(new CheckSupervisor(log));
-        }
-        supervisor
-                .get()
-                .submitCheck(
-                        check,
-                        result -> {
-                            requests.remove(check);
-                            request.complete(result);
-                        });
-        return request;
-    }
+  /** A result that says nothing about the service. */
+  static ScriptResult notRun(String reason) {
+    return new ScriptResult(ScriptResult.NOT_EXECUTED, false, "", reason);
+  }
 
-    /** A result that says nothing about the service. */
-    static ScriptResult notRun(String reason) {
-        return new ScriptResult(ScriptResult.NOT_EXECUTED, false, "", reason);
-    }
+  private static ScriptResult describe(ScriptResult result) {
+    String description = OperatorCommands.describeResult(result);
+    return withDescription(result, description.isEmpty() ? "exit code 0" : description);
+  }
 
-    private static ScriptResult describe(ScriptResult result) {
-        String description = OperatorCommands.describeResult(result);
-        return withDescription(result, description.isEmpty() ? "exit code 0" : description);
+  /** A command or a server may repeat a part of the check in its error message. */
+  private static ScriptResult withoutSecrets(ScriptResult result, ApplicationCheck check) {
+    List<String> words =
+        check.privateParts().stream()
+            .flatMap(part -> PRIVATE_WORD.matcher(part).results())
+            .map(word -> word.group(1))
+            .filter(word -> !PUBLIC_WORD.matcher(word).matches())
+            .sorted(Comparator.comparingInt(String::length).reversed())
+            .toList();
+    String description = result.errorLine();
+    for (String word : words) {
+      description = description.replace(word, "***");
     }
+    return withDescription(result, description);
+  }
 
-    /** A command or a server may repeat a part of the check in its error message. */
-    private static ScriptResult withoutSecrets(ScriptResult result, ApplicationCheck check) {
-        List<String> words =
-                check.privateParts().stream()
-                        .flatMap(part -> PRIVATE_WORD.matcher(part).results())
-                        .map(word -> word.group(1))
-                        .filter(word -> !PUBLIC_WORD.matcher(word).matches())
-                        .sorted(Comparator.comparingInt(String::length).reversed())
-                        .toList();
-        String description = result.errorLine();
-        for (String word : words) {
-            description = description.replace(word, "***");
-        }
-        return withDescription(result, description);
-    }
+  private static ScriptResult withDescription(ScriptResult result, String description) {
+    return new ScriptResult(result.exitCode(), result.timedOut(), "", description);
+  }
 
-    private static ScriptResult withDescription(ScriptResult result, String description) {
-        return new ScriptResult(result.exitCode(), result.timedOut(), "", description);
-    }
+  /** Ends the job at once, if it is one of these checks; its result is delivered as usual. */
+  void abort(JobId job) {
+    runner.abort(job);
+    Optional.ofNullable(answers.get(job)).ifPresent(it -> it.complete(notRun("aborted")));
+  }
 
-    /** Ends the job at once, if it is one of these checks; its result is delivered as usual. */
-    void abort(JobId job) {
-        runner.abort(job);
-        Optional.ofNullable(answers.get(job)).ifPresent(it -> it.complete(notRun("aborted")));
-    }
-
-    @Override
-    public void close() {
-        runner.killAllAndWait();
-        supervisor.ifPresent(CheckSupervisor::close);
-    }
+  @Override
+  public void close() {
+    runner.killAllAndWait();
+    supervisor.ifPresent(CheckSupervisor::close);
+  }
 }

@@ -14,10 +14,10 @@ import heartbeat4j.daemon.control.clientapi.InProcessCommands;
  * @param commands the commands that the daemon runs in-process, so that callers need no JVM
  */
 public record DaemonOptions(
-        String mainClass,
-        int debug,
-        boolean verbose,
-        boolean manageResources,
-        boolean realtime,
-        RuntimePaths paths,
-        InProcessCommands commands) {}
+    String mainClass,
+    int debug,
+    boolean verbose,
+    boolean manageResources,
+    boolean realtime,
+    RuntimePaths paths,
+    InProcessCommands commands) {}

@@ -6,7 +6,6 @@ import heartbeat4j.linux.netlink.AddressChange;
 import heartbeat4j.linux.netlink.InterfaceAddress;
 import heartbeat4j.linux.netlink.Lifetime;
 import heartbeat4j.linux.netlink.Netlink;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,42 +22,40 @@ import java.util.OptionalInt;
  */
 record AddressAdoption(List<AddressResource> found, boolean leased, List<String> errors) {
 
-    /** Adopts those of the addresses that are present. */
-    static AddressAdoption adopt(List<AddressResource> candidates, OptionalInt lease) {
-        List<AddressResource> found = new ArrayList<>();
-        List<String> errors = new ArrayList<>();
-        boolean leased = false;
-        if (candidates.isEmpty()) {
-            return new AddressAdoption(found, false, errors);
-        }
-        try (Netlink netlink = Netlink.open()) {
-            NetworkSnapshot network = NetworkSnapshot.read(netlink);
-            for (AddressResource address : candidates) {
-                for (InterfaceAddress entry : network.findAssignedEntries(address)) {
-                    leased |= !entry.lifetime().isForever();
-                    switch (shortenLifetime(netlink, entry, lease)) {
-                        case AddressChange.Made _, AddressChange.AlreadyThere _ ->
-                                found.add(address);
-                        case AddressChange.NotThere _ -> {}
-                        case AddressChange.Refused(String reason) -> errors.add(reason);
-                    }
-                }
-            }
-        } catch (IOException e) {
-            errors.add("cannot check for virtual IPs of the previous daemon: " + e.getMessage());
-        }
-        return new AddressAdoption(found.stream().distinct().toList(), leased, errors);
+  /** Adopts those of the addresses that are present. */
+  static AddressAdoption adopt(List<AddressResource> candidates, OptionalInt lease) {
+    List<AddressResource> found = new ArrayList<>();
+    List<String> errors = new ArrayList<>();
+    boolean leased = false;
+    if (candidates.isEmpty()) {
+      return new AddressAdoption(found, false, errors);
     }
+    try (Netlink netlink = Netlink.open()) {
+      NetworkSnapshot network = NetworkSnapshot.read(netlink);
+      for (AddressResource address : candidates) {
+        for (InterfaceAddress entry : network.findAssignedEntries(address)) {
+          leased |= !entry.lifetime().isForever();
+          switch (shortenLifetime(netlink, entry, lease)) {
+            case AddressChange.Made _, AddressChange.AlreadyThere _ -> found.add(address);
+            case AddressChange.NotThere _ -> {}
+            case AddressChange.Refused(String reason) -> errors.add(reason);
+          }
+        }
+      }
+    } catch (IOException e) {
+      errors.add("cannot check for virtual IPs of the previous daemon: " + e.getMessage());
+    }
+    return new AddressAdoption(found.stream().distinct().toList(), leased, errors);
+  }
 
-    private static AddressChange shortenLifetime(
-            Netlink netlink, InterfaceAddress entry, OptionalInt lease) {
-        boolean tooLong =
-                !entry.lifetime().isForever()
-                        && lease.isPresent()
-                        && entry.lifetime().validSeconds() > lease.getAsInt();
-        return tooLong
-                ? netlink.refreshAddressLifetime(
-                        entry.withLifetime(Lifetime.ofSeconds(lease.getAsInt())))
-                : new AddressChange.AlreadyThere();
-    }
+  private static AddressChange shortenLifetime(
+      Netlink netlink, InterfaceAddress entry, OptionalInt lease) {
+    boolean tooLong =
+        !entry.lifetime().isForever()
+            && lease.isPresent()
+            && entry.lifetime().validSeconds() > lease.getAsInt();
+    return tooLong
+        ? netlink.refreshAddressLifetime(entry.withLifetime(Lifetime.ofSeconds(lease.getAsInt())))
+        : new AddressChange.AlreadyThere();
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.linux.address;
 import heartbeat4j.linux.netlink.InterfaceState;
 import heartbeat4j.linux.netlink.Netlink;
 import heartbeat4j.linux.netlink.Route;
-
 import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -12,28 +11,26 @@ import java.util.Map;
 
 /** Finds the interfaces to which the address scripts would add virtual IPs now. */
 public final class AddressInterfaceLookup {
-    private AddressInterfaceLookup() {}
+  private AddressInterfaceLookup() {}
 
-    /**
-     * Queries the kernel and blocks until it replies.
-     *
-     * @return the interface index of each resource; resources without an interface are omitted
-     */
-    public static Map<AddressResource, Integer> find(Collection<AddressResource> resources)
-            throws IOException {
-        Map<AddressResource, Integer> interfaceIndexes = new LinkedHashMap<>();
-        try (Netlink netlink = Netlink.open()) {
-            List<InterfaceState> interfaces = netlink.listInterfaces().orThrow();
-            List<Route> routes =
-                    netlink.listRoutesTo(resources.stream().map(AddressResource::address).toList())
-                            .orThrow();
-            for (AddressResource resource : resources) {
-                if (resource.selectInterface(interfaces, routes)
-                        instanceof InterfaceSelector.Found found) {
-                    interfaceIndexes.put(resource, found.index());
-                }
-            }
+  /**
+   * Queries the kernel and blocks until it replies.
+   *
+   * @return the interface index of each resource; resources without an interface are omitted
+   */
+  public static Map<AddressResource, Integer> find(Collection<AddressResource> resources)
+      throws IOException {
+    Map<AddressResource, Integer> interfaceIndexes = new LinkedHashMap<>();
+    try (Netlink netlink = Netlink.open()) {
+      List<InterfaceState> interfaces = netlink.listInterfaces().orThrow();
+      List<Route> routes =
+          netlink.listRoutesTo(resources.stream().map(AddressResource::address).toList()).orThrow();
+      for (AddressResource resource : resources) {
+        if (resource.selectInterface(interfaces, routes) instanceof InterfaceSelector.Found found) {
+          interfaceIndexes.put(resource, found.index());
         }
-        return interfaceIndexes;
+      }
     }
+    return interfaceIndexes;
+  }
 }

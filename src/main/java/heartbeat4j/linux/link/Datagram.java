@@ -14,33 +14,25 @@ import java.util.Arrays;
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Datagram(byte[] bytes, String link, InetAddress sender, long arrivedNanos) {
-    /** The largest UDP payload over IPv4; nothing longer is sent or received. */
-    public static final int BYTES_MAX = 65_507;
+  /** The largest UDP payload over IPv4; nothing longer is sent or received. */
+  public static final int BYTES_MAX = 65_507;
 
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof Datagram packet
-                && Arrays.equals(bytes, packet.bytes)
-                && link.equals(packet.link)
-                && sender.equals(packet.sender)
-                && arrivedNanos == packet.arrivedNanos;
-    }
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Datagram packet
+        && Arrays.equals(bytes, packet.bytes)
+        && link.equals(packet.link)
+        && sender.equals(packet.sender)
+        && arrivedNanos == packet.arrivedNanos;
+  }
 
-    @Override
-    public int hashCode() {
-        return Arrays.hashCode(bytes) * 31 + link.hashCode();
-    }
+  @Override
+  public int hashCode() {
+    return Arrays.hashCode(bytes) * 31 + link.hashCode();
+  }
 
-    @Override
-    public String toString() {
-        return "Packet["
-                + bytes.length
-                + " bytes, "
-                + link
-                + ", "
-                + sender
-                + ", "
-                + arrivedNanos
-                + "]";
-    }
+  @Override
+  public String toString() {
+    return "Packet[" + bytes.length + " bytes, " + link + ", " + sender + ", " + arrivedNanos + "]";
+  }
 }

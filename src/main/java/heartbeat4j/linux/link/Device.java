@@ -13,30 +13,30 @@ import java.util.Optional;
  * @param addresses the usable source addresses, in the kernel's order
  */
 public record Device(int index, String name, boolean carrier, List<Address> addresses) {
-    public Device {
-        addresses = List.copyOf(addresses);
-    }
+  public Device {
+    addresses = List.copyOf(addresses);
+  }
 
-    /**
-     * An address of the interface.
-     *
-     * @param prefix the prefix length
-     * @param broadcast the broadcast address, if any
-     */
-    public record Address(InetAddress address, int prefix, Optional<InetAddress> broadcast) {
-        boolean subnetContains(InetAddress other) {
-            byte[] ownBytes = address.getAddress();
-            byte[] otherBytes = other.getAddress();
-            if (ownBytes.length != otherBytes.length) {
-                return false;
-            }
-            for (int bit = 0; bit < prefix; bit++) {
-                int mask = 0x80 >> (bit % Byte.SIZE);
-                if (((ownBytes[bit / Byte.SIZE] ^ otherBytes[bit / Byte.SIZE]) & mask) != 0) {
-                    return false;
-                }
-            }
-            return true;
+  /**
+   * An address of the interface.
+   *
+   * @param prefix the prefix length
+   * @param broadcast the broadcast address, if any
+   */
+  public record Address(InetAddress address, int prefix, Optional<InetAddress> broadcast) {
+    boolean subnetContains(InetAddress other) {
+      byte[] ownBytes = address.getAddress();
+      byte[] otherBytes = other.getAddress();
+      if (ownBytes.length != otherBytes.length) {
+        return false;
+      }
+      for (int bit = 0; bit < prefix; bit++) {
+        int mask = 0x80 >> (bit % Byte.SIZE);
+        if (((ownBytes[bit / Byte.SIZE] ^ otherBytes[bit / Byte.SIZE]) & mask) != 0) {
+          return false;
         }
+      }
+      return true;
     }
+  }
 }

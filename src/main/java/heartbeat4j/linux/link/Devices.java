@@ -10,26 +10,26 @@ import java.util.Optional;
  * so the caller supplies them.
  */
 public interface Devices {
-    /**
-     * Finds an interface by any of its kernel names, or its master if it is a bridge or bond port;
-     * empty if it does not exist.
-     */
-    Optional<Device> findByName(String name) throws IOException;
+  /**
+   * Finds an interface by any of its kernel names, or its master if it is a bridge or bond port;
+   * empty if it does not exist.
+   */
+  Optional<Device> findByName(String name) throws IOException;
 
-    /**
-     * Whether an address is a virtual IP. A peer that also has it would drop packets from it, so
-     * links use it as a source only if the interface has no other address.
-     */
-    boolean isVirtualIp(InetAddress address);
+  /**
+   * Whether an address is a virtual IP. A peer that also has it would drop packets from it, so
+   * links use it as a source only if the interface has no other address.
+   */
+  boolean isVirtualIp(InetAddress address);
 
-    /**
-     * Restricts the socket to sending and receiving on that interface.
-     *
-     * @throws IOException with the system's error text as its message, such as "No such device"
-     */
-    void bindToDevice(DatagramChannel socket, Device device) throws IOException;
+  /**
+   * Restricts the socket to sending and receiving on that interface.
+   *
+   * @throws IOException with the system's error text as its message, such as "No such device"
+   */
+  void bindToDevice(DatagramChannel socket, Device device) throws IOException;
 
-    /** Joins a multicast group on that interface, independently of its addresses. */
-    void joinMulticastGroup(DatagramChannel socket, InetAddress group, Device device)
-            throws IOException;
+  /** Joins a multicast group on that interface, independently of its addresses. */
+  void joinMulticastGroup(DatagramChannel socket, InetAddress group, Device device)
+      throws IOException;
 }

@@ -12,10 +12,10 @@ import java.util.Optional;
  * @param destinations empty if the only configured peer is this host
  */
 record LinkDestinations(int interfaceIndex, List<Destination> destinations) {
-    /**
-     * The source and destination for one target.
-     *
-     * @param from the source address; if empty, the kernel chooses
-     */
-    record Destination(Optional<InetAddress> from, InetSocketAddress to) {}
+  /**
+   * The source and destination for one target.
+   *
+   * @param from the source address; if empty, the kernel chooses
+   */
+  record Destination(Optional<InetAddress> from, InetSocketAddress to) {}
 }

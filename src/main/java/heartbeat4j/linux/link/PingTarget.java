@@ -10,14 +10,14 @@ import java.util.List;
  * @param hosts addresses or names, of which any one may answer
  */
 public record PingTarget(String name, List<String> hosts, ProtocolFamily family) {
-    public PingTarget {
-        hosts = List.copyOf(hosts);
-    }
+  public PingTarget {
+    hosts = List.copyOf(hosts);
+  }
 
-    @Override
-    public String toString() {
-        return hosts.equals(List.of(name))
-                ? "ping " + name
-                : "ping_group " + name + " " + String.join(" ", hosts);
-    }
+  @Override
+  public String toString() {
+    return hosts.equals(List.of(name))
+        ? "ping " + name
+        : "ping_group " + name + " " + String.join(" ", hosts);
+  }
 }

@@ -1,2 +1,5 @@
-/** Sends and receives packets over UDP unicast, broadcast and multicast and over serial lines, and pings. */
+/**
+ * Sends and receives packets over UDP unicast, broadcast and multicast and over serial lines, and
+ * pings.
+ */
 package heartbeat4j.linux.link;

@@ -13,9 +13,9 @@ import java.util.Optional;
  * @param debugLevel 0 to 255; debug lines are written from 1 on
  */
 public record JournalSettings(
-        LogIdentity identity,
-        Optional<Path> logfile,
-        Optional<Path> debugfile,
-        Optional<Syslog> syslog,
-        boolean stderr,
-        int debugLevel) {}
+    LogIdentity identity,
+    Optional<Path> logfile,
+    Optional<Path> debugfile,
+    Optional<Syslog> syslog,
+    boolean stderr,
+    int debugLevel) {}

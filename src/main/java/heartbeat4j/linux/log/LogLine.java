@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartbeat4j.protocol.model.Notice.Level;
 import heartbeat4j.protocol.model.ScriptText;
-
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -17,75 +16,71 @@ import java.util.Locale;
  * @param kind repeats are suppressed among lines of the same kind and level
  */
 record LogLine(Instant when, Level level, String text, String kind) {
-    /** Longer texts, such as dumps of hostile packets, are cut off here. */
-    static final int TEXT_CHARS_MAX = 4_096;
+  /** Longer texts, such as dumps of hostile packets, are cut off here. */
+  static final int TEXT_CHARS_MAX = 4_096;
 
-    private static final DateTimeFormatter STAMP =
-            DateTimeFormatter.ofPattern("MMM dd HH:mm:ss", Locale.ENGLISH);
+  private static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("MMM dd HH:mm:ss", Locale.ENGLISH);
 
-    /** Escapes control characters, so that a peer's text cannot forge log lines. */
-    static LogLine of(Instant when, Level level, String text) {
-        String sanitized = sanitize(text);
-        return new LogLine(when, level, sanitized, sanitized);
+  /** Escapes control characters, so that a peer's text cannot forge log lines. */
+  static LogLine of(Instant when, Level level, String text) {
+    String sanitized = sanitize(text);
+    return new LogLine(when, level, sanitized, sanitized);
+  }
+
+  /** A line with variable text, whose repeats are recognised by a fixed kind. */
+  static LogLine of(Instant when, Level level, String text, String kind) {
+    return new LogLine(when, level, sanitize(text), kind);
+  }
+
+  private static String sanitize(String text) {
+    String bounded =
+        text.length() > TEXT_CHARS_MAX ? text.substring(0, TEXT_CHARS_MAX) + " [cut off]" : text;
+    return escapeControls(decodeUtf8(ScriptText.concealArguments(bounded)));
+  }
+
+  /** In text from the configuration, each character stands for one byte. */
+  private static String decodeUtf8(String text) {
+    String decoded = new String(text.getBytes(ISO_8859_1), UTF_8);
+    return new String(decoded.getBytes(UTF_8), ISO_8859_1).equals(text) ? decoded : text;
+  }
+
+  private static String escapeControls(String text) {
+    if (text.chars().noneMatch(LogLine::isControl)) {
+      return text;
     }
+    StringBuilder sanitized = new StringBuilder(text.length() + 16);
+    text.chars().forEach(c -> appendEscaped(sanitized, (char) c));
+    return sanitized.toString();
+  }
 
-    /** A line with variable text, whose repeats are recognised by a fixed kind. */
-    static LogLine of(Instant when, Level level, String text, String kind) {
-        return new LogLine(when, level, sanitize(text), kind);
+  private static void appendEscaped(StringBuilder sanitized, char c) {
+    if (c == '\n') {
+      sanitized.append("\\n");
+    } else if (isControl(c)) {
+      sanitized.append('?');
+    } else {
+      sanitized.append(c);
     }
+  }
 
-    private static String sanitize(String text) {
-        String bounded =
-                text.length() > TEXT_CHARS_MAX
-                        ? text.substring(0, TEXT_CHARS_MAX) + " [cut off]"
-                        : text;
-        return escapeControls(decodeUtf8(ScriptText.concealArguments(bounded)));
-    }
+  private static boolean isControl(int c) {
+    return c != '\t' && Character.isISOControl(c);
+  }
 
-    /** In text from the configuration, each character stands for one byte. */
-    private static String decodeUtf8(String text) {
-        String decoded = new String(text.getBytes(ISO_8859_1), UTF_8);
-        return new String(decoded.getBytes(UTF_8), ISO_8859_1).equals(text) ? decoded : text;
-    }
+  /** As Heartbeat writes it to its files: {@code Nov 03 12:00:00 alice heartbeat: [7]: info: x}. */
+  String formatForFile(LogIdentity identity) {
+    return STAMP.format(when.atZone(ZoneId.systemDefault()))
+        + " "
+        + identity.host()
+        + " "
+        + identity.program()
+        + ": "
+        + formatForSyslog(identity);
+  }
 
-    private static String escapeControls(String text) {
-        if (text.chars().noneMatch(LogLine::isControl)) {
-            return text;
-        }
-        StringBuilder sanitized = new StringBuilder(text.length() + 16);
-        text.chars().forEach(c -> appendEscaped(sanitized, (char) c));
-        return sanitized.toString();
-    }
-
-    private static void appendEscaped(StringBuilder sanitized, char c) {
-        if (c == '\n') {
-            sanitized.append("\\n");
-        } else if (isControl(c)) {
-            sanitized.append('?');
-        } else {
-            sanitized.append(c);
-        }
-    }
-
-    private static boolean isControl(int c) {
-        return c != '\t' && Character.isISOControl(c);
-    }
-
-    /**
-     * As Heartbeat writes it to its files: {@code Nov 03 12:00:00 alice heartbeat: [7]: info: x}.
-     */
-    String formatForFile(LogIdentity identity) {
-        return STAMP.format(when.atZone(ZoneId.systemDefault()))
-                + " "
-                + identity.host()
-                + " "
-                + identity.program()
-                + ": "
-                + formatForSyslog(identity);
-    }
-
-    /** As Heartbeat gives it to syslog, which puts time, host and program in front. */
-    String formatForSyslog(LogIdentity identity) {
-        return "[" + identity.pid() + "]: " + level.word() + ": " + text;
-    }
+  /** As Heartbeat gives it to syslog, which puts time, host and program in front. */
+  String formatForSyslog(LogIdentity identity) {
+    return "[" + identity.pid() + "]: " + level.word() + ": " + text;
+  }
 }

@@ -5,11 +5,11 @@ package heartbeat4j.linux.log;
  */
 @FunctionalInterface
 public interface Syslog {
-    /**
-     * May block while the system log is stalled; one dedicated thread calls it, in line order.
-     *
-     * @param severity from 0 (emergency) to 7 (debug), without facility
-     * @param text without time, host and program: {@code [pid]: info: text}
-     */
-    void log(int severity, String text);
+  /**
+   * May block while the system log is stalled; one dedicated thread calls it, in line order.
+   *
+   * @param severity from 0 (emergency) to 7 (debug), without facility
+   * @param text without time, host and program: {@code [pid]: info: text}
+   */
+  void log(int severity, String text);
 }

@@ -3,7 +3,6 @@ package heartbeat4j.linux.netlink;
 import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.protocol.model.policy.AddressLease;
-
 import java.time.Duration;
 import java.util.Optional;
 
@@ -26,49 +25,47 @@ import java.util.Optional;
  * @param preferredSeconds the time until it is deprecated as a source for new connections
  */
 public record Lifetime(long validSeconds, long preferredSeconds) {
-    private static final long INFINITE = 0xffff_ffffL;
+  private static final long INFINITE = 0xffff_ffffL;
 
-    /** The lifetime of a permanent address. */
-    public static final Lifetime FOREVER = new Lifetime(INFINITE, INFINITE);
+  /** The lifetime of a permanent address. */
+  public static final Lifetime FOREVER = new Lifetime(INFINITE, INFINITE);
 
-    public Lifetime {
-        check(
-                0 <= preferredSeconds
-                        && preferredSeconds <= validSeconds
-                        && validSeconds <= INFINITE,
-                "valid for %d s, preferred for %d s",
-                validSeconds,
-                preferredSeconds);
-    }
+  public Lifetime {
+    check(
+        0 <= preferredSeconds && preferredSeconds <= validSeconds && validSeconds <= INFINITE,
+        "valid for %d s, preferred for %d s",
+        validSeconds,
+        preferredSeconds);
+  }
 
-    /** Returns a lifetime whose address stays preferred until it is removed. */
-    public static Lifetime ofSeconds(int seconds) {
-        check(seconds > 0, "a lifetime of %d s", seconds);
-        return new Lifetime(seconds, seconds);
-    }
+  /** Returns a lifetime whose address stays preferred until it is removed. */
+  public static Lifetime ofSeconds(int seconds) {
+    check(seconds > 0, "a lifetime of %d s", seconds);
+    return new Lifetime(seconds, seconds);
+  }
 
-    /** Rounds the duration down to whole seconds; empty if less than one is left. */
-    public static Optional<Lifetime> ofRemaining(Duration left) {
-        long seconds = Math.min(left.toSeconds(), AddressLease.SECONDS_MAX);
-        return seconds < 1 ? Optional.empty() : Optional.of(ofSeconds((int) seconds));
-    }
+  /** Rounds the duration down to whole seconds; empty if less than one is left. */
+  public static Optional<Lifetime> ofRemaining(Duration left) {
+    long seconds = Math.min(left.toSeconds(), AddressLease.SECONDS_MAX);
+    return seconds < 1 ? Optional.empty() : Optional.of(ofSeconds((int) seconds));
+  }
 
-    Lifetime asDeprecated() {
-        return new Lifetime(validSeconds, 0);
-    }
+  Lifetime asDeprecated() {
+    return new Lifetime(validSeconds, 0);
+  }
 
-    public boolean isForever() {
-        return validSeconds == INFINITE;
-    }
+  public boolean isForever() {
+    return validSeconds == INFINITE;
+  }
 
-    /** Returns when the address counts as expired, from the heartbeat before its last refresh. */
-    public Duration expiredAfter() {
-        check(!isForever(), "a permanent address does not expire");
-        return AddressLease.worstCaseExpiryDelay(validSeconds);
-    }
+  /** Returns when the address counts as expired, from the heartbeat before its last refresh. */
+  public Duration expiredAfter() {
+    check(!isForever(), "a permanent address does not expire");
+    return AddressLease.worstCaseExpiryDelay(validSeconds);
+  }
 
-    @Override
-    public String toString() {
-        return isForever() ? "forever" : validSeconds + " s";
-    }
+  @Override
+  public String toString() {
+    return isForever() ? "forever" : validSeconds + " s";
+  }
 }

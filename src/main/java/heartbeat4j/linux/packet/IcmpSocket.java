@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import heartbeat4j.linux.NativeCallException;
 import heartbeat4j.linux.NativeSocket;
-
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -23,157 +22,154 @@ import java.util.OptionalInt;
  * finished.
  */
 public final class IcmpSocket implements AutoCloseable {
-    private static final short AF_INET = 2;
-    private static final short AF_INET6 = 10;
-    private static final int IPPROTO_ICMP = 1;
-    private static final int IPPROTO_ICMPV6 = 58;
-    private static final int SOL_RAW = 255;
-    private static final int FILTER = 1;
-    private static final int ECHO_REPLY = 0;
-    private static final int ECHO_REPLY_V6 = 129;
-    private static final int ADDRESS_BYTES = 16;
-    private static final int ADDRESS_V6_BYTES = 28;
-    private static final int ADDRESS_AT = 4;
-    private static final int ADDRESS_V6_AT = 8;
-    private static final int SCOPE_AT = 24;
-    private static final int NO_INTERFACE = 0;
-    private static final int TIME_TO_LIVE_AT = 8;
+  private static final short AF_INET = 2;
+  private static final short AF_INET6 = 10;
+  private static final int IPPROTO_ICMP = 1;
+  private static final int IPPROTO_ICMPV6 = 58;
+  private static final int SOL_RAW = 255;
+  private static final int FILTER = 1;
+  private static final int ECHO_REPLY = 0;
+  private static final int ECHO_REPLY_V6 = 129;
+  private static final int ADDRESS_BYTES = 16;
+  private static final int ADDRESS_V6_BYTES = 28;
+  private static final int ADDRESS_AT = 4;
+  private static final int ADDRESS_V6_AT = 8;
+  private static final int SCOPE_AT = 24;
+  private static final int NO_INTERFACE = 0;
+  private static final int TIME_TO_LIVE_AT = 8;
 
-    /** A longer packet is truncated, and then matches no request. */
-    private static final int RECEIVE_BYTES = 4096;
+  /** A longer packet is truncated, and then matches no request. */
+  private static final int RECEIVE_BYTES = 4096;
 
-    /** The default receive timeout, which lets the reader do other work. */
-    private static final Duration WAIT = Duration.ofSeconds(1);
+  /** The default receive timeout, which lets the reader do other work. */
+  private static final Duration WAIT = Duration.ofSeconds(1);
 
-    /** The kernel treats a timeout of zero as infinite. */
-    private static final Duration TIMEOUT_MIN = Duration.ofMillis(1);
+  /** The kernel treats a timeout of zero as infinite. */
+  private static final Duration TIMEOUT_MIN = Duration.ofMillis(1);
 
-    /**
-     * An ICMP message without its IP header.
-     *
-     * @param from the sender
-     * @param timeToLive the remaining TTL; 0 for IPv6, whose header is not delivered
-     */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Received(InetAddress from, int timeToLive, byte[] message) {}
+  /**
+   * An ICMP message without its IP header.
+   *
+   * @param from the sender
+   * @param timeToLive the remaining TTL; 0 for IPv6, whose header is not delivered
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record Received(InetAddress from, int timeToLive, byte[] message) {}
 
-    private final NativeSocket socket;
-    private final boolean v6;
-    private final int index;
+  private final NativeSocket socket;
+  private final boolean v6;
+  private final int index;
 
-    private IcmpSocket(NativeSocket socket, boolean v6, int index) {
-        this.socket = socket;
-        this.v6 = v6;
-        this.index = index;
+  private IcmpSocket(NativeSocket socket, boolean v6, int index) {
+    this.socket = socket;
+    this.v6 = v6;
+    this.index = index;
+  }
+
+  /** Opens a socket that receives only echo replies; needs root or CAP_NET_RAW. */
+  public static IcmpSocket open(boolean v6) throws IOException {
+    return open(v6, NO_INTERFACE);
+  }
+
+  /**
+   * Opens a socket that is bound to a local address.
+   *
+   * @param index the interface that scopes link-local IPv6 addresses
+   */
+  public static IcmpSocket openBoundTo(InetAddress localAddress, int index) throws IOException {
+    IcmpSocket opened = open(localAddress instanceof Inet6Address, index);
+    try (Arena arena = Arena.ofConfined()) {
+      opened.socket.bind(opened.toSockaddr(arena, localAddress));
+      return opened;
+    } catch (NativeCallException e) {
+      opened.close();
+      throw e;
     }
+  }
 
-    /** Opens a socket that receives only echo replies; needs root or CAP_NET_RAW. */
-    public static IcmpSocket open(boolean v6) throws IOException {
-        return open(v6, NO_INTERFACE);
+  private static IcmpSocket open(boolean v6, int index) throws IOException {
+    NativeSocket socket =
+        NativeSocket.open(
+            v6 ? AF_INET6 : AF_INET, NativeSocket.RAW, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
+    try {
+      socket.setReceiveTimeout(WAIT);
+      acceptOnlyEchoReplies(socket, v6);
+      return new IcmpSocket(socket, v6, index);
+    } catch (IOException e) {
+      socket.close();
+      throw e;
     }
+  }
 
-    /**
-     * Opens a socket that is bound to a local address.
-     *
-     * @param index the interface that scopes link-local IPv6 addresses
-     */
-    public static IcmpSocket openBoundTo(InetAddress localAddress, int index) throws IOException {
-        IcmpSocket opened = open(localAddress instanceof Inet6Address, index);
-        try (Arena arena = Arena.ofConfined()) {
-            opened.socket.bind(opened.toSockaddr(arena, localAddress));
-            return opened;
-        } catch (NativeCallException e) {
-            opened.close();
-            throw e;
-        }
+  private static void acceptOnlyEchoReplies(NativeSocket socket, boolean v6) throws IOException {
+    int words = v6 ? 8 : 1;
+    int type = v6 ? ECHO_REPLY_V6 : ECHO_REPLY;
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment filter = arena.allocate(JAVA_INT, words);
+      for (int i = 0; i < words; i++) {
+        // A set bit blocks that message type.
+        filter.setAtIndex(JAVA_INT, i, i == type / 32 ? ~(1 << type % 32) : -1);
+      }
+      socket.setOption(v6 ? IPPROTO_ICMPV6 : SOL_RAW, FILTER, filter);
     }
+  }
 
-    private static IcmpSocket open(boolean v6, int index) throws IOException {
-        NativeSocket socket =
-                NativeSocket.open(
-                        v6 ? AF_INET6 : AF_INET,
-                        NativeSocket.RAW,
-                        v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
-        try {
-            socket.setReceiveTimeout(WAIT);
-            acceptOnlyEchoReplies(socket, v6);
-            return new IcmpSocket(socket, v6, index);
-        } catch (IOException e) {
-            socket.close();
-            throw e;
-        }
+  /** Sends without blocking; fails if the buffer is full. */
+  public void send(InetAddress to, byte[] message) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      socket.send(message, NativeSocket.DO_NOT_WAIT, toSockaddr(arena, to));
     }
+  }
 
-    private static void acceptOnlyEchoReplies(NativeSocket socket, boolean v6) throws IOException {
-        int words = v6 ? 8 : 1;
-        int type = v6 ? ECHO_REPLY_V6 : ECHO_REPLY;
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment filter = arena.allocate(JAVA_INT, words);
-            for (int i = 0; i < words; i++) {
-                // A set bit blocks that message type.
-                filter.setAtIndex(JAVA_INT, i, i == type / 32 ? ~(1 << type % 32) : -1);
-            }
-            socket.setOption(v6 ? IPPROTO_ICMPV6 : SOL_RAW, FILTER, filter);
-        }
+  private MemorySegment toSockaddr(Arena arena, InetAddress host) {
+    MemorySegment address = arena.allocate(v6 ? ADDRESS_V6_BYTES : ADDRESS_BYTES, 8);
+    address.set(JAVA_SHORT, 0, v6 ? AF_INET6 : AF_INET);
+    byte[] bytes = host.getAddress();
+    MemorySegment.copy(bytes, 0, address, JAVA_BYTE, addressOffset(), bytes.length);
+    if (v6 && host.isLinkLocalAddress()) {
+      address.set(JAVA_INT, SCOPE_AT, index);
     }
+    return address;
+  }
 
-    /** Sends without blocking; fails if the buffer is full. */
-    public void send(InetAddress to, byte[] message) throws IOException {
-        try (Arena arena = Arena.ofConfined()) {
-            socket.send(message, NativeSocket.DO_NOT_WAIT, toSockaddr(arena, to));
-        }
-    }
+  /** Sets the timeout, to at least a millisecond, and calls {@link #receive()}. */
+  public Optional<Received> receive(Duration timeout) throws IOException {
+    socket.setReceiveTimeout(timeout.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : timeout);
+    return receive();
+  }
 
-    private MemorySegment toSockaddr(Arena arena, InetAddress host) {
-        MemorySegment address = arena.allocate(v6 ? ADDRESS_V6_BYTES : ADDRESS_BYTES, 8);
-        address.set(JAVA_SHORT, 0, v6 ? AF_INET6 : AF_INET);
-        byte[] bytes = host.getAddress();
-        MemorySegment.copy(bytes, 0, address, JAVA_BYTE, addressOffset(), bytes.length);
-        if (v6 && host.isLinkLocalAddress()) {
-            address.set(JAVA_INT, SCOPE_AT, index);
-        }
-        return address;
+  /** Waits for a reply until the timeout, which is one second by default. */
+  public Optional<Received> receive() throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment bytes = arena.allocate(RECEIVE_BYTES);
+      MemorySegment address = arena.allocate(ADDRESS_V6_BYTES, 8);
+      OptionalInt length = socket.receive(bytes, address);
+      if (length.isEmpty()) {
+        return Optional.empty();
+      }
+      byte[] packet = bytes.asSlice(0, length.getAsInt()).toArray(JAVA_BYTE);
+      byte[] from = address.asSlice(addressOffset(), v6 ? 16 : 4).toArray(JAVA_BYTE);
+      InetAddress sender = InetAddress.getByAddress(from);
+      return Optional.of(
+          v6 || packet.length <= TIME_TO_LIVE_AT
+              ? new Received(sender, 0, packet)
+              : new Received(sender, packet[TIME_TO_LIVE_AT] & 0xff, stripIpHeader(packet)));
     }
+  }
 
-    /** Sets the timeout, to at least a millisecond, and calls {@link #receive()}. */
-    public Optional<Received> receive(Duration timeout) throws IOException {
-        socket.setReceiveTimeout(timeout.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : timeout);
-        return receive();
-    }
+  private int addressOffset() {
+    return v6 ? ADDRESS_V6_AT : ADDRESS_AT;
+  }
 
-    /** Waits for a reply until the timeout, which is one second by default. */
-    public Optional<Received> receive() throws IOException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment bytes = arena.allocate(RECEIVE_BYTES);
-            MemorySegment address = arena.allocate(ADDRESS_V6_BYTES, 8);
-            OptionalInt length = socket.receive(bytes, address);
-            if (length.isEmpty()) {
-                return Optional.empty();
-            }
-            byte[] packet = bytes.asSlice(0, length.getAsInt()).toArray(JAVA_BYTE);
-            byte[] from = address.asSlice(addressOffset(), v6 ? 16 : 4).toArray(JAVA_BYTE);
-            InetAddress sender = InetAddress.getByAddress(from);
-            return Optional.of(
-                    v6 || packet.length <= TIME_TO_LIVE_AT
-                            ? new Received(sender, 0, packet)
-                            : new Received(
-                                    sender, packet[TIME_TO_LIVE_AT] & 0xff, stripIpHeader(packet)));
-        }
-    }
+  /** Strips the IP header, which a raw IPv4 socket delivers too. */
+  private static byte[] stripIpHeader(byte[] packet) {
+    int header = packet.length == 0 ? 0 : (packet[0] & 15) * 4;
+    return Arrays.copyOfRange(packet, Math.min(header, packet.length), packet.length);
+  }
 
-    private int addressOffset() {
-        return v6 ? ADDRESS_V6_AT : ADDRESS_AT;
-    }
-
-    /** Strips the IP header, which a raw IPv4 socket delivers too. */
-    private static byte[] stripIpHeader(byte[] packet) {
-        int header = packet.length == 0 ? 0 : (packet[0] & 15) * 4;
-        return Arrays.copyOfRange(packet, Math.min(header, packet.length), packet.length);
-    }
-
-    /** Must not be called while another call is in progress. */
-    @Override
-    public void close() {
-        socket.close();
-    }
+  /** Must not be called while another call is in progress. */
+  @Override
+  public void close() {
+    socket.close();
+  }
 }

@@ -1,7 +1,6 @@
 package heartbeat4j.linux.process;
 
 import heartbeat4j.linux.ByteText;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -28,111 +27,110 @@ import java.util.regex.Pattern;
  * @param debug the current debug level
  */
 public record ScriptEnvironment(
-        Map<String, String> parameters,
-        String currentHost,
-        Path configDirectory,
-        Path programDirectory,
-        Path stateDirectory,
-        Optional<Path> logFile,
-        Optional<Path> debugLog,
-        Optional<String> logFacility,
-        boolean logDaemon,
-        int debug) {
-    private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
-    private static final String SYSTEM_PATH =
-            "/usr/sbin:/usr/share/heartbeat"
-                    + ":/usr/local/sbin:/usr/local/bin:/usr/bin:/sbin:/bin";
+    Map<String, String> parameters,
+    String currentHost,
+    Path configDirectory,
+    Path programDirectory,
+    Path stateDirectory,
+    Optional<Path> logFile,
+    Optional<Path> debugLog,
+    Optional<String> logFacility,
+    boolean logDaemon,
+    int debug) {
+  private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
+  private static final String SYSTEM_PATH =
+      "/usr/sbin:/usr/share/heartbeat" + ":/usr/local/sbin:/usr/local/bin:/usr/bin:/sbin:/bin";
 
-    public ScriptEnvironment {
-        parameters = Map.copyOf(parameters);
-    }
+  public ScriptEnvironment {
+    parameters = Map.copyOf(parameters);
+  }
 
-    /** Returns the environment of resource scripts. */
-    public Map<String, String> forResources() {
-        Map<String, String> all = withHaPrefix(parameters);
-        all.putAll(fixedVariables());
-        return all;
-    }
+  /** Returns the environment of resource scripts. */
+  public Map<String, String> forResources() {
+    Map<String, String> all = withHaPrefix(parameters);
+    all.putAll(fixedVariables());
+    return all;
+  }
 
-    /** Adds the timeout of one call, which OCF agents read as under Pacemaker. */
-    public Map<String, String> forResourceWithTimeout(Duration timeout) {
-        Map<String, String> all = forResources();
-        all.put("OCF_RESKEY_CRM_meta_timeout", Long.toString(timeout.toMillis()));
-        return all;
-    }
+  /** Adds the timeout of one call, which OCF agents read as under Pacemaker. */
+  public Map<String, String> forResourceWithTimeout(Duration timeout) {
+    Map<String, String> all = forResources();
+    all.put("OCF_RESKEY_CRM_meta_timeout", Long.toString(timeout.toMillis()));
+    return all;
+  }
 
-    /**
-     * Returns the environment of rc.d hooks, with every text field of the message as {@code
-     * HA_field}. A field can override a parameter, as in Heartbeat, but not the paths from which
-     * scripts run programs.
-     *
-     * @param extraVariables variables such as HA_OSTATUS and HA_NICEFAILBACK, by their full names;
-     *     they override all others
-     */
-    public Map<String, String> forMessageHook(
-            Map<String, String> fields, Map<String, String> extraVariables) {
-        Map<String, String> all = withHaPrefix(parameters);
-        all.putAll(withHaPrefix(fields));
-        all.putAll(fixedVariables());
-        // Heartbeat adds a trailing slash to its directory for hooks only.
-        all.put("HA_DIR", configDirectory + "/");
-        all.put("HA_FUNCS", configDirectory + "//shellfuncs");
-        all.put("HA_RCDIR", configDirectory + "//rc.d");
-        all.put("HA_RESOURCEDIR", configDirectory + "//resource.d");
-        all.putAll(extraVariables);
-        return all;
-    }
+  /**
+   * Returns the environment of rc.d hooks, with every text field of the message as {@code
+   * HA_field}. A field can override a parameter, as in Heartbeat, but not the paths from which
+   * scripts run programs.
+   *
+   * @param extraVariables variables such as HA_OSTATUS and HA_NICEFAILBACK, by their full names;
+   *     they override all others
+   */
+  public Map<String, String> forMessageHook(
+      Map<String, String> fields, Map<String, String> extraVariables) {
+    Map<String, String> all = withHaPrefix(parameters);
+    all.putAll(withHaPrefix(fields));
+    all.putAll(fixedVariables());
+    // Heartbeat adds a trailing slash to its directory for hooks only.
+    all.put("HA_DIR", configDirectory + "/");
+    all.put("HA_FUNCS", configDirectory + "//shellfuncs");
+    all.put("HA_RCDIR", configDirectory + "//rc.d");
+    all.put("HA_RESOURCEDIR", configDirectory + "//resource.d");
+    all.putAll(extraVariables);
+    return all;
+  }
 
-    /**
-     * Returns the environment of ha.cf commands other than resource scripts. It is minimal, so that
-     * they behave the same when run from a terminal.
-     *
-     * @param env the names and values of {@code env} directives
-     */
-    public Map<String, String> forOperatorCommands(Map<String, String> env) {
-        Map<String, String> all = withHaPrefix(env);
-        Map<String, String> fixed = fixedVariables();
-        for (String name : List.of("HA_CURHOST", "HA_DIR", "HA_FUNCS", "PATH", "LC_ALL")) {
-            all.put(name, fixed.get(name));
-        }
-        return all;
+  /**
+   * Returns the environment of ha.cf commands other than resource scripts. It is minimal, so that
+   * they behave the same when run from a terminal.
+   *
+   * @param env the names and values of {@code env} directives
+   */
+  public Map<String, String> forOperatorCommands(Map<String, String> env) {
+    Map<String, String> all = withHaPrefix(env);
+    Map<String, String> fixed = fixedVariables();
+    for (String name : List.of("HA_CURHOST", "HA_DIR", "HA_FUNCS", "PATH", "LC_ALL")) {
+      all.put(name, fixed.get(name));
     }
+    return all;
+  }
 
-    // Skips names that are invalid in a shell, and values that contain a NUL.
-    private static Map<String, String> withHaPrefix(Map<String, String> values) {
-        Map<String, String> result = new TreeMap<>();
-        values.forEach(
-                (name, value) -> {
-                    String full = "HA_" + name;
-                    if (NAME.matcher(full).matches() && value.indexOf('\0') < 0) {
-                        result.put(full, value);
-                    }
-                });
-        return result;
-    }
+  // Skips names that are invalid in a shell, and values that contain a NUL.
+  private static Map<String, String> withHaPrefix(Map<String, String> values) {
+    Map<String, String> result = new TreeMap<>();
+    values.forEach(
+        (name, value) -> {
+          String full = "HA_" + name;
+          if (NAME.matcher(full).matches() && value.indexOf('\0') < 0) {
+            result.put(full, value);
+          }
+        });
+    return result;
+  }
 
-    private Map<String, String> fixedVariables() {
-        Map<String, String> fixed = new LinkedHashMap<>();
-        fixed.put("HA_CURHOST", currentHost);
-        fixed.put("HA_DIR", configDirectory.toString());
-        fixed.put("HA_FUNCS", configDirectory.resolve("shellfuncs").toString());
-        fixed.put("HA_RCDIR", configDirectory.resolve("rc.d").toString());
-        fixed.put("HA_RESOURCEDIR", configDirectory.resolve("resource.d").toString());
-        fixed.put("HA_BIN", programDirectory.toString());
-        fixed.put("HA_FIFO", stateDirectory.resolve("fifo").toString());
-        fixed.put("HA_DOCDIR", "/usr/share/doc/heartbeat");
-        fixed.put("HA_DATEFMT", "%Y/%m/%d_%T\t");
-        fixed.put("HA_LOGFILE", logFile.map(ByteText::of).orElse(""));
-        fixed.put("HA_DEBUGLOG", debugLog.map(ByteText::of).orElse(""));
-        logFacility.ifPresent(name -> fixed.put("HA_LOGFACILITY", name));
-        fixed.put("HA_LOGD", logDaemon ? "yes" : "no");
-        fixed.put("HA_debug", Integer.toString(debug));
-        fixed.put("HA_COMPRESSION", parameters.getOrDefault("compression", "zlib"));
-        fixed.put("OCF_ROOT", "/usr/lib/ocf");
-        fixed.put("OCF_AGENTS", "/usr/lib/ocf/resource.d/heartbeat/");
-        fixed.put("PATH", programDirectory + ":" + SYSTEM_PATH);
-        fixed.put("LC_ALL", "C");
-        fixed.put("LANGUAGE", "");
-        return fixed;
-    }
+  private Map<String, String> fixedVariables() {
+    Map<String, String> fixed = new LinkedHashMap<>();
+    fixed.put("HA_CURHOST", currentHost);
+    fixed.put("HA_DIR", configDirectory.toString());
+    fixed.put("HA_FUNCS", configDirectory.resolve("shellfuncs").toString());
+    fixed.put("HA_RCDIR", configDirectory.resolve("rc.d").toString());
+    fixed.put("HA_RESOURCEDIR", configDirectory.resolve("resource.d").toString());
+    fixed.put("HA_BIN", programDirectory.toString());
+    fixed.put("HA_FIFO", stateDirectory.resolve("fifo").toString());
+    fixed.put("HA_DOCDIR", "/usr/share/doc/heartbeat");
+    fixed.put("HA_DATEFMT", "%Y/%m/%d_%T\t");
+    fixed.put("HA_LOGFILE", logFile.map(ByteText::of).orElse(""));
+    fixed.put("HA_DEBUGLOG", debugLog.map(ByteText::of).orElse(""));
+    logFacility.ifPresent(name -> fixed.put("HA_LOGFACILITY", name));
+    fixed.put("HA_LOGD", logDaemon ? "yes" : "no");
+    fixed.put("HA_debug", Integer.toString(debug));
+    fixed.put("HA_COMPRESSION", parameters.getOrDefault("compression", "zlib"));
+    fixed.put("OCF_ROOT", "/usr/lib/ocf");
+    fixed.put("OCF_AGENTS", "/usr/lib/ocf/resource.d/heartbeat/");
+    fixed.put("PATH", programDirectory + ":" + SYSTEM_PATH);
+    fixed.put("LC_ALL", "C");
+    fixed.put("LANGUAGE", "");
+    return fixed;
+  }
 }

@@ -12,68 +12,68 @@ import java.util.function.BooleanSupplier;
  * than computing, and so lets the next one start.
  */
 final class ScriptThrottle {
-    /** The number of concurrent starts per CPU. */
-    private static final int STARTS_PER_CPU = 2;
+  /** The number of concurrent starts per CPU. */
+  private static final int STARTS_PER_CPU = 2;
 
-    private final Semaphore running;
-    private final Semaphore starting;
+  private final Semaphore running;
+  private final Semaphore starting;
 
-    /**
-     * Creates a throttle.
-     *
-     * @param runsMax the maximum of concurrent scripts, however long they run
-     */
-    ScriptThrottle(int runsMax) {
-        int startsMax = STARTS_PER_CPU * Runtime.getRuntime().availableProcessors();
-        this.running = new Semaphore(runsMax, true);
-        this.starting = new Semaphore(Math.min(runsMax, startsMax), true);
+  /**
+   * Creates a throttle.
+   *
+   * @param runsMax the maximum of concurrent scripts, however long they run
+   */
+  ScriptThrottle(int runsMax) {
+    int startsMax = STARTS_PER_CPU * Runtime.getRuntime().availableProcessors();
+    this.running = new Semaphore(runsMax, true);
+    this.starting = new Semaphore(Math.min(runsMax, startsMax), true);
+  }
+
+  /** One script's permission to run; closed when the script has exited. */
+  final class Permit implements AutoCloseable {
+    private final AtomicBoolean inStartPhase = new AtomicBoolean(true);
+
+    /** Ends the script's start phase, so that the next one may start. */
+    void endStartPhase() {
+      if (inStartPhase.compareAndSet(true, false)) {
+        starting.release();
+      }
     }
 
-    /** One script's permission to run; closed when the script has exited. */
-    final class Permit implements AutoCloseable {
-        private final AtomicBoolean inStartPhase = new AtomicBoolean(true);
-
-        /** Ends the script's start phase, so that the next one may start. */
-        void endStartPhase() {
-            if (inStartPhase.compareAndSet(true, false)) {
-                starting.release();
-            }
-        }
-
-        @Override
-        public void close() {
-            endStartPhase();
-            running.release();
-        }
+    @Override
+    public void close() {
+      endStartPhase();
+      running.release();
     }
+  }
 
-    /**
-     * Blocks until the script may start; returns empty if it was cancelled.
-     *
-     * @param cancelled polled for cancellation while waiting
-     */
-    Optional<Permit> acquirePermit(BooleanSupplier cancelled) throws InterruptedException {
-        if (!acquireUnlessCancelled(running, cancelled)) {
-            return Optional.empty();
-        }
-        boolean acquired = false;
-        try {
-            acquired = acquireUnlessCancelled(starting, cancelled);
-        } finally {
-            if (!acquired) {
-                running.release();
-            }
-        }
-        return acquired ? Optional.of(new Permit()) : Optional.empty();
+  /**
+   * Blocks until the script may start; returns empty if it was cancelled.
+   *
+   * @param cancelled polled for cancellation while waiting
+   */
+  Optional<Permit> acquirePermit(BooleanSupplier cancelled) throws InterruptedException {
+    if (!acquireUnlessCancelled(running, cancelled)) {
+      return Optional.empty();
     }
+    boolean acquired = false;
+    try {
+      acquired = acquireUnlessCancelled(starting, cancelled);
+    } finally {
+      if (!acquired) {
+        running.release();
+      }
+    }
+    return acquired ? Optional.of(new Permit()) : Optional.empty();
+  }
 
-    private static boolean acquireUnlessCancelled(Semaphore permits, BooleanSupplier cancelled)
-            throws InterruptedException {
-        while (!permits.tryAcquire(100, TimeUnit.MILLISECONDS)) {
-            if (cancelled.getAsBoolean()) {
-                return false;
-            }
-        }
-        return true;
+  private static boolean acquireUnlessCancelled(Semaphore permits, BooleanSupplier cancelled)
+      throws InterruptedException {
+    while (!permits.tryAcquire(100, TimeUnit.MILLISECONDS)) {
+      if (cancelled.getAsBoolean()) {
+        return false;
+      }
     }
+    return true;
+  }
 }

@@ -2,26 +2,26 @@ package heartbeat4j.linux.process;
 
 /** Builds the shell code that runs an ha.cf command as a given user. */
 final class UserCommand {
-    private static final String COMMAND = "set -- /bin/sh -c \"exec $c \\\"\\$@\\\"\" sh \"$@\"; ";
+  private static final String COMMAND = "set -- /bin/sh -c \"exec $c \\\"\\$@\\\"\" sh \"$@\"; ";
 
-    private UserCommand() {}
+  private UserCommand() {}
 
-    /**
-     * Returns shell code that execs the command {@code $c} as user {@code $u}, with the additional
-     * arguments {@code "$@"}.
-     */
-    static String shellCode(String user) {
-        return isDaemonUser(user)
-                ? COMMAND + ProcessLauncher.SETUP_DONE + "exec \"$@\""
-                : COMMAND
-                        + "g=$(id -g \"$u\"); "
-                        + ProcessLauncher.SETUP_DONE
-                        + "[ -n \"$g\" ] || exit 1; "
-                        + "exec setpriv --reuid=\"$u\" --regid=\"$g\" --init-groups -- \"$@\"";
-    }
+  /**
+   * Returns shell code that execs the command {@code $c} as user {@code $u}, with the additional
+   * arguments {@code "$@"}.
+   */
+  static String shellCode(String user) {
+    return isDaemonUser(user)
+        ? COMMAND + ProcessLauncher.SETUP_DONE + "exec \"$@\""
+        : COMMAND
+            + "g=$(id -g \"$u\"); "
+            + ProcessLauncher.SETUP_DONE
+            + "[ -n \"$g\" ] || exit 1; "
+            + "exec setpriv --reuid=\"$u\" --regid=\"$g\" --init-groups -- \"$@\"";
+  }
 
-    /** The daemon's own user needs no user switch, which would require root. */
-    static boolean isDaemonUser(String user) {
-        return user.equals(System.getProperty("user.name"));
-    }
+  /** The daemon's own user needs no user switch, which would require root. */
+  static boolean isDaemonUser(String user) {
+    return user.equals(System.getProperty("user.name"));
+  }
 }

@@ -1,7 +1,6 @@
 package heartbeat4j.linux.state;
 
 import heartbeat4j.linux.DurableFile;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,29 +11,29 @@ import java.util.function.Consumer;
 
 /** A state file of text lines, which the daemon can do without if it is missing or damaged. */
 record LineFile(Path path, Consumer<String> errors) {
-    /** Empty if the file is missing; another failure is also reported, with the remedy. */
-    List<String> read(String remedy) {
-        try {
-            return new String(Files.readAllBytes(path), StandardCharsets.UTF_8).lines().toList();
-        } catch (NoSuchFileException _) {
-            return List.of();
-        } catch (IOException e) {
-            errors.accept("cannot read %s: %s; %s".formatted(path, e.getMessage(), remedy));
-            return List.of();
-        }
+  /** Empty if the file is missing; another failure is also reported, with the remedy. */
+  List<String> read(String remedy) {
+    try {
+      return new String(Files.readAllBytes(path), StandardCharsets.UTF_8).lines().toList();
+    } catch (NoSuchFileException _) {
+      return List.of();
+    } catch (IOException e) {
+      errors.accept("cannot read %s: %s; %s".formatted(path, e.getMessage(), remedy));
+      return List.of();
     }
+  }
 
-    /** Reports the line at that index of the result of {@link #read}. */
-    void reportDamaged(int index, String remedy) {
-        errors.accept("%s:%d: damaged line ignored; %s".formatted(path, index + 1, remedy));
-    }
+  /** Reports the line at that index of the result of {@link #read}. */
+  void reportDamaged(int index, String remedy) {
+    errors.accept("%s:%d: damaged line ignored; %s".formatted(path, index + 1, remedy));
+  }
 
-    /** See {@link DurableFile#replace}. */
-    void replace(String text) throws IOException {
-        DurableFile.replace(path, text.getBytes(StandardCharsets.UTF_8));
-    }
+  /** See {@link DurableFile#replace}. */
+  void replace(String text) throws IOException {
+    DurableFile.replace(path, text.getBytes(StandardCharsets.UTF_8));
+  }
 
-    void reportFailedWrite(IOException failure) {
-        errors.accept(DurableFile.describeFailure(path, failure));
-    }
+  void reportFailedWrite(IOException failure) {
+    errors.accept(DurableFile.describeFailure(path, failure));
+  }
 }

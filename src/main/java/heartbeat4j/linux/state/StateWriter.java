@@ -1,7 +1,6 @@
 package heartbeat4j.linux.state;
 
 import heartbeat4j.protocol.model.Moment;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -13,58 +12,58 @@ import java.util.function.Consumer;
  * stale records.
  */
 final class StateWriter {
-    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
-    /** Writes the current state. */
-    interface Write {
-        void run() throws IOException;
+  /** Writes the current state. */
+  interface Write {
+    void run() throws IOException;
+  }
+
+  private final Executor executor;
+  private final Write write;
+  private final Consumer<IOException> errors;
+
+  /** Set by a write that fails, and cleared by one that succeeds. */
+  private volatile boolean failed;
+
+  /** Set until a queued write begins. It writes the newest state, so one is enough. */
+  private final AtomicBoolean queued = new AtomicBoolean();
+
+  private Moment retryAt = Moment.LONG_AGO;
+
+  /** Only the first of a series of failures is passed to {@code errors}. */
+  StateWriter(Executor executor, Write write, Consumer<IOException> errors) {
+    this.executor = executor;
+    this.write = write;
+    this.errors = errors;
+  }
+
+  void writeAsync() {
+    if (!queued.getAndSet(true)) {
+      executor.execute(
+          () -> {
+            queued.set(false);
+            writeNow();
+          });
     }
+  }
 
-    private final Executor executor;
-    private final Write write;
-    private final Consumer<IOException> errors;
-
-    /** Set by a write that fails, and cleared by one that succeeds. */
-    private volatile boolean failed;
-
-    /** Set until a queued write begins. It writes the newest state, so one is enough. */
-    private final AtomicBoolean queued = new AtomicBoolean();
-
-    private Moment retryAt = Moment.LONG_AGO;
-
-    /** Only the first of a series of failures is passed to {@code errors}. */
-    StateWriter(Executor executor, Write write, Consumer<IOException> errors) {
-        this.executor = executor;
-        this.write = write;
-        this.errors = errors;
+  synchronized void writeNow() {
+    try {
+      write.run();
+      failed = false;
+    } catch (IOException e) {
+      if (!failed) {
+        errors.accept(e);
+      }
+      failed = true;
     }
+  }
 
-    void writeAsync() {
-        if (!queued.getAndSet(true)) {
-            executor.execute(
-                    () -> {
-                        queued.set(false);
-                        writeNow();
-                    });
-        }
+  void retryIfFailed(Moment now) {
+    if (failed && now.hasReached(retryAt)) {
+      retryAt = now.plus(RETRY_INTERVAL);
+      writeAsync();
     }
-
-    synchronized void writeNow() {
-        try {
-            write.run();
-            failed = false;
-        } catch (IOException e) {
-            if (!failed) {
-                errors.accept(e);
-            }
-            failed = true;
-        }
-    }
-
-    void retryIfFailed(Moment now) {
-        if (failed && now.hasReached(retryAt)) {
-            retryAt = now.plus(RETRY_INTERVAL);
-            writeAsync();
-        }
-    }
+  }
 }

@@ -1,17 +1,11 @@
 package heartbeat4j.protocol.assessment;
 
-import heartbeat4j.protocol.model.Moment;
-import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.resources.admin.Administration;
-import heartbeat4j.protocol.resources.LocalServices;
-import heartbeat4j.protocol.safety.memberchange.MemberChange;
 import heartbeat4j.protocol.membership.Membership;
 import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.membership.PingMonitor;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.ServiceReport;
-import heartbeat4j.protocol.ownership.ConfigMismatches;
-import heartbeat4j.protocol.ownership.OwnershipView;
-import heartbeat4j.protocol.ownership.RuleContext;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -20,7 +14,12 @@ import heartbeat4j.protocol.model.status.Finding.Kind;
 import heartbeat4j.protocol.model.status.HostProblem;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
-
+import heartbeat4j.protocol.ownership.ConfigMismatches;
+import heartbeat4j.protocol.ownership.OwnershipView;
+import heartbeat4j.protocol.ownership.RuleContext;
+import heartbeat4j.protocol.resources.LocalServices;
+import heartbeat4j.protocol.resources.admin.Administration;
+import heartbeat4j.protocol.safety.memberchange.MemberChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,284 +33,270 @@ import java.util.TreeMap;
  * own report like those of its peers, so nodes that are in contact come to the same result.
  */
 public final class ClusterAssessment {
-    /** A sample costs time in proportion to groups and nodes, so it is not taken in every step. */
-    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
+  /** A sample costs time in proportion to groups and nodes, so it is not taken in every step. */
+  private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
 
-    private final Outbox outbox;
-    private final Membership membership;
-    private final OwnershipView ownership;
-    private final Administration admin;
-    private final ConfigMismatches mismatches;
-    private final MemberChange memberChange;
-    private final LocalServices services;
-    private final LocalReporter localReporter;
-    private Policy policy;
-    private ReportLayout layout;
-    private Moment nextSample = Moment.LONG_AGO;
+  private final Outbox outbox;
+  private final Membership membership;
+  private final OwnershipView ownership;
+  private final Administration admin;
+  private final ConfigMismatches mismatches;
+  private final MemberChange memberChange;
+  private final LocalServices services;
+  private final LocalReporter localReporter;
+  private Policy policy;
+  private ReportLayout layout;
+  private Moment nextSample = Moment.LONG_AGO;
 
-    /** The peers that were alive at the last sample, with their states. */
-    private final Map<NodeName, String> sampledPeers = new TreeMap<>();
+  /** The peers that were alive at the last sample, with their states. */
+  private final Map<NodeName, String> sampledPeers = new TreeMap<>();
 
-    /** Since when a link failure has made the stop of some node unsafe, in every sample. */
-    private Moment stopUnsafeSince = Moment.NEVER;
+  /** Since when a link failure has made the stop of some node unsafe, in every sample. */
+  private Moment stopUnsafeSince = Moment.NEVER;
 
-    private DifferenceTimes differences = new DifferenceTimes();
+  private DifferenceTimes differences = new DifferenceTimes();
 
-    public ClusterAssessment(
-            Policy policy,
-            Membership membership,
-            PingMonitor pings,
-            OwnershipView ownership,
-            RuleContext context) {
-        this.outbox = context.outbox();
-        this.membership = membership;
-        this.ownership = ownership;
-        this.admin = context.condition().admin();
-        this.mismatches = context.mismatches();
-        this.memberChange = context.condition().memberChange();
-        this.services = context.resources().localServices();
-        this.localReporter = new LocalReporter(services, context.condition(), ownership, pings);
-        this.policy = policy;
-        this.layout = ReportLayout.of(policy);
+  public ClusterAssessment(
+      Policy policy,
+      Membership membership,
+      PingMonitor pings,
+      OwnershipView ownership,
+      RuleContext context) {
+    this.outbox = context.outbox();
+    this.membership = membership;
+    this.ownership = ownership;
+    this.admin = context.condition().admin();
+    this.mismatches = context.mismatches();
+    this.memberChange = context.condition().memberChange();
+    this.services = context.resources().localServices();
+    this.localReporter = new LocalReporter(services, context.condition(), ownership, pings);
+    this.policy = policy;
+    this.layout = ReportLayout.of(policy);
+  }
+
+  public void setPolicy(Policy changed) {
+    ReportLayout before = layout;
+    policy = changed;
+    layout = ReportLayout.of(changed);
+    migrateDifferenceTimes(before);
+  }
+
+  private void migrateDifferenceTimes(ReportLayout before) {
+    if (!before.groups().equals(layout.groups())) {
+      differences.migrateToNewGroups(before.groups(), layout.groups());
     }
+  }
 
-    public void setPolicy(Policy changed) {
-        ReportLayout before = layout;
-        policy = changed;
-        layout = ReportLayout.of(changed);
-        migrateDifferenceTimes(before);
-    }
+  /** The age of an outage carries over to the next generation of this process. */
+  public void continueFrom(ClusterAssessment previous) {
+    differences = previous.differences;
+    migrateDifferenceTimes(previous.layout);
+    localReporter.continueFrom(previous.localReporter);
+  }
 
-    private void migrateDifferenceTimes(ReportLayout before) {
-        if (!before.groups().equals(layout.groups())) {
-            differences.migrateToNewGroups(before.groups(), layout.groups());
-        }
-    }
+  public void onHostExamined(Event.HostExamined result) {
+    localReporter.onHostExamined(result);
+  }
 
-    /** The age of an outage carries over to the next generation of this process. */
-    public void continueFrom(ClusterAssessment previous) {
-        differences = previous.differences;
-        migrateDifferenceTimes(previous.layout);
-        localReporter.continueFrom(previous.localReporter);
+  /** Called after every step. It needs no timer, because each heartbeat causes a step. */
+  public void sampleIfDue(Moment now) {
+    // A silent node sends no heartbeats, so this may be its last step for a long time.
+    if (!now.hasReached(nextSample) && !ownership.areHeartbeatsSuspended() && !hasPeerAppeared()) {
+      return;
     }
+    nextSample = now.plus(SAMPLE_INTERVAL);
+    localReporter.trackIncompleteReload(now);
+    if (ownership.hasJoined() && !ownership.isLeaving() && !outbox.isProcessEnding()) {
+      services.launchDueStrayCheck(now, admin.currentRestrictions().unmanaged());
+    }
+    sampleDifferences(now);
+    stopUnsafeSince =
+        ownership.cleanStops().findObstaclesFromFailedLinks(now).isEmpty()
+            ? Moment.NEVER
+            : Moment.earlier(stopUnsafeSince, now);
+    sampledPeers.clear();
+    for (Peer peer : membership.peers()) {
+      if (peer.isAlive()) {
+        sampledPeers.put(peer.name(), peer.state());
+      }
+    }
+  }
 
-    public void onHostExamined(Event.HostExamined result) {
-        localReporter.onHostExamined(result);
+  private void sampleDifferences(Moment now) {
+    boolean sameLines =
+        peersInContact().stream()
+            .flatMap(it -> it.serviceReport().stream())
+            .allMatch(layout::matches);
+    if (!sameLines) {
+      differences.recordChangedLines();
     }
+    Map<NodeName, ServiceReport> reports = collectReports(now);
+    boolean allAgree = sameLines && reports.keySet().containsAll(policy.nodes());
+    differences.recordSample(
+        now, assessGroups(now, reports), this::wasAbsentAtLastSample, allAgree);
+  }
 
-    /** Called after every step. It needs no timer, because each heartbeat causes a step. */
-    public void sampleIfDue(Moment now) {
-        // A silent node sends no heartbeats, so this may be its last step for a long time.
-        if (!now.hasReached(nextSample)
-                && !ownership.areHeartbeatsSuspended()
-                && !hasPeerAppeared()) {
-            return;
-        }
-        nextSample = now.plus(SAMPLE_INTERVAL);
-        localReporter.trackIncompleteReload(now);
-        if (ownership.hasJoined() && !ownership.isLeaving() && !outbox.isProcessEnding()) {
-            services.launchDueStrayCheck(now, admin.currentRestrictions().unmanaged());
-        }
-        sampleDifferences(now);
-        stopUnsafeSince =
-                ownership.cleanStops().findObstaclesFromFailedLinks(now).isEmpty()
-                        ? Moment.NEVER
-                        : Moment.earlier(stopUnsafeSince, now);
-        sampledPeers.clear();
-        for (Peer peer : membership.peers()) {
-            if (peer.isAlive()) {
-                sampledPeers.put(peer.name(), peer.state());
-            }
-        }
-    }
+  private boolean hasReportedSince(NodeName node, Moment moment) {
+    return node.equals(policy.self()) || ownership.hasAcknowledgedSince(node, moment);
+  }
 
-    private void sampleDifferences(Moment now) {
-        boolean sameLines =
-                peersInContact().stream()
-                        .flatMap(it -> it.serviceReport().stream())
-                        .allMatch(layout::matches);
-        if (!sameLines) {
-            differences.recordChangedLines();
-        }
-        Map<NodeName, ServiceReport> reports = collectReports(now);
-        boolean allAgree = sameLines && reports.keySet().containsAll(policy.nodes());
-        differences.recordSample(
-                now, assessGroups(now, reports), this::wasAbsentAtLastSample, allAgree);
+  private boolean hasPeerAppeared() {
+    for (Peer peer : membership.peers()) {
+      if (peer.isAlive() && !peer.state().equals(sampledPeers.get(peer.name()))) {
+        return true;
+      }
     }
+    return false;
+  }
 
-    private boolean hasReportedSince(NodeName node, Moment moment) {
-        return node.equals(policy.self()) || ownership.hasAcknowledgedSince(node, moment);
-    }
+  private boolean wasAbsentAtLastSample(NodeName node) {
+    return !node.equals(policy.self()) && !Peer.ACTIVE.equals(sampledPeers.get(node));
+  }
 
-    private boolean hasPeerAppeared() {
-        for (Peer peer : membership.peers()) {
-            if (peer.isAlive() && !peer.state().equals(sampledPeers.get(peer.name()))) {
-                return true;
-            }
-        }
-        return false;
-    }
+  /** This node's report, for a heartbeat. */
+  public ServiceReport localServiceReport(Moment now) {
+    return localReporter.buildReport(now, policy, layout);
+  }
 
-    private boolean wasAbsentAtLastSample(NodeName node) {
-        return !node.equals(policy.self()) && !Peer.ACTIVE.equals(sampledPeers.get(node));
+  public List<Finding> findings(Moment now) {
+    Map<NodeName, ServiceReport> reports = collectReports(now);
+    List<Finding> findings = new ArrayList<>();
+    List<GroupAssessment> groups = assessGroups(now, reports);
+    for (GroupAssessment group : groups) {
+      findings.addAll(group.findings(now, differences, policy));
+      services
+          .failureCounts(group.name())
+          .forEach(
+              (resource, count) -> findings.add(restartFinding(group.name(), resource, count)));
     }
+    for (Peer peer : peersInContact()) {
+      ServiceReport report = reports.get(peer.name());
+      configDifferenceFinding(peer, report).ifPresent(findings::add);
+      report.problem().ifPresent(it -> findings.add(peerProblemFinding(peer.name(), it)));
+    }
+    findings.addAll(FenceDeviceDifferences.find(policy, peersInContact()));
+    memberChange.silentOrphanedNodes().forEach(it -> findings.add(removedNodeFinding(it)));
+    findings.addAll(unsafeStopFindings(now));
+    incompleteReloadReason(now, groups)
+        .map(text -> new Finding(Kind.RELOAD_INCOMPLETE, policy.self().text(), text))
+        .ifPresent(findings::add);
+    return findings;
+  }
 
-    /** This node's report, for a heartbeat. */
-    public ServiceReport localServiceReport(Moment now) {
-        return localReporter.buildReport(now, policy, layout);
+  /** A node that has just started needs a few heartbeats to reach all others. */
+  private List<Finding> unsafeStopFindings(Moment now) {
+    List<Finding> findings = new ArrayList<>();
+    if (!stopUnsafeSince.equals(Moment.NEVER)
+        && now.hasReached(stopUnsafeSince.plus(policy.voteHoldTime()))) {
+      ownership
+          .cleanStops()
+          .findObstaclesFromFailedLinks(now)
+          .forEach(
+              (node, obstacle) ->
+                  findings.add(
+                      new Finding(
+                          Kind.STOP_UNSAFE,
+                          node.text(),
+                          "if %s stopped, %s".formatted(node, obstacle.text()))));
     }
+    return findings;
+  }
 
-    public List<Finding> findings(Moment now) {
-        Map<NodeName, ServiceReport> reports = collectReports(now);
-        List<Finding> findings = new ArrayList<>();
-        List<GroupAssessment> groups = assessGroups(now, reports);
-        for (GroupAssessment group : groups) {
-            findings.addAll(group.findings(now, differences, policy));
-            services.failureCounts(group.name())
-                    .forEach(
-                            (resource, count) ->
-                                    findings.add(restartFinding(group.name(), resource, count)));
-        }
-        for (Peer peer : peersInContact()) {
-            ServiceReport report = reports.get(peer.name());
-            configDifferenceFinding(peer, report).ifPresent(findings::add);
-            report.problem().ifPresent(it -> findings.add(peerProblemFinding(peer.name(), it)));
-        }
-        findings.addAll(FenceDeviceDifferences.find(policy, peersInContact()));
-        memberChange.silentOrphanedNodes().forEach(it -> findings.add(removedNodeFinding(it)));
-        findings.addAll(unsafeStopFindings(now));
-        incompleteReloadReason(now, groups)
-                .map(text -> new Finding(Kind.RELOAD_INCOMPLETE, policy.self().text(), text))
-                .ifPresent(findings::add);
-        return findings;
+  private Optional<String> incompleteReloadReason(Moment now, List<GroupAssessment> groups) {
+    if (localReporter.isReloadOverdue(now)) {
+      return Optional.of("resources that were removed, reassigned or disabled still run here");
     }
+    if (!differences.isReloadOverdue(now)) {
+      return Optional.empty();
+    }
+    // A group that is overdue itself has a finding of its own.
+    return groups.stream()
+        .filter(it -> !it.isInTargetState())
+        .map(GroupAssessment::name)
+        .filter(it -> !GroupAssessment.exceedsTransitionTime(now, differences.differingSince(it)))
+        .findFirst()
+        .map("group %s does not yet run as the changed haresources requires"::formatted);
+  }
 
-    /** A node that has just started needs a few heartbeats to reach all others. */
-    private List<Finding> unsafeStopFindings(Moment now) {
-        List<Finding> findings = new ArrayList<>();
-        if (!stopUnsafeSince.equals(Moment.NEVER)
-                && now.hasReached(stopUnsafeSince.plus(policy.voteHoldTime()))) {
-            ownership
-                    .cleanStops()
-                    .findObstaclesFromFailedLinks(now)
-                    .forEach(
-                            (node, obstacle) ->
-                                    findings.add(
-                                            new Finding(
-                                                    Kind.STOP_UNSAFE,
-                                                    node.text(),
-                                                    "if %s stopped, %s"
-                                                            .formatted(node, obstacle.text()))));
-        }
-        return findings;
+  private Map<NodeName, ServiceReport> collectReports(Moment now) {
+    Map<NodeName, ServiceReport> reports = new TreeMap<>();
+    reports.put(policy.self(), localServiceReport(now));
+    List<Peer> withoutReport = new ArrayList<>();
+    for (Peer peer : peersInContact()) {
+      peer.serviceReport()
+          .filter(layout::matches)
+          .ifPresentOrElse(it -> reports.put(peer.name(), it), () -> withoutReport.add(peer));
     }
+    if (!withoutReport.isEmpty()) {
+      InferredReports inferred = new InferredReports(now, ownership, admin);
+      withoutReport.forEach(peer -> reports.put(peer.name(), inferred.inferFor(peer, layout)));
+    }
+    return reports;
+  }
 
-    private Optional<String> incompleteReloadReason(Moment now, List<GroupAssessment> groups) {
-        if (localReporter.isReloadOverdue(now)) {
-            return Optional.of(
-                    "resources that were removed, reassigned or disabled still run here");
-        }
-        if (!differences.isReloadOverdue(now)) {
-            return Optional.empty();
-        }
-        // A group that is overdue itself has a finding of its own.
-        return groups.stream()
-                .filter(it -> !it.isInTargetState())
-                .map(GroupAssessment::name)
-                .filter(
-                        it ->
-                                !GroupAssessment.exceedsTransitionTime(
-                                        now, differences.differingSince(it)))
-                .findFirst()
-                .map("group %s does not yet run as the changed haresources requires"::formatted);
-    }
+  /** A silent node reads no heartbeats, so what it knows about its peers is outdated. */
+  private List<Peer> peersInContact() {
+    List<Peer> peers = new ArrayList<>(membership.peers());
+    peers.removeIf(
+        it ->
+            ownership.areHeartbeatsSuspended()
+                || !it.isAlive()
+                || it.isShuttingDown()
+                || !ownership.isMember(it));
+    return peers;
+  }
 
-    private Map<NodeName, ServiceReport> collectReports(Moment now) {
-        Map<NodeName, ServiceReport> reports = new TreeMap<>();
-        reports.put(policy.self(), localServiceReport(now));
-        List<Peer> withoutReport = new ArrayList<>();
-        for (Peer peer : peersInContact()) {
-            peer.serviceReport()
-                    .filter(layout::matches)
-                    .ifPresentOrElse(
-                            it -> reports.put(peer.name(), it), () -> withoutReport.add(peer));
-        }
-        if (!withoutReport.isEmpty()) {
-            InferredReports inferred = new InferredReports(now, ownership, admin);
-            withoutReport.forEach(
-                    peer -> reports.put(peer.name(), inferred.inferFor(peer, layout)));
-        }
-        return reports;
+  private List<GroupAssessment> assessGroups(Moment now, Map<NodeName, ServiceReport> reports) {
+    Optional<NodeName> overduePeer =
+        peersInContact().stream()
+            .filter(it -> it.isSilentFor(now, policy.timing().deadtime()))
+            .map(Peer::name)
+            .findFirst();
+    var freshness =
+        new GroupAssessment.Freshness(
+            !reports.keySet().containsAll(policy.nodes()), overduePeer, this::hasReportedSince);
+    List<GroupAssessment> groups = new ArrayList<>();
+    for (int i = 0; i < layout.groups().size(); i++) {
+      groups.add(new GroupAssessment(layout, i, reports, admin.currentRestrictions(), freshness));
     }
+    return groups;
+  }
 
-    /** A silent node reads no heartbeats, so what it knows about its peers is outdated. */
-    private List<Peer> peersInContact() {
-        List<Peer> peers = new ArrayList<>(membership.peers());
-        peers.removeIf(
-                it ->
-                        ownership.areHeartbeatsSuspended()
-                                || !it.isAlive()
-                                || it.isShuttingDown()
-                                || !ownership.isMember(it));
-        return peers;
-    }
+  private Finding restartFinding(GroupName group, Resource resource, int count) {
+    return new Finding(
+        Kind.RESTARTED,
+        group.text(),
+        "%s was restarted by its monitor on %s; its failure count is %d"
+            .formatted(resource, policy.self(), count));
+  }
 
-    private List<GroupAssessment> assessGroups(Moment now, Map<NodeName, ServiceReport> reports) {
-        Optional<NodeName> overduePeer =
-                peersInContact().stream()
-                        .filter(it -> it.isSilentFor(now, policy.timing().deadtime()))
-                        .map(Peer::name)
-                        .findFirst();
-        var freshness =
-                new GroupAssessment.Freshness(
-                        !reports.keySet().containsAll(policy.nodes()),
-                        overduePeer,
-                        this::hasReportedSince);
-        List<GroupAssessment> groups = new ArrayList<>();
-        for (int i = 0; i < layout.groups().size(); i++) {
-            groups.add(
-                    new GroupAssessment(
-                            layout, i, reports, admin.currentRestrictions(), freshness));
-        }
-        return groups;
+  private Optional<Finding> configDifferenceFinding(Peer peer, ServiceReport report) {
+    List<String> parts = new ArrayList<>(mismatches.differingFiles(peer));
+    boolean bothRunGroups =
+        Collections.disjoint(policy.quorum().witnesses(), List.of(policy.self(), peer.name()));
+    if (bothRunGroups && !report.checks().equals(layout.checksChecksum())) {
+      parts.add("the health checks or monitors");
     }
+    if (parts.isEmpty()) {
+      return Optional.empty();
+    }
+    String text =
+        "the configuration of %s differs in %s"
+            .formatted(peer.name(), String.join(" and in ", parts));
+    return Optional.of(new Finding(Kind.CONFIGURATION_DIFFERS, peer.name().text(), text));
+  }
 
-    private Finding restartFinding(GroupName group, Resource resource, int count) {
-        return new Finding(
-                Kind.RESTARTED,
-                group.text(),
-                "%s was restarted by its monitor on %s; its failure count is %d"
-                        .formatted(resource, policy.self(), count));
-    }
+  private static Finding peerProblemFinding(NodeName peer, HostProblem problem) {
+    return new Finding(
+        problem.critical() ? Kind.PEER_CRITICAL : Kind.PEER_WARNING,
+        peer.text(),
+        "node %s reports the problem %s".formatted(peer, problem.code()));
+  }
 
-    private Optional<Finding> configDifferenceFinding(Peer peer, ServiceReport report) {
-        List<String> parts = new ArrayList<>(mismatches.differingFiles(peer));
-        boolean bothRunGroups =
-                Collections.disjoint(
-                        policy.quorum().witnesses(), List.of(policy.self(), peer.name()));
-        if (bothRunGroups && !report.checks().equals(layout.checksChecksum())) {
-            parts.add("the health checks or monitors");
-        }
-        if (parts.isEmpty()) {
-            return Optional.empty();
-        }
-        String text =
-                "the configuration of %s differs in %s"
-                        .formatted(peer.name(), String.join(" and in ", parts));
-        return Optional.of(new Finding(Kind.CONFIGURATION_DIFFERS, peer.name().text(), text));
-    }
-
-    private static Finding peerProblemFinding(NodeName peer, HostProblem problem) {
-        return new Finding(
-                problem.critical() ? Kind.PEER_CRITICAL : Kind.PEER_WARNING,
-                peer.text(),
-                "node %s reports the problem %s".formatted(peer, problem.code()));
-    }
-
-    private static Finding removedNodeFinding(NodeName node) {
-        return new Finding(
-                Kind.REMOVED_NODE_SILENT,
-                node.text(),
-                "the removed node %s fell silent before it had stopped its groups".formatted(node));
-    }
+  private static Finding removedNodeFinding(NodeName node) {
+    return new Finding(
+        Kind.REMOVED_NODE_SILENT,
+        node.text(),
+        "the removed node %s fell silent before it had stopped its groups".formatted(node));
+  }
 }

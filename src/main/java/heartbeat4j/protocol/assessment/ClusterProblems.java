@@ -16,7 +16,6 @@ import heartbeat4j.protocol.model.status.StatusDocument.Node;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.status.StatusProblem.Severity;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -30,219 +29,210 @@ import java.util.stream.Collectors;
 
 /** Lists the problems of a status, from which the verdict, the exit code and the metrics follow. */
 final class ClusterProblems {
-    private final StatusDocument document;
-    private final List<GroupView> groups;
-    private final List<StatusProblem> problems = new ArrayList<>();
+  private final StatusDocument document;
+  private final List<GroupView> groups;
+  private final List<StatusProblem> problems = new ArrayList<>();
 
-    private ClusterProblems(StatusDocument document, List<GroupView> groups) {
-        this.document = document;
-        this.groups = groups;
-    }
+  private ClusterProblems(StatusDocument document, List<GroupView> groups) {
+    this.document = document;
+    this.groups = groups;
+  }
 
-    /**
-     * The problems, critical ones first.
-     *
-     * @param groups those of the document, with their summaries
-     */
-    static List<StatusProblem> of(StatusDocument document, List<GroupView> groups) {
-        if (document.observed().isPresent()) {
-            return document.observed().get().differences().stream()
-                    .map(
-                            it ->
-                                    new StatusProblem(
-                                            Code.OBSERVER_DIFFERENCE, WARNING, document.self(), it))
-                    .toList();
-        }
-        return new ClusterProblems(document, groups).find();
+  /**
+   * The problems, critical ones first.
+   *
+   * @param groups those of the document, with their summaries
+   */
+  static List<StatusProblem> of(StatusDocument document, List<GroupView> groups) {
+    if (document.observed().isPresent()) {
+      return document.observed().get().differences().stream()
+          .map(it -> new StatusProblem(Code.OBSERVER_DIFFERENCE, WARNING, document.self(), it))
+          .toList();
     }
+    return new ClusterProblems(document, groups).find();
+  }
 
-    private List<StatusProblem> find() {
-        document.nodes().forEach(this::checkNode);
-        document.quorum().filter(it -> !it.present()).ifPresent(this::addNoQuorum);
-        document.fences().forEach(this::addPendingFence);
-        document.condition().memberObstacles().forEach(it -> problems.add(it.toProblem()));
-        document.nodes().stream().filter(Node::isDeadMember).forEach(this::checkPendingTakeover);
-        document.admin().transitions().forEach(this::checkBlockedOnPeer);
-        List<StatusProblem> failingChecks =
-                document.checks().stream()
-                        .filter(HealthCheckStatus::isFailing)
-                        .map(this::toProblem)
-                        .toList();
-        checkGroupsAndFindings(subjectsOf(Code.MONITOR_FAILED, failingChecks));
-        problems.addAll(
-                HostProblems.of(
-                        document.self(),
-                        document.helpers(),
-                        document.balancer(),
-                        document.addresses(),
-                        document.notified()));
-        problems.addAll(failingChecks);
-        if (!document.admin().settings().isEmpty()) {
-            document.admin().ignoring().forEach(this::addSettingsIgnored);
-        }
-        problems.sort(
-                Comparator.comparing(StatusProblem::severity)
-                        .reversed()
-                        .thenComparing(causesFirst()));
-        return problems;
+  private List<StatusProblem> find() {
+    document.nodes().forEach(this::checkNode);
+    document.quorum().filter(it -> !it.present()).ifPresent(this::addNoQuorum);
+    document.fences().forEach(this::addPendingFence);
+    document.condition().memberObstacles().forEach(it -> problems.add(it.toProblem()));
+    document.nodes().stream().filter(Node::isDeadMember).forEach(this::checkPendingTakeover);
+    document.admin().transitions().forEach(this::checkBlockedOnPeer);
+    List<StatusProblem> failingChecks =
+        document.checks().stream()
+            .filter(HealthCheckStatus::isFailing)
+            .map(this::toProblem)
+            .toList();
+    checkGroupsAndFindings(subjectsOf(Code.MONITOR_FAILED, failingChecks));
+    problems.addAll(
+        HostProblems.of(
+            document.self(),
+            document.helpers(),
+            document.balancer(),
+            document.addresses(),
+            document.notified()));
+    problems.addAll(failingChecks);
+    if (!document.admin().settings().isEmpty()) {
+      document.admin().ignoring().forEach(this::addSettingsIgnored);
     }
+    problems.sort(
+        Comparator.comparing(StatusProblem::severity).reversed().thenComparing(causesFirst()));
+    return problems;
+  }
 
-    /** A finding describes an effect, so it follows the problems that may be its cause. */
-    private Comparator<StatusProblem> causesFirst() {
-        Map<StatusProblem, Integer> positions = new LinkedHashMap<>();
-        for (Finding finding : document.condition().findings()) {
-            finding.toProblem().ifPresent(it -> positions.putIfAbsent(it, positions.size()));
-        }
-        return Comparator.comparingInt(it -> positions.getOrDefault(it, -1));
+  /** A finding describes an effect, so it follows the problems that may be its cause. */
+  private Comparator<StatusProblem> causesFirst() {
+    Map<StatusProblem, Integer> positions = new LinkedHashMap<>();
+    for (Finding finding : document.condition().findings()) {
+      finding.toProblem().ifPresent(it -> positions.putIfAbsent(it, positions.size()));
     }
+    return Comparator.comparingInt(it -> positions.getOrDefault(it, -1));
+  }
 
-    private void checkNode(Node node) {
-        String name = node.name();
-        String diagnosis = document.condition().diagnoses().get(name);
-        String cause = diagnosis == null ? "" : ": " + diagnosis;
-        String state = "node " + name + " is " + node.state();
-        if (node.isDeadMember()) {
-            add(Code.NODE_DEAD, WARNING, name, state + cause);
-        } else if (node.shutDown()) {
-            add(Code.NODE_DEAD, WARNING, name, "node " + name + " has shut down");
-        } else if (node.state().is(NodeStatus.ACTIVE) || node.state().is(NodeStatus.PING)) {
-            if (diagnosis != null) {
-                add(Code.HEARTBEATS_LOST, WARNING, name, "node " + name + cause);
-            }
-            checkLinks(node);
-        } else if (node.isPingNode()) {
-            add(Code.PING_NODE_DEAD, WARNING, name, "ping " + state + cause);
-        } else {
-            String text = state + ", but has not joined the cluster" + cause;
-            add(Code.NODE_STARTING, WARNING, name, text);
-        }
+  private void checkNode(Node node) {
+    String name = node.name();
+    String diagnosis = document.condition().diagnoses().get(name);
+    String cause = diagnosis == null ? "" : ": " + diagnosis;
+    String state = "node " + name + " is " + node.state();
+    if (node.isDeadMember()) {
+      add(Code.NODE_DEAD, WARNING, name, state + cause);
+    } else if (node.shutDown()) {
+      add(Code.NODE_DEAD, WARNING, name, "node " + name + " has shut down");
+    } else if (node.state().is(NodeStatus.ACTIVE) || node.state().is(NodeStatus.PING)) {
+      if (diagnosis != null) {
+        add(Code.HEARTBEATS_LOST, WARNING, name, "node " + name + cause);
+      }
+      checkLinks(node);
+    } else if (node.isPingNode()) {
+      add(Code.PING_NODE_DEAD, WARNING, name, "ping " + state + cause);
+    } else {
+      String text = state + ", but has not joined the cluster" + cause;
+      add(Code.NODE_STARTING, WARNING, name, text);
     }
+  }
 
-    /** A fault of a local interface is reported for the peers that it cuts off. */
-    private void checkLinks(Node node) {
-        for (StatusDocument.Link link : node.links()) {
-            if (!node.self() && !link.state().is(LinkStatus.UP)) {
-                String text = "link " + link.name() + " to " + node.name() + " is " + link.state();
-                add(Code.LINK_DEAD, WARNING, node.name(), text);
-            }
-        }
+  /** A fault of a local interface is reported for the peers that it cuts off. */
+  private void checkLinks(Node node) {
+    for (StatusDocument.Link link : node.links()) {
+      if (!node.self() && !link.state().is(LinkStatus.UP)) {
+        String text = "link " + link.name() + " to " + node.name() + " is " + link.state();
+        add(Code.LINK_DEAD, WARNING, node.name(), text);
+      }
     }
+  }
 
-    private void addNoQuorum(Status.Quorate quorum) {
-        String text = "this node has no quorum: " + quorum.detail();
-        add(Code.NO_QUORUM, CRITICAL, document.self(), text);
-    }
+  private void addNoQuorum(Status.Quorate quorum) {
+    String text = "this node has no quorum: " + quorum.detail();
+    add(Code.NO_QUORUM, CRITICAL, document.self(), text);
+  }
 
-    private void addPendingFence(Status.Fence fence) {
-        String node = fence.node().text();
-        String text = "fencing of " + node + " by " + fence.device() + ": " + fence.describe();
-        if (fence.lastFailure().isEmpty()) {
-            add(Code.FENCING_PENDING, WARNING, node, text);
-        } else {
-            add(Code.FENCING_FAILED, CRITICAL, node, text);
-        }
+  private void addPendingFence(Status.Fence fence) {
+    String node = fence.node().text();
+    String text = "fencing of " + node + " by " + fence.device() + ": " + fence.describe();
+    if (fence.lastFailure().isEmpty()) {
+      add(Code.FENCING_PENDING, WARNING, node, text);
+    } else {
+      add(Code.FENCING_FAILED, CRITICAL, node, text);
     }
+  }
 
-    /** A dead node owns its groups until it has been fenced or its votes have expired. */
-    private void checkPendingTakeover(Node node) {
-        String name = node.name();
-        long count = groups.stream().filter(it -> it.cluster().owners().contains(name)).count();
-        if (count > 0) {
-            String subject = count == 1 ? "1 group of %s has" : count + " groups of %s have";
-            String text = subject.formatted(name) + " not been taken over";
-            add(Code.TAKEOVER_PENDING, CRITICAL, name, text);
-        }
+  /** A dead node owns its groups until it has been fenced or its votes have expired. */
+  private void checkPendingTakeover(Node node) {
+    String name = node.name();
+    long count = groups.stream().filter(it -> it.cluster().owners().contains(name)).count();
+    if (count > 0) {
+      String subject = count == 1 ? "1 group of %s has" : count + " groups of %s have";
+      String text = subject.formatted(name) + " not been taken over";
+      add(Code.TAKEOVER_PENDING, CRITICAL, name, text);
     }
+  }
 
-    private void checkBlockedOnPeer(AdminView.Transition it) {
-        if (it.state().is(GroupStatus.BLOCKED) && !it.node().equals(document.self())) {
-            String text = "group " + it.group() + " is blocked on " + it.node() + ": a stop failed";
-            add(Code.GROUP_BLOCKED, CRITICAL, it.group(), text);
-        }
+  private void checkBlockedOnPeer(AdminView.Transition it) {
+    if (it.state().is(GroupStatus.BLOCKED) && !it.node().equals(document.self())) {
+      String text = "group " + it.group() + " is blocked on " + it.node() + ": a stop failed";
+      add(Code.GROUP_BLOCKED, CRITICAL, it.group(), text);
     }
+  }
 
-    private void checkGroupsAndFindings(Set<String> withFailedMonitor) {
-        // During a planned move a group is briefly without an owner, which is no problem.
-        boolean ownerExpected =
-                document.settled()
-                        || document.nodes().stream().anyMatch(Node::isDeadMember)
-                        || !document.condition().memberObstacles().isEmpty();
-        Set<String> blockedOnPeers = subjectsOf(Code.GROUP_BLOCKED, problems);
-        Map<String, List<Finding>> byGroup = addFindingsExceptOfGroups();
-        for (GroupView group : groups) {
-            var context =
-                    new GroupProblems.Context(
-                            byGroup.get(group.name()),
-                            ownerExpected,
-                            blockedOnPeers.contains(group.name()),
-                            withFailedMonitor.contains(group.name()));
-            problems.addAll(new GroupProblems(document, group, context).find());
-        }
+  private void checkGroupsAndFindings(Set<String> withFailedMonitor) {
+    // During a planned move a group is briefly without an owner, which is no problem.
+    boolean ownerExpected =
+        document.settled()
+            || document.nodes().stream().anyMatch(Node::isDeadMember)
+            || !document.condition().memberObstacles().isEmpty();
+    Set<String> blockedOnPeers = subjectsOf(Code.GROUP_BLOCKED, problems);
+    Map<String, List<Finding>> byGroup = addFindingsExceptOfGroups();
+    for (GroupView group : groups) {
+      var context =
+          new GroupProblems.Context(
+              byGroup.get(group.name()),
+              ownerExpected,
+              blockedOnPeers.contains(group.name()),
+              withFailedMonitor.contains(group.name()));
+      problems.addAll(new GroupProblems(document, group, context).find());
     }
+  }
 
-    /** Returns the other findings, by group. Effects of a node's problem are dropped. */
-    private Map<String, List<Finding>> addFindingsExceptOfGroups() {
-        boolean nodeAbsent =
-                problems.stream()
-                        .anyMatch(
-                                it ->
-                                        it.code() == Code.NODE_DEAD
-                                                || it.code() == Code.NODE_STARTING);
-        Set<String> otherMembers = subjectsOf(Code.MEMBERS_DIFFER, problems);
-        Map<String, List<Finding>> byGroup = new TreeMap<>();
-        groups.forEach(it -> byGroup.put(it.name(), new ArrayList<>()));
-        for (Finding finding : document.condition().findings()) {
-            Optional<StatusProblem> problem = finding.toProblem();
-            if (problem.isEmpty()
-                    || (finding.kind() == Finding.Kind.NO_STANDBY && nodeAbsent)
-                    || (finding.kind() == Finding.Kind.CONFIGURATION_DIFFERS
-                            && otherMembers.contains(finding.subject()))) {
-                continue;
-            }
-            if (problem.get().code().subjectType() == StatusProblem.SubjectType.GROUP
-                    && byGroup.containsKey(finding.subject())) {
-                byGroup.get(finding.subject()).add(finding);
-            } else {
-                problems.add(problem.get());
-            }
-        }
-        return byGroup;
+  /** Returns the other findings, by group. Effects of a node's problem are dropped. */
+  private Map<String, List<Finding>> addFindingsExceptOfGroups() {
+    boolean nodeAbsent =
+        problems.stream()
+            .anyMatch(it -> it.code() == Code.NODE_DEAD || it.code() == Code.NODE_STARTING);
+    Set<String> otherMembers = subjectsOf(Code.MEMBERS_DIFFER, problems);
+    Map<String, List<Finding>> byGroup = new TreeMap<>();
+    groups.forEach(it -> byGroup.put(it.name(), new ArrayList<>()));
+    for (Finding finding : document.condition().findings()) {
+      Optional<StatusProblem> problem = finding.toProblem();
+      if (problem.isEmpty()
+          || (finding.kind() == Finding.Kind.NO_STANDBY && nodeAbsent)
+          || (finding.kind() == Finding.Kind.CONFIGURATION_DIFFERS
+              && otherMembers.contains(finding.subject()))) {
+        continue;
+      }
+      if (problem.get().code().subjectType() == StatusProblem.SubjectType.GROUP
+          && byGroup.containsKey(finding.subject())) {
+        byGroup.get(finding.subject()).add(finding);
+      } else {
+        problems.add(problem.get());
+      }
     }
+    return byGroup;
+  }
 
-    private static Set<String> subjectsOf(Code code, List<StatusProblem> problems) {
-        return problems.stream()
-                .filter(it -> it.code() == code)
-                .map(StatusProblem::subject)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
+  private static Set<String> subjectsOf(Code code, List<StatusProblem> problems) {
+    return problems.stream()
+        .filter(it -> it.code() == code)
+        .map(StatusProblem::subject)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
 
-    private StatusProblem toProblem(HealthCheckStatus check) {
-        String text = "check " + check.name() + " is failing: " + check.describeLastResult();
-        for (GroupView group : groups) {
-            if (isMonitorOf(check, group)) {
-                Severity severity = group.state().is(GroupStatus.RUNNING) ? CRITICAL : WARNING;
-                return new StatusProblem(Code.MONITOR_FAILED, severity, group.name(), text);
-            }
-        }
-        return new StatusProblem(Code.CHECK_FAILING, WARNING, check.name(), text);
+  private StatusProblem toProblem(HealthCheckStatus check) {
+    String text = "check " + check.name() + " is failing: " + check.describeLastResult();
+    for (GroupView group : groups) {
+      if (isMonitorOf(check, group)) {
+        Severity severity = group.state().is(GroupStatus.RUNNING) ? CRITICAL : WARNING;
+        return new StatusProblem(Code.MONITOR_FAILED, severity, group.name(), text);
+      }
     }
+    return new StatusProblem(Code.CHECK_FAILING, WARNING, check.name(), text);
+  }
 
-    /** A monitor is named after a resource of its one group, with long arguments truncated. */
-    private static boolean isMonitorOf(HealthCheckStatus check, GroupView group) {
-        String name = check.name();
-        return check.groups().equals(List.of(group.name()))
-                && group.resources().stream()
-                        .map(StatusDocument.ResourceView::text)
-                        .anyMatch(
-                                it -> name.contains("::") ? it.startsWith(name) : it.equals(name));
-    }
+  /** A monitor is named after a resource of its one group, with long arguments truncated. */
+  private static boolean isMonitorOf(HealthCheckStatus check, GroupView group) {
+    String name = check.name();
+    return check.groups().equals(List.of(group.name()))
+        && group.resources().stream()
+            .map(StatusDocument.ResourceView::text)
+            .anyMatch(it -> name.contains("::") ? it.startsWith(name) : it.equals(name));
+  }
 
-    private void addSettingsIgnored(String node) {
-        String text = "node " + node + " ignores maintenance, standby and disabled groups";
-        add(Code.SETTINGS_IGNORED, WARNING, node, text);
-    }
+  private void addSettingsIgnored(String node) {
+    String text = "node " + node + " ignores maintenance, standby and disabled groups";
+    add(Code.SETTINGS_IGNORED, WARNING, node, text);
+  }
 
-    private void add(Code code, Severity severity, String subject, String text) {
-        problems.add(new StatusProblem(code, severity, subject, text));
-    }
+  private void add(Code code, Severity severity, String subject, String text) {
+    problems.add(new StatusProblem(code, severity, subject, text));
+  }
 }

@@ -2,7 +2,6 @@ package heartbeat4j.protocol.assessment;
 
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.resources.admin.Restrictions;
 import heartbeat4j.protocol.model.message.ServiceReport;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
@@ -10,7 +9,7 @@ import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.Finding.Kind;
 import heartbeat4j.protocol.model.status.GroupCondition;
-
+import heartbeat4j.protocol.resources.admin.Restrictions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,242 +25,227 @@ import java.util.stream.Collectors;
  * wanted one becomes a finding, so no kind of deviation needs a rule of its own.
  */
 final class GroupAssessment {
-    /** A difference that lasts longer is no longer a transition. */
-    static final Duration TRANSITION_MAX = Duration.ofSeconds(30);
+  /** A difference that lasts longer is no longer a transition. */
+  static final Duration TRANSITION_MAX = Duration.ofSeconds(30);
 
-    /**
-     * How current the reports are.
-     *
-     * @param nodeAbsent a member is not in contact, which is a problem of its own
-     * @param overduePeer a peer that counts as alive only because its deadtime is extended
-     * @param hasReportedSince whether a node's report is known to have been made after a moment
-     */
-    record Freshness(
-            boolean nodeAbsent,
-            Optional<NodeName> overduePeer,
-            BiPredicate<NodeName, Moment> hasReportedSince) {}
+  /**
+   * How current the reports are.
+   *
+   * @param nodeAbsent a member is not in contact, which is a problem of its own
+   * @param overduePeer a peer that counts as alive only because its deadtime is extended
+   * @param hasReportedSince whether a node's report is known to have been made after a moment
+   */
+  record Freshness(
+      boolean nodeAbsent,
+      Optional<NodeName> overduePeer,
+      BiPredicate<NodeName, Moment> hasReportedSince) {}
 
-    private final Group line;
-    private final int index;
-    private final Map<NodeName, ServiceReport> reports;
-    private final Restrictions restrictions;
-    private final Freshness freshness;
-    private final List<NodeName> activeNodes = new ArrayList<>();
+  private final Group line;
+  private final int index;
+  private final Map<NodeName, ServiceReport> reports;
+  private final Restrictions restrictions;
+  private final Freshness freshness;
+  private final List<NodeName> activeNodes = new ArrayList<>();
 
-    /**
-     * Assesses the group at that index of the layout.
-     *
-     * @param reports of this node and of the peers that are alive
-     */
-    GroupAssessment(
-            ReportLayout layout,
-            int index,
-            Map<NodeName, ServiceReport> reports,
-            Restrictions restrictions,
-            Freshness freshness) {
-        this.freshness = freshness;
-        this.line = layout.groups().get(index);
-        this.index = index;
-        this.reports = reports;
-        this.restrictions = restrictions;
-        for (Map.Entry<NodeName, ServiceReport> report : reports.entrySet()) {
-            if (report.getValue().groups().get(index).isActive()) {
-                activeNodes.add(report.getKey());
-            }
+  /**
+   * Assesses the group at that index of the layout.
+   *
+   * @param reports of this node and of the peers that are alive
+   */
+  GroupAssessment(
+      ReportLayout layout,
+      int index,
+      Map<NodeName, ServiceReport> reports,
+      Restrictions restrictions,
+      Freshness freshness) {
+    this.freshness = freshness;
+    this.line = layout.groups().get(index);
+    this.index = index;
+    this.reports = reports;
+    this.restrictions = restrictions;
+    for (Map.Entry<NodeName, ServiceReport> report : reports.entrySet()) {
+      if (report.getValue().groups().get(index).isActive()) {
+        activeNodes.add(report.getKey());
+      }
+    }
+  }
+
+  static boolean exceedsTransitionTime(Moment now, Moment since) {
+    return !since.equals(Moment.NEVER) && now.hasReached(since.plus(TRANSITION_MAX));
+  }
+
+  /** Maintenance postpones the stop of a disabled group. */
+  static boolean isDisabled(GroupName group, Restrictions restrictions) {
+    return restrictions.disabled().contains(group) && !restrictions.unmanaged().contains(group);
+  }
+
+  GroupName name() {
+    return line.name();
+  }
+
+  boolean isInTargetState() {
+    return isDisabled(name(), restrictions)
+        ? activeNodes.isEmpty()
+        : hasSingleCopyIn(GroupCondition.RUNNING);
+  }
+
+  /** A delayed or replayed heartbeat says nothing about an outage that began after it was sent. */
+  boolean reliesOnReportBefore(Moment outageStart) {
+    return isActiveOn(node -> !freshness.hasReportedSince().test(node, outageStart));
+  }
+
+  /** A report is missing or outdated, or nothing monitors the group. */
+  boolean hasUnreliableReports() {
+    return freshness.nodeAbsent()
+        || freshness.overduePeer().isPresent()
+        || restrictions.unmanaged().contains(name());
+  }
+
+  /** Whether it is active on several nodes, one of which matches. */
+  boolean hasSecondCopyOn(Predicate<NodeName> node) {
+    return activeNodes.size() > 1 && isActiveOn(node);
+  }
+
+  private boolean isActiveOn(Predicate<NodeName> node) {
+    return activeNodes.stream().anyMatch(node);
+  }
+
+  private boolean differsWithoutGrace() {
+    return !isInTargetState() && !hasSingleCopyIn(GroupCondition.IN_GRACE);
+  }
+
+  private boolean hasSingleCopyIn(GroupCondition condition) {
+    return activeNodes.size() == 1 && conditionOn(activeNodes.getFirst()) == condition;
+  }
+
+  private GroupCondition conditionOn(NodeName node) {
+    return reports.get(node).groups().get(index);
+  }
+
+  /** Lists what differs. */
+  List<Finding> findings(Moment now, DifferenceTimes times, Policy policy) {
+    List<Finding> findings = new ArrayList<>();
+    List<String> scripts = describeRunningScripts();
+    scripts.forEach(it -> findings.add(new Finding(Kind.TRANSITION, name().text(), it)));
+    List<NodeName> partial = nodesInCondition(GroupCondition.PARTIAL);
+    partial.addAll(nodesInCondition(GroupCondition.PARTLY_FAILED));
+    if (!partial.isEmpty() && nodesInCondition(GroupCondition.RUNNING).isEmpty()) {
+      findings.add(finding(Kind.PARTIAL, describeConditionsOn(partial)));
+    }
+    List<NodeName> strays = nodesInCondition(GroupCondition.STRAY);
+    if (!strays.isEmpty()) {
+      findings.add(finding(Kind.STRAY, describeConditionsOn(strays)));
+    } else if (hasSingleCopyIn(GroupCondition.PARTLY_FAILED)
+        || (differsWithoutGrace() && exceedsTransitionTime(now, times.differingSince(name())))) {
+      findings.add(persistentDeviationFinding(scripts));
+    } else if (isUnconfirmed(now, times)) {
+      findings.add(unconfirmedFinding());
+    }
+    if (!isDisabled(name(), restrictions)) {
+      redundancyFinding(policy).ifPresent(findings::add);
+    }
+    return findings;
+  }
+
+  private List<String> describeRunningScripts() {
+    List<String> texts = new ArrayList<>();
+    for (Map.Entry<NodeName, ServiceReport> report : reports.entrySet()) {
+      for (ServiceReport.Script script : report.getValue().scripts()) {
+        if (script.group() == index) {
+          String resource =
+              script.resource() < line.resources().size()
+                  ? line.resources().get(script.resource()).text()
+                  : "a removed resource";
+          texts.add(
+              "%s of %s has been running on %s for %d s"
+                  .formatted(script.verb().word(), resource, report.getKey(), script.ageSeconds()));
         }
+      }
     }
+    return texts;
+  }
 
-    static boolean exceedsTransitionTime(Moment now, Moment since) {
-        return !since.equals(Moment.NEVER) && now.hasReached(since.plus(TRANSITION_MAX));
+  private Finding persistentDeviationFinding(List<String> scripts) {
+    if (activeNodes.isEmpty()) {
+      return finding(Kind.NOT_RUNNING, "runs on no node that is in contact");
     }
+    String state =
+        describeConditionsOn(activeNodes)
+            + (scripts.isEmpty() ? "" : ": " + String.join("; ", scripts));
+    if (activeNodes.size() > 1) {
+      return finding(Kind.MULTIPLE_ACTIVE, state);
+    }
+    return isDisabled(name(), restrictions)
+        ? finding(Kind.NOT_STOPPED, "is disabled, but " + state)
+        : finding(Kind.INCOMPLETE, state);
+  }
 
-    /** Maintenance postpones the stop of a disabled group. */
-    static boolean isDisabled(GroupName group, Restrictions restrictions) {
-        return restrictions.disabled().contains(group) && !restrictions.unmanaged().contains(group);
+  private boolean isUnconfirmed(Moment now, DifferenceTimes times) {
+    if (freshness.nodeAbsent()
+        || restrictions.unmanaged().contains(name())
+        || isDisabled(name(), restrictions)) {
+      return false;
     }
+    if (freshness.overduePeer().isPresent() || differsWithoutGrace()) {
+      return exceedsTransitionTime(now, times.unconfirmedSince(name()));
+    }
+    Moment since = Moment.earlier(times.differingSince(name()), times.unconfirmedSince(name()));
+    return isInTargetState() && exceedsTransitionTime(now, since) && reliesOnReportBefore(since);
+  }
 
-    GroupName name() {
-        return line.name();
-    }
+  private Finding unconfirmedFinding() {
+    String cause =
+        freshness.overduePeer().map(", because %s sends no heartbeats"::formatted).orElse("");
+    return finding(
+        Kind.UNCONFIRMED,
+        "has not been confirmed to run on exactly one node for over %d s%s"
+            .formatted(TRANSITION_MAX.toSeconds(), cause));
+  }
 
-    boolean isInTargetState() {
-        return isDisabled(name(), restrictions)
-                ? activeNodes.isEmpty()
-                : hasSingleCopyIn(GroupCondition.RUNNING);
+  /** Why the failure of the group's node might not be survived. */
+  private Optional<Finding> redundancyFinding(Policy policy) {
+    if (restrictions.unmanaged().contains(name())) {
+      return Optional.of(finding(Kind.UNMANAGED, "is in maintenance, so it does not fail over"));
     }
+    List<NodeName> standbys = new ArrayList<>(policy.allowedOwners(line));
+    standbys.removeAll(activeNodes);
+    List<NodeName> failed = nodesInCondition(GroupCondition.FAILED);
+    failed.retainAll(standbys);
+    if (!failed.isEmpty()) {
+      return Optional.of(finding(Kind.STANDBY_FAILED, describeConditionsOn(failed)));
+    }
+    // A cluster of one node is not meant to fail over.
+    if (standbys.isEmpty() || !isInTargetState()) {
+      return Optional.empty();
+    }
+    if (policy.requiresMajority() && 2 * (reports.size() - 1) <= policy.nodes().size()) {
+      return Optional.of(
+          finding(Kind.NO_STANDBY, "cannot fail over: the remaining nodes would have no quorum"));
+    }
+    if (!Collections.disjoint(standbys, nodesInCondition(GroupCondition.READY))) {
+      return Optional.empty();
+    }
+    standbys.retainAll(reports.keySet());
+    String reason =
+        standbys.isEmpty()
+            ? "no other node that may run it is in contact"
+            : "it " + describeConditionsOn(standbys);
+    return Optional.of(finding(Kind.NO_STANDBY, "has no node ready to take over: " + reason));
+  }
 
-    /**
-     * A delayed or replayed heartbeat says nothing about an outage that began after it was sent.
-     */
-    boolean reliesOnReportBefore(Moment outageStart) {
-        return isActiveOn(node -> !freshness.hasReportedSince().test(node, outageStart));
-    }
+  private List<NodeName> nodesInCondition(GroupCondition condition) {
+    List<NodeName> nodes = new ArrayList<>(reports.keySet());
+    nodes.removeIf(node -> conditionOn(node) != condition);
+    return nodes;
+  }
 
-    /** A report is missing or outdated, or nothing monitors the group. */
-    boolean hasUnreliableReports() {
-        return freshness.nodeAbsent()
-                || freshness.overduePeer().isPresent()
-                || restrictions.unmanaged().contains(name());
-    }
+  private String describeConditionsOn(List<NodeName> nodes) {
+    return nodes.stream()
+        .map(node -> conditionOn(node).describe(node))
+        .collect(Collectors.joining(" and "));
+  }
 
-    /** Whether it is active on several nodes, one of which matches. */
-    boolean hasSecondCopyOn(Predicate<NodeName> node) {
-        return activeNodes.size() > 1 && isActiveOn(node);
-    }
-
-    private boolean isActiveOn(Predicate<NodeName> node) {
-        return activeNodes.stream().anyMatch(node);
-    }
-
-    private boolean differsWithoutGrace() {
-        return !isInTargetState() && !hasSingleCopyIn(GroupCondition.IN_GRACE);
-    }
-
-    private boolean hasSingleCopyIn(GroupCondition condition) {
-        return activeNodes.size() == 1 && conditionOn(activeNodes.getFirst()) == condition;
-    }
-
-    private GroupCondition conditionOn(NodeName node) {
-        return reports.get(node).groups().get(index);
-    }
-
-    /** Lists what differs. */
-    List<Finding> findings(Moment now, DifferenceTimes times, Policy policy) {
-        List<Finding> findings = new ArrayList<>();
-        List<String> scripts = describeRunningScripts();
-        scripts.forEach(it -> findings.add(new Finding(Kind.TRANSITION, name().text(), it)));
-        List<NodeName> partial = nodesInCondition(GroupCondition.PARTIAL);
-        partial.addAll(nodesInCondition(GroupCondition.PARTLY_FAILED));
-        if (!partial.isEmpty() && nodesInCondition(GroupCondition.RUNNING).isEmpty()) {
-            findings.add(finding(Kind.PARTIAL, describeConditionsOn(partial)));
-        }
-        List<NodeName> strays = nodesInCondition(GroupCondition.STRAY);
-        if (!strays.isEmpty()) {
-            findings.add(finding(Kind.STRAY, describeConditionsOn(strays)));
-        } else if (hasSingleCopyIn(GroupCondition.PARTLY_FAILED)
-                || (differsWithoutGrace()
-                        && exceedsTransitionTime(now, times.differingSince(name())))) {
-            findings.add(persistentDeviationFinding(scripts));
-        } else if (isUnconfirmed(now, times)) {
-            findings.add(unconfirmedFinding());
-        }
-        if (!isDisabled(name(), restrictions)) {
-            redundancyFinding(policy).ifPresent(findings::add);
-        }
-        return findings;
-    }
-
-    private List<String> describeRunningScripts() {
-        List<String> texts = new ArrayList<>();
-        for (Map.Entry<NodeName, ServiceReport> report : reports.entrySet()) {
-            for (ServiceReport.Script script : report.getValue().scripts()) {
-                if (script.group() == index) {
-                    String resource =
-                            script.resource() < line.resources().size()
-                                    ? line.resources().get(script.resource()).text()
-                                    : "a removed resource";
-                    texts.add(
-                            "%s of %s has been running on %s for %d s"
-                                    .formatted(
-                                            script.verb().word(),
-                                            resource,
-                                            report.getKey(),
-                                            script.ageSeconds()));
-                }
-            }
-        }
-        return texts;
-    }
-
-    private Finding persistentDeviationFinding(List<String> scripts) {
-        if (activeNodes.isEmpty()) {
-            return finding(Kind.NOT_RUNNING, "runs on no node that is in contact");
-        }
-        String state =
-                describeConditionsOn(activeNodes)
-                        + (scripts.isEmpty() ? "" : ": " + String.join("; ", scripts));
-        if (activeNodes.size() > 1) {
-            return finding(Kind.MULTIPLE_ACTIVE, state);
-        }
-        return isDisabled(name(), restrictions)
-                ? finding(Kind.NOT_STOPPED, "is disabled, but " + state)
-                : finding(Kind.INCOMPLETE, state);
-    }
-
-    private boolean isUnconfirmed(Moment now, DifferenceTimes times) {
-        if (freshness.nodeAbsent()
-                || restrictions.unmanaged().contains(name())
-                || isDisabled(name(), restrictions)) {
-            return false;
-        }
-        if (freshness.overduePeer().isPresent() || differsWithoutGrace()) {
-            return exceedsTransitionTime(now, times.unconfirmedSince(name()));
-        }
-        Moment since = Moment.earlier(times.differingSince(name()), times.unconfirmedSince(name()));
-        return isInTargetState()
-                && exceedsTransitionTime(now, since)
-                && reliesOnReportBefore(since);
-    }
-
-    private Finding unconfirmedFinding() {
-        String cause =
-                freshness
-                        .overduePeer()
-                        .map(", because %s sends no heartbeats"::formatted)
-                        .orElse("");
-        return finding(
-                Kind.UNCONFIRMED,
-                "has not been confirmed to run on exactly one node for over %d s%s"
-                        .formatted(TRANSITION_MAX.toSeconds(), cause));
-    }
-
-    /** Why the failure of the group's node might not be survived. */
-    private Optional<Finding> redundancyFinding(Policy policy) {
-        if (restrictions.unmanaged().contains(name())) {
-            return Optional.of(
-                    finding(Kind.UNMANAGED, "is in maintenance, so it does not fail over"));
-        }
-        List<NodeName> standbys = new ArrayList<>(policy.allowedOwners(line));
-        standbys.removeAll(activeNodes);
-        List<NodeName> failed = nodesInCondition(GroupCondition.FAILED);
-        failed.retainAll(standbys);
-        if (!failed.isEmpty()) {
-            return Optional.of(finding(Kind.STANDBY_FAILED, describeConditionsOn(failed)));
-        }
-        // A cluster of one node is not meant to fail over.
-        if (standbys.isEmpty() || !isInTargetState()) {
-            return Optional.empty();
-        }
-        if (policy.requiresMajority() && 2 * (reports.size() - 1) <= policy.nodes().size()) {
-            return Optional.of(
-                    finding(
-                            Kind.NO_STANDBY,
-                            "cannot fail over: the remaining nodes would have no quorum"));
-        }
-        if (!Collections.disjoint(standbys, nodesInCondition(GroupCondition.READY))) {
-            return Optional.empty();
-        }
-        standbys.retainAll(reports.keySet());
-        String reason =
-                standbys.isEmpty()
-                        ? "no other node that may run it is in contact"
-                        : "it " + describeConditionsOn(standbys);
-        return Optional.of(finding(Kind.NO_STANDBY, "has no node ready to take over: " + reason));
-    }
-
-    private List<NodeName> nodesInCondition(GroupCondition condition) {
-        List<NodeName> nodes = new ArrayList<>(reports.keySet());
-        nodes.removeIf(node -> conditionOn(node) != condition);
-        return nodes;
-    }
-
-    private String describeConditionsOn(List<NodeName> nodes) {
-        return nodes.stream()
-                .map(node -> conditionOn(node).describe(node))
-                .collect(Collectors.joining(" and "));
-    }
-
-    private Finding finding(Kind kind, String predicate) {
-        return new Finding(kind, name().text(), "group " + name() + " " + predicate);
-    }
+  private Finding finding(Kind kind, String predicate) {
+    return new Finding(kind, name().text(), "group " + name() + " " + predicate);
+  }
 }

@@ -1,13 +1,9 @@
 package heartbeat4j.protocol.assessment;
 
-import heartbeat4j.protocol.model.Moment;
-import heartbeat4j.protocol.resources.LocalServices;
-import heartbeat4j.protocol.resources.RunningScript;
 import heartbeat4j.protocol.membership.PingMonitor;
+import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.ServiceReport;
-import heartbeat4j.protocol.ownership.LocalCondition;
-import heartbeat4j.protocol.ownership.PhaseView;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -15,7 +11,10 @@ import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.HostProblem;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.step.Event;
-
+import heartbeat4j.protocol.ownership.LocalCondition;
+import heartbeat4j.protocol.ownership.PhaseView;
+import heartbeat4j.protocol.resources.LocalServices;
+import heartbeat4j.protocol.resources.RunningScript;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,132 +22,127 @@ import java.util.Optional;
 
 /** Builds this node's {@link ServiceReport}. */
 final class LocalReporter {
-    private final LocalServices services;
-    private final LocalCondition condition;
-    private final PhaseView ownership;
-    private final PingMonitor pings;
-    private Event.HostExamined host = Event.HostExamined.HEALTHY;
+  private final LocalServices services;
+  private final LocalCondition condition;
+  private final PhaseView ownership;
+  private final PingMonitor pings;
+  private Event.HostExamined host = Event.HostExamined.HEALTHY;
 
-    /** Since when the running resources have not matched haresources. */
-    private Moment reloadIncompleteSince = Moment.NEVER;
+  /** Since when the running resources have not matched haresources. */
+  private Moment reloadIncompleteSince = Moment.NEVER;
 
-    LocalReporter(
-            LocalServices services,
-            LocalCondition condition,
-            PhaseView ownership,
-            PingMonitor pings) {
-        this.pings = pings;
-        this.services = services;
-        this.condition = condition;
-        this.ownership = ownership;
+  LocalReporter(
+      LocalServices services, LocalCondition condition, PhaseView ownership, PingMonitor pings) {
+    this.pings = pings;
+    this.services = services;
+    this.condition = condition;
+    this.ownership = ownership;
+  }
+
+  void onHostExamined(Event.HostExamined result) {
+    host = result;
+  }
+
+  void continueFrom(LocalReporter previous) {
+    host = previous.host;
+  }
+
+  void trackIncompleteReload(Moment now) {
+    reloadIncompleteSince =
+        services.isReloadIncomplete() ? Moment.earlier(reloadIncompleteSince, now) : Moment.NEVER;
+  }
+
+  boolean isReloadOverdue(Moment now) {
+    return services.isReloadIncomplete()
+        && GroupAssessment.exceedsTransitionTime(now, reloadIncompleteSince);
+  }
+
+  ServiceReport buildReport(Moment now, Policy policy, ReportLayout layout) {
+    HealthPenalty penalty = condition.checks().penaltyWithoutColocation();
+    GroupCondition readiness = takeoverReadiness(now, policy);
+    List<GroupCondition> groups = new ArrayList<>();
+    List<ServiceReport.Script> scripts = new ArrayList<>();
+    for (Group line : layout.groups()) {
+      Optional<RunningScript> script = services.runningTransitionScript(line.name());
+      if (script.isPresent()) {
+        scripts.add(toScriptEntry(now, groups.size(), line, script.get()));
+      }
+      GroupCondition state = services.groupCondition(now, line);
+      groups.add(
+          state == GroupCondition.READY
+              ? takeoverReadinessFor(line.name(), readiness, penalty)
+              : state);
     }
+    scripts.sort(Comparator.comparingLong(it -> -it.ageSeconds()));
+    return new ServiceReport(
+        layout.linesChecksum(),
+        layout.checksChecksum(),
+        groups,
+        scripts.subList(0, Math.min(scripts.size(), ServiceReport.SCRIPTS_MAX)),
+        host.problem()
+            .or(this::findRemovedNodeProblem)
+            .or(() -> findCheckOrResourceProblem(now, policy)));
+  }
 
-    void onHostExamined(Event.HostExamined result) {
-        host = result;
+  /** Whether this node could take over any group. */
+  private GroupCondition takeoverReadiness(Moment now, Policy policy) {
+    if (condition.admin().currentRestrictions().standby().contains(policy.self())) {
+      return GroupCondition.STANDBY;
     }
+    Moment recently = now.minus(policy.enforcedVoteTimeout());
+    boolean reachesTiebreakers =
+        !policy.tiebreaker().isConfigured()
+            || condition.tiebreaker().countReachedSince(recently)
+                >= policy.tiebreaker().repliesNeeded();
+    boolean eligible =
+        ownership.hasJoined()
+            && !ownership.isLeaving()
+            && condition.selfFence().unarmedReason().isEmpty()
+            && reachesTiebreakers;
+    return eligible ? GroupCondition.READY : GroupCondition.INELIGIBLE;
+  }
 
-    void continueFrom(LocalReporter previous) {
-        host = previous.host;
+  private GroupCondition takeoverReadinessFor(
+      GroupName group, GroupCondition ofNode, HealthPenalty penalty) {
+    if (penalty.penaltyFor(group) == HealthPenalty.UNHEALTHY) {
+      return GroupCondition.UNHEALTHY;
     }
+    return host.unprepared().contains(group) ? GroupCondition.UNPREPARED : ofNode;
+  }
 
-    void trackIncompleteReload(Moment now) {
-        reloadIncompleteSince =
-                services.isReloadIncomplete()
-                        ? Moment.earlier(reloadIncompleteSince, now)
-                        : Moment.NEVER;
+  private static ServiceReport.Script toScriptEntry(
+      Moment now, int group, Group line, RunningScript script) {
+    int index = 0;
+    while (index < line.resources().size()
+        && !line.resources().get(index).isSameAs(script.resource())) {
+      index++;
     }
+    return new ServiceReport.Script(
+        group, index, script.verb(), now.since(script.launchedAt()).toSeconds());
+  }
 
-    boolean isReloadOverdue(Moment now) {
-        return services.isReloadIncomplete()
-                && GroupAssessment.exceedsTransitionTime(now, reloadIncompleteSince);
-    }
+  private Optional<HostProblem> findRemovedNodeProblem() {
+    return condition.memberChange().silentOrphanedNodes().isEmpty()
+        ? Optional.empty()
+        : Optional.of(HostProblem.warning(Code.REMOVED_NODE_SILENT));
+  }
 
-    ServiceReport buildReport(Moment now, Policy policy, ReportLayout layout) {
-        HealthPenalty penalty = condition.checks().penaltyWithoutColocation();
-        GroupCondition readiness = takeoverReadiness(now, policy);
-        List<GroupCondition> groups = new ArrayList<>();
-        List<ServiceReport.Script> scripts = new ArrayList<>();
-        for (Group line : layout.groups()) {
-            Optional<RunningScript> script = services.runningTransitionScript(line.name());
-            if (script.isPresent()) {
-                scripts.add(toScriptEntry(now, groups.size(), line, script.get()));
-            }
-            GroupCondition state = services.groupCondition(now, line);
-            groups.add(
-                    state == GroupCondition.READY
-                            ? takeoverReadinessFor(line.name(), readiness, penalty)
-                            : state);
-        }
-        scripts.sort(Comparator.comparingLong(it -> -it.ageSeconds()));
-        return new ServiceReport(
-                layout.linesChecksum(),
-                layout.checksChecksum(),
-                groups,
-                scripts.subList(0, Math.min(scripts.size(), ServiceReport.SCRIPTS_MAX)),
-                host.problem()
-                        .or(this::findRemovedNodeProblem)
-                        .or(() -> findCheckOrResourceProblem(now, policy)));
+  private Optional<HostProblem> findCheckOrResourceProblem(Moment now, Policy policy) {
+    // A witness has the same files, but usually not the services that the checks test.
+    if (policy.quorum().witnesses().contains(policy.self())) {
+      return Optional.empty();
     }
-
-    /** Whether this node could take over any group. */
-    private GroupCondition takeoverReadiness(Moment now, Policy policy) {
-        if (condition.admin().currentRestrictions().standby().contains(policy.self())) {
-            return GroupCondition.STANDBY;
-        }
-        Moment recently = now.minus(policy.enforcedVoteTimeout());
-        boolean reachesTiebreakers =
-                !policy.tiebreaker().isConfigured()
-                        || condition.tiebreaker().countReachedSince(recently)
-                                >= policy.tiebreaker().repliesNeeded();
-        boolean eligible =
-                ownership.hasJoined()
-                        && !ownership.isLeaving()
-                        && condition.selfFence().unarmedReason().isEmpty()
-                        && reachesTiebreakers;
-        return eligible ? GroupCondition.READY : GroupCondition.INELIGIBLE;
+    if (pings.isAnyDead()) {
+      return Optional.of(HostProblem.warning(Code.PING_NODE_DEAD));
     }
-
-    private GroupCondition takeoverReadinessFor(
-            GroupName group, GroupCondition ofNode, HealthPenalty penalty) {
-        if (penalty.penaltyFor(group) == HealthPenalty.UNHEALTHY) {
-            return GroupCondition.UNHEALTHY;
-        }
-        return host.unprepared().contains(group) ? GroupCondition.UNPREPARED : ofNode;
+    if (condition.checks().isAnyFailing()) {
+      return Optional.of(HostProblem.warning(Code.CHECK_FAILING));
     }
-
-    private static ServiceReport.Script toScriptEntry(
-            Moment now, int group, Group line, RunningScript script) {
-        int index = 0;
-        while (index < line.resources().size()
-                && !line.resources().get(index).isSameAs(script.resource())) {
-            index++;
-        }
-        return new ServiceReport.Script(
-                group, index, script.verb(), now.since(script.launchedAt()).toSeconds());
+    if (services.hasUnknownResourceStatus()) {
+      return Optional.of(HostProblem.warning(Code.RESOURCE_UNKNOWN));
     }
-
-    private Optional<HostProblem> findRemovedNodeProblem() {
-        return condition.memberChange().silentOrphanedNodes().isEmpty()
-                ? Optional.empty()
-                : Optional.of(HostProblem.warning(Code.REMOVED_NODE_SILENT));
-    }
-
-    private Optional<HostProblem> findCheckOrResourceProblem(Moment now, Policy policy) {
-        // A witness has the same files, but usually not the services that the checks test.
-        if (policy.quorum().witnesses().contains(policy.self())) {
-            return Optional.empty();
-        }
-        if (pings.isAnyDead()) {
-            return Optional.of(HostProblem.warning(Code.PING_NODE_DEAD));
-        }
-        if (condition.checks().isAnyFailing()) {
-            return Optional.of(HostProblem.warning(Code.CHECK_FAILING));
-        }
-        if (services.hasUnknownResourceStatus()) {
-            return Optional.of(HostProblem.warning(Code.RESOURCE_UNKNOWN));
-        }
-        return isReloadOverdue(now)
-                ? Optional.of(HostProblem.warning(Code.RELOAD_INCOMPLETE))
-                : Optional.empty();
-    }
+    return isReloadOverdue(now)
+        ? Optional.of(HostProblem.warning(Code.RELOAD_INCOMPLETE))
+        : Optional.empty();
+  }
 }

@@ -6,7 +6,6 @@ import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.policy.Timing;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,180 +18,176 @@ import java.util.TreeSet;
  * this node advertises are not extended by these steps.
  */
 public final class LocalHealth {
-    /** The highest level, at which peers are declared dead after three times deadtime. */
-    public static final int WORST = HealthReport.HEALTH_MAX;
+  /** The highest level, at which peers are declared dead after three times deadtime. */
+  public static final int WORST = HealthReport.HEALTH_MAX;
 
-    /** The number of deadtimes without a fault that take one step back. */
-    private static final int RECOVERY_DEADTIMES = 5;
+  /** The number of deadtimes without a fault that take one step back. */
+  private static final int RECOVERY_DEADTIMES = 5;
 
-    private static final Duration RECOVERY_PERIOD_MIN = Duration.ofSeconds(10);
+  private static final Duration RECOVERY_PERIOD_MIN = Duration.ofSeconds(10);
 
-    /** So long after its start, the JVM may still stall the event loop to load and compile code. */
-    static final Duration WARM_UP = Duration.ofSeconds(3);
+  /** So long after its start, the JVM may still stall the event loop to load and compile code. */
+  static final Duration WARM_UP = Duration.ofSeconds(3);
 
-    /** The shortest deadtime during {@link #WARM_UP}. */
-    static final Duration WARM_UP_DEADTIME = Duration.ofMillis(250);
+  /** The shortest deadtime during {@link #WARM_UP}. */
+  static final Duration WARM_UP_DEADTIME = Duration.ofMillis(250);
 
-    private final TreeSet<LinkName> withoutCarrier = new TreeSet<>();
-    private boolean noCarrier;
-    private int steps;
-    private int loggedScore;
-    private Moment since = Moment.NEVER;
-    private Moment lastFaultAt = Moment.LONG_AGO;
-    private String lastFault = "";
-    private Optional<Moment> warmUpEndsAt = Optional.empty();
+  private final TreeSet<LinkName> withoutCarrier = new TreeSet<>();
+  private boolean noCarrier;
+  private int steps;
+  private int loggedScore;
+  private Moment since = Moment.NEVER;
+  private Moment lastFaultAt = Moment.LONG_AGO;
+  private String lastFault = "";
+  private Optional<Moment> warmUpEndsAt = Optional.empty();
 
-    /** Call for a daemon's first generation only. */
-    public void onProcessStarted(Moment now) {
-        warmUpEndsAt = Optional.of(now.plus(WARM_UP));
+  /** Call for a daemon's first generation only. */
+  public void onProcessStarted(Moment now) {
+    warmUpEndsAt = Optional.of(now.plus(WARM_UP));
+  }
+
+  /** The deadtime that this node advertises, and by which it evaluates its own delays. */
+  public Duration deadtimeWithWarmUp(Duration configured) {
+    return warmUpEndsAt.isPresent() ? Durations.longer(configured, WARM_UP_DEADTIME) : configured;
+  }
+
+  // ---- signs of a local fault ----
+
+  /** Records an event loop delay long enough to affect peers or address leases. */
+  void recordStall(Moment now, Duration delay) {
+    recordLocalFault(now, "event loop was %s late".formatted(Formats.roundedDuration(delay)));
+  }
+
+  /** Records that all peers and ping nodes have fallen silent at once. */
+  void recordAllSilent(Moment now) {
+    recordLocalFault(now, "all other nodes fell silent at once");
+  }
+
+  private void recordLocalFault(Moment now, String reason) {
+    steps = Math.min(steps + 1, WORST);
+    since = now;
+    lastFaultAt = now;
+    lastFault = reason;
+  }
+
+  /** Records the carrier state of a local heartbeat link. */
+  public void setCarrier(LinkName link, boolean present, List<LinkName> links) {
+    if (present || !links.contains(link)) {
+      withoutCarrier.remove(link);
+    } else {
+      withoutCarrier.add(link);
     }
+    noCarrier = !links.isEmpty() && withoutCarrier.containsAll(links);
+  }
 
-    /** The deadtime that this node advertises, and by which it evaluates its own delays. */
-    public Duration deadtimeWithWarmUp(Duration configured) {
-        return warmUpEndsAt.isPresent()
-                ? Durations.longer(configured, WARM_UP_DEADTIME)
-                : configured;
+  /** Whether no heartbeat link has a carrier, so that nothing can be received. */
+  public boolean hasNoCarrier() {
+    return noCarrier;
+  }
+
+  // ---- derived state ----
+
+  /** Lowers the level for each period that has passed without a fault. */
+  public void decayScore(Moment now, Timing timing) {
+    if (warmUpEndsAt.isPresent() && now.hasReached(warmUpEndsAt.get())) {
+      warmUpEndsAt = Optional.empty();
     }
-
-    // ---- signs of a local fault ----
-
-    /** Records an event loop delay long enough to affect peers or address leases. */
-    void recordStall(Moment now, Duration delay) {
-        recordLocalFault(now, "event loop was %s late".formatted(Formats.roundedDuration(delay)));
+    while (steps > 0 && now.hasReached(since.plus(recoveryPeriod(timing)))) {
+      steps--;
+      since = since.plus(recoveryPeriod(timing));
     }
+  }
 
-    /** Records that all peers and ping nodes have fallen silent at once. */
-    void recordAllSilent(Moment now) {
-        recordLocalFault(now, "all other nodes fell silent at once");
+  static Duration recoveryPeriod(Timing timing) {
+    return Durations.longer(
+        Durations.multiply(timing.deadtime(), RECOVERY_DEADTIMES), RECOVERY_PERIOD_MIN);
+  }
+
+  public Moment wakeAt(Timing timing) {
+    return steps > 0 ? since.plus(recoveryPeriod(timing)) : Moment.NEVER;
+  }
+
+  /** 0 is healthy. Peers prefer to hand groups to nodes whose score is no worse than theirs. */
+  public int score() {
+    return Math.min(steps + (withoutCarrier.isEmpty() ? 0 : 1), WORST);
+  }
+
+  /** Why the peer is a worse place for a group than this node, if its score is higher. */
+  public Optional<String> degradedPeerReason(Peer peer) {
+    int peerScore = peer.healthReport().health();
+    return peerScore > score()
+        ? Optional.of(
+            "the local health of %s is degraded (level %d, here %d)"
+                .formatted(peer.name(), peerScore, score()))
+        : Optional.empty();
+  }
+
+  /**
+   * One link without a carrier says nothing about the other links. If none has one, that counts as
+   * one step only: the peer at the other end of the only cable may have lost power.
+   */
+  private int timeoutExtensionSteps() {
+    return Math.min(steps + (noCarrier ? 1 : 0), WORST);
+  }
+
+  /** The timeout for peers, extended according to local health. */
+  Duration extendTimeout(Duration timeout) {
+    return extendTimeout(deadtimeWithWarmUp(timeout), timeoutExtensionSteps());
+  }
+
+  private static Duration extendTimeout(Duration timeout, int steps) {
+    return steps == 0 ? timeout : Durations.divide(Durations.multiply(timeout, 2 + steps), 2);
+  }
+
+  /** The timeout that a node with the worst local health applies. */
+  public static Duration longestTimeout(Duration timeout) {
+    return extendTimeout(timeout, WORST);
+  }
+
+  /**
+   * How much later than this node a peer may declare a node dead, given this node's timeout and the
+   * peer's timeout and score; never negative.
+   */
+  public Duration detectionLag(Duration timeout, Duration peerTimeout, int score) {
+    Duration latest = extendTimeout(peerTimeout, Math.max(score, score()));
+    return Durations.longer(latest.minus(extendTimeout(timeout)), Duration.ZERO);
+  }
+
+  /**
+   * The time of the last local fault. Carrier losses are excluded, as they often affect both ends.
+   */
+  public Moment lastFaultAt() {
+    return lastFaultAt;
+  }
+
+  /** A log message if the score has changed since the last call. */
+  public Optional<String> pollScoreChangeMessage(Moment now, Timing timing) {
+    if (score() == loggedScore) {
+      return Optional.empty();
     }
+    loggedScore = score();
+    return Optional.of(loggedScore == 0 ? "local health is back to normal" : describe(now, timing));
+  }
 
-    private void recordLocalFault(Moment now, String reason) {
-        steps = Math.min(steps + 1, WORST);
-        since = now;
-        lastFaultAt = now;
-        lastFault = reason;
+  /** The description for operators; empty while healthy. */
+  public String describe(Moment now, Timing timing) {
+    if (score() == 0) {
+      return "";
     }
-
-    /** Records the carrier state of a local heartbeat link. */
-    public void setCarrier(LinkName link, boolean present, List<LinkName> links) {
-        if (present || !links.contains(link)) {
-            withoutCarrier.remove(link);
-        } else {
-            withoutCarrier.add(link);
-        }
-        noCarrier = !links.isEmpty() && withoutCarrier.containsAll(links);
+    List<String> signs = new ArrayList<>();
+    if (steps > 0) {
+      String ago = Formats.timeAgo(now.since(lastFaultAt));
+      signs.add(lastFault + (ago.isEmpty() ? "" : " " + ago));
     }
-
-    /** Whether no heartbeat link has a carrier, so that nothing can be received. */
-    public boolean hasNoCarrier() {
-        return noCarrier;
-    }
-
-    // ---- derived state ----
-
-    /** Lowers the level for each period that has passed without a fault. */
-    public void decayScore(Moment now, Timing timing) {
-        if (warmUpEndsAt.isPresent() && now.hasReached(warmUpEndsAt.get())) {
-            warmUpEndsAt = Optional.empty();
-        }
-        while (steps > 0 && now.hasReached(since.plus(recoveryPeriod(timing)))) {
-            steps--;
-            since = since.plus(recoveryPeriod(timing));
-        }
-    }
-
-    static Duration recoveryPeriod(Timing timing) {
-        return Durations.longer(
-                Durations.multiply(timing.deadtime(), RECOVERY_DEADTIMES), RECOVERY_PERIOD_MIN);
-    }
-
-    public Moment wakeAt(Timing timing) {
-        return steps > 0 ? since.plus(recoveryPeriod(timing)) : Moment.NEVER;
-    }
-
-    /** 0 is healthy. Peers prefer to hand groups to nodes whose score is no worse than theirs. */
-    public int score() {
-        return Math.min(steps + (withoutCarrier.isEmpty() ? 0 : 1), WORST);
-    }
-
-    /** Why the peer is a worse place for a group than this node, if its score is higher. */
-    public Optional<String> degradedPeerReason(Peer peer) {
-        int peerScore = peer.healthReport().health();
-        return peerScore > score()
-                ? Optional.of(
-                        "the local health of %s is degraded (level %d, here %d)"
-                                .formatted(peer.name(), peerScore, score()))
-                : Optional.empty();
-    }
-
-    /**
-     * One link without a carrier says nothing about the other links. If none has one, that counts
-     * as one step only: the peer at the other end of the only cable may have lost power.
-     */
-    private int timeoutExtensionSteps() {
-        return Math.min(steps + (noCarrier ? 1 : 0), WORST);
-    }
-
-    /** The timeout for peers, extended according to local health. */
-    Duration extendTimeout(Duration timeout) {
-        return extendTimeout(deadtimeWithWarmUp(timeout), timeoutExtensionSteps());
-    }
-
-    private static Duration extendTimeout(Duration timeout, int steps) {
-        return steps == 0 ? timeout : Durations.divide(Durations.multiply(timeout, 2 + steps), 2);
-    }
-
-    /** The timeout that a node with the worst local health applies. */
-    public static Duration longestTimeout(Duration timeout) {
-        return extendTimeout(timeout, WORST);
-    }
-
-    /**
-     * How much later than this node a peer may declare a node dead, given this node's timeout and
-     * the peer's timeout and score; never negative.
-     */
-    public Duration detectionLag(Duration timeout, Duration peerTimeout, int score) {
-        Duration latest = extendTimeout(peerTimeout, Math.max(score, score()));
-        return Durations.longer(latest.minus(extendTimeout(timeout)), Duration.ZERO);
-    }
-
-    /**
-     * The time of the last local fault. Carrier losses are excluded, as they often affect both
-     * ends.
-     */
-    public Moment lastFaultAt() {
-        return lastFaultAt;
-    }
-
-    /** A log message if the score has changed since the last call. */
-    public Optional<String> pollScoreChangeMessage(Moment now, Timing timing) {
-        if (score() == loggedScore) {
-            return Optional.empty();
-        }
-        loggedScore = score();
-        return Optional.of(
-                loggedScore == 0 ? "local health is back to normal" : describe(now, timing));
-    }
-
-    /** The description for operators; empty while healthy. */
-    public String describe(Moment now, Timing timing) {
-        if (score() == 0) {
-            return "";
-        }
-        List<String> signs = new ArrayList<>();
-        if (steps > 0) {
-            String ago = Formats.timeAgo(now.since(lastFaultAt));
-            signs.add(lastFault + (ago.isEmpty() ? "" : " " + ago));
-        }
-        withoutCarrier.forEach(link -> signs.add(link + " has no carrier"));
-        String extended =
-                timeoutExtensionSteps() == 0
-                        ? ""
-                        : "; deadtime %s instead of %s"
-                                .formatted(
-                                        Formats.seconds(extendTimeout(timing.deadtime())),
-                                        Formats.seconds(timing.deadtime()));
-        return "local health is degraded (level %d of %d): %s%s"
-                .formatted(score(), WORST, String.join(", ", signs), extended);
-    }
+    withoutCarrier.forEach(link -> signs.add(link + " has no carrier"));
+    String extended =
+        timeoutExtensionSteps() == 0
+            ? ""
+            : "; deadtime %s instead of %s"
+                .formatted(
+                    Formats.seconds(extendTimeout(timing.deadtime())),
+                    Formats.seconds(timing.deadtime()));
+    return "local health is degraded (level %d of %d): %s%s"
+        .formatted(score(), WORST, String.join(", ", signs), extended);
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.protocol.membership;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.AddressReport;
 import heartbeat4j.protocol.model.step.TakeoverWaits;
-
 import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -18,23 +17,23 @@ import java.util.TreeMap;
  * @param takeoverWait the waits for silent peers; they outlive the daemon too
  */
 public record PreviousGeneration(
-        boolean joined, SortedMap<NodeName, PeerMemory> peers, TakeoverWaits takeoverWait) {
-    /** The daemon has just started. */
-    public static final PreviousGeneration NONE = ofStoredTakeoverWait(TakeoverWaits.NONE);
+    boolean joined, SortedMap<NodeName, PeerMemory> peers, TakeoverWaits takeoverWait) {
+  /** The daemon has just started. */
+  public static final PreviousGeneration NONE = ofStoredTakeoverWait(TakeoverWaits.NONE);
 
-    /**
-     * What a peer last advertised; a planned restart lengthens its deadtime and lease.
-     *
-     * @param deadtime the silence after which the peer is to be declared dead
-     */
-    public record PeerMemory(Duration deadtime, AddressReport addresses, PeerEndpoints endpoints) {}
+  /**
+   * What a peer last advertised; a planned restart lengthens its deadtime and lease.
+   *
+   * @param deadtime the silence after which the peer is to be declared dead
+   */
+  public record PeerMemory(Duration deadtime, AddressReport addresses, PeerEndpoints endpoints) {}
 
-    public PreviousGeneration {
-        peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
-    }
+  public PreviousGeneration {
+    peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
+  }
 
-    /** The daemon has just started, and has read this wait from the disk. */
-    public static PreviousGeneration ofStoredTakeoverWait(TakeoverWaits takeoverWait) {
-        return new PreviousGeneration(/* joined= */ false, new TreeMap<>(), takeoverWait);
-    }
+  /** The daemon has just started, and has read this wait from the disk. */
+  public static PreviousGeneration ofStoredTakeoverWait(TakeoverWaits takeoverWait) {
+    return new PreviousGeneration(/* joined= */ false, new TreeMap<>(), takeoverWait);
+  }
 }

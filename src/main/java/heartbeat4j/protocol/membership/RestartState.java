@@ -5,7 +5,6 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Role;
-
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -24,44 +23,44 @@ import java.util.TreeMap;
  * @param roles the role last notified for each group
  */
 public record RestartState(
-        Moment until,
-        boolean majorityDecided,
-        boolean clusterFormed,
-        List<AbsentPeer> peers,
-        Map<GroupName, Moment> manualMoves,
-        Map<GroupName, Role> roles) {
-    /** Why an absent peer is known to run nothing. */
-    public enum Reason {
-        /** It announced that it had stopped all resources. */
-        SHUT_DOWN,
-        /** A fence device, another node or an operator confirmed that it is off. */
-        OFF,
-        /** It is dead, reported holding nothing, and cannot have acquired anything since. */
-        IDLE,
-        /** It is dead and its vote timeout has passed, which suffices without a fence device. */
-        TIMED_OUT
-    }
+    Moment until,
+    boolean majorityDecided,
+    boolean clusterFormed,
+    List<AbsentPeer> peers,
+    Map<GroupName, Moment> manualMoves,
+    Map<GroupName, Role> roles) {
+  /** Why an absent peer is known to run nothing. */
+  public enum Reason {
+    /** It announced that it had stopped all resources. */
+    SHUT_DOWN,
+    /** A fence device, another node or an operator confirmed that it is off. */
+    OFF,
+    /** It is dead, reported holding nothing, and cannot have acquired anything since. */
+    IDLE,
+    /** It is dead and its vote timeout has passed, which suffices without a fence device. */
+    TIMED_OUT
+  }
 
-    /**
-     * One absent peer.
-     *
-     * @param generation the generation of its last heartbeat
-     * @param beat the sequence number of that heartbeat
-     * @param silentSince when that heartbeat arrived, or the wait for the first one began
-     * @param upTo its newest generation to which the reason applies
-     */
-    public record AbsentPeer(
-            NodeName name,
-            Reason reason,
-            Generation generation,
-            long beat,
-            Moment silentSince,
-            Duration voteTimeout,
-            Generation upTo) {}
+  /**
+   * One absent peer.
+   *
+   * @param generation the generation of its last heartbeat
+   * @param beat the sequence number of that heartbeat
+   * @param silentSince when that heartbeat arrived, or the wait for the first one began
+   * @param upTo its newest generation to which the reason applies
+   */
+  public record AbsentPeer(
+      NodeName name,
+      Reason reason,
+      Generation generation,
+      long beat,
+      Moment silentSince,
+      Duration voteTimeout,
+      Generation upTo) {}
 
-    public RestartState {
-        peers = List.copyOf(peers);
-        manualMoves = Collections.unmodifiableMap(new TreeMap<>(manualMoves));
-        roles = Collections.unmodifiableMap(new TreeMap<>(roles));
-    }
+  public RestartState {
+    peers = List.copyOf(peers);
+    manualMoves = Collections.unmodifiableMap(new TreeMap<>(manualMoves));
+    roles = Collections.unmodifiableMap(new TreeMap<>(roles));
+  }
 }

@@ -7,73 +7,70 @@ import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.Tiebreaker;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
-
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Pings the tie-breakers with every heartbeat, and tracks the latest reply of each. */
 public final class TiebreakerMonitor {
-    private final Outbox outbox;
-    private final Map<NodeName, Moment> replied = new LinkedHashMap<>();
-    private Policy policy;
+  private final Outbox outbox;
+  private final Map<NodeName, Moment> replied = new LinkedHashMap<>();
+  private Policy policy;
 
-    /** Whether this generation has ended because it reached neither its peer nor a tie-breaker. */
-    private boolean endedIsolated;
+  /** Whether this generation has ended because it reached neither its peer nor a tie-breaker. */
+  private boolean endedIsolated;
 
-    private boolean beganIsolated;
+  private boolean beganIsolated;
 
-    public TiebreakerMonitor(Policy policy, Outbox outbox) {
-        this.outbox = outbox;
-        setPolicy(policy);
+  public TiebreakerMonitor(Policy policy, Outbox outbox) {
+    this.outbox = outbox;
+    setPolicy(policy);
+  }
+
+  public void setPolicy(Policy changed) {
+    policy = changed;
+    replied.keySet().retainAll(changed.tiebreaker().addresses());
+  }
+
+  public Tiebreaker policy() {
+    return policy.tiebreaker();
+  }
+
+  /** Pings the tie-breakers, except those that {@link PingMonitor} pings anyway. */
+  public void pingAll(Moment now) {
+    for (NodeName address : policy().addresses()) {
+      if (policy.pings().find(address).isEmpty()) {
+        outbox.add(new Action.Ping(PingMonitor.buildPingRequest(now, address, PingNodes.HOST)));
+      }
     }
+  }
 
-    public void setPolicy(Policy changed) {
-        policy = changed;
-        replied.keySet().retainAll(changed.tiebreaker().addresses());
+  /** Records a reply by the send time of its request, since it may have been delayed. */
+  public void onReply(NodeName address, Moment sentAt) {
+    if (policy().addresses().contains(address)) {
+      replied.merge(address, sentAt, Moment::later);
     }
+  }
 
-    public Tiebreaker policy() {
-        return policy.tiebreaker();
-    }
+  /** The number of tie-breakers that have replied to a request sent after that moment. */
+  public int countReachedSince(Moment since) {
+    return (int) replied.values().stream().filter(at -> at.compareTo(since) > 0).count();
+  }
 
-    /** Pings the tie-breakers, except those that {@link PingMonitor} pings anyway. */
-    public void pingAll(Moment now) {
-        for (NodeName address : policy().addresses()) {
-            if (policy.pings().find(address).isEmpty()) {
-                outbox.add(
-                        new Action.Ping(
-                                PingMonitor.buildPingRequest(now, address, PingNodes.HOST)));
-            }
-        }
-    }
+  /** The send time of the newest request that was answered. */
+  public Moment lastReachedAt() {
+    return replied.values().stream().reduce(Moment.LONG_AGO, Moment::later);
+  }
 
-    /** Records a reply by the send time of its request, since it may have been delayed. */
-    public void onReply(NodeName address, Moment sentAt) {
-        if (policy().addresses().contains(address)) {
-            replied.merge(address, sentAt, Moment::later);
-        }
-    }
+  public void recordIsolation() {
+    endedIsolated = true;
+  }
 
-    /** The number of tie-breakers that have replied to a request sent after that moment. */
-    public int countReachedSince(Moment since) {
-        return (int) replied.values().stream().filter(at -> at.compareTo(since) > 0).count();
-    }
+  public void continueFrom(TiebreakerMonitor previous) {
+    beganIsolated = previous.endedIsolated;
+  }
 
-    /** The send time of the newest request that was answered. */
-    public Moment lastReachedAt() {
-        return replied.values().stream().reduce(Moment.LONG_AGO, Moment::later);
-    }
-
-    public void recordIsolation() {
-        endedIsolated = true;
-    }
-
-    public void continueFrom(TiebreakerMonitor previous) {
-        beganIsolated = previous.endedIsolated;
-    }
-
-    /** Whether the previous generation ended in isolation, and no tie-breaker has replied since. */
-    public boolean isUnansweredSinceIsolation() {
-        return beganIsolated && replied.isEmpty();
-    }
+  /** Whether the previous generation ended in isolation, and no tie-breaker has replied since. */
+  public boolean isUnansweredSinceIsolation() {
+    return beganIsolated && replied.isEmpty();
+  }
 }

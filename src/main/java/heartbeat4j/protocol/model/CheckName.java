@@ -6,24 +6,24 @@ import java.util.regex.Pattern;
 
 /** The name of a health check, as given in ha.cf: {@code chk_nginx}, {@code eth1}. */
 public record CheckName(String text) implements Comparable<CheckName> {
-    private static final Pattern FORM = Pattern.compile("[!-~]{1,64}");
+  private static final Pattern FORM = Pattern.compile("[!-~]{1,64}");
 
-    public CheckName {
-        check(isValid(text), "check name \"%s\"", text);
-    }
+  public CheckName {
+    check(isValid(text), "check name \"%s\"", text);
+  }
 
-    /** 1 to 64 visible ASCII characters. */
-    public static boolean isValid(String text) {
-        return FORM.matcher(text).matches();
-    }
+  /** 1 to 64 visible ASCII characters. */
+  public static boolean isValid(String text) {
+    return FORM.matcher(text).matches();
+  }
 
-    @Override
-    public int compareTo(CheckName other) {
-        return text.compareTo(other.text);
-    }
+  @Override
+  public int compareTo(CheckName other) {
+    return text.compareTo(other.text);
+  }
 
-    @Override
-    public String toString() {
-        return text;
-    }
+  @Override
+  public String toString() {
+    return text;
+  }
 }

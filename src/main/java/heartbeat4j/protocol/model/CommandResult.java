@@ -5,26 +5,26 @@ import java.util.function.Supplier;
 
 /** The outcome of a command that may be refused. */
 public sealed interface CommandResult {
-    /** The command was carried out or has begun, or its goal was already met. */
-    record Accepted() implements CommandResult {}
+  /** The command was carried out or has begun, or its goal was already met. */
+  record Accepted() implements CommandResult {}
 
-    /** The command was refused, for a reason that is shown to the operator. */
-    record Refused(String reason) implements CommandResult {}
+  /** The command was refused, for a reason that is shown to the operator. */
+  record Refused(String reason) implements CommandResult {}
 
-    static CommandResult accepted() {
-        return new Accepted();
-    }
+  static CommandResult accepted() {
+    return new Accepted();
+  }
 
-    static CommandResult refused(String reason) {
-        return new Refused(reason);
-    }
+  static CommandResult refused(String reason) {
+    return new Refused(reason);
+  }
 
-    /** Refuses with the obstacle as the reason if there is one; otherwise runs the command. */
-    static CommandResult runUnless(Optional<String> obstacle, Supplier<CommandResult> command) {
-        return obstacle.map(CommandResult::refused).orElseGet(command);
-    }
+  /** Refuses with the obstacle as the reason if there is one; otherwise runs the command. */
+  static CommandResult runUnless(Optional<String> obstacle, Supplier<CommandResult> command) {
+    return obstacle.map(CommandResult::refused).orElseGet(command);
+  }
 
-    default boolean isAccepted() {
-        return this instanceof Accepted;
-    }
+  default boolean isAccepted() {
+    return this instanceof Accepted;
+  }
 }

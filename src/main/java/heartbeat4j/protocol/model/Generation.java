@@ -4,30 +4,30 @@ import static heartbeat4j.protocol.model.Invariants.check;
 
 /** A number that increases each time a node's daemon starts or rejoins; 0 means unknown. */
 public record Generation(long number) implements Comparable<Generation> {
-    public static final Generation UNKNOWN = new Generation(0);
+  public static final Generation UNKNOWN = new Generation(0);
 
-    public Generation {
-        check(number >= 0, "negative generation %d", number);
-    }
+  public Generation {
+    check(number >= 0, "negative generation %d", number);
+  }
 
-    // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof Generation that && number == that.number;
-    }
+  // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Generation that && number == that.number;
+  }
 
-    @Override
-    public int hashCode() {
-        return Long.hashCode(number);
-    }
+  @Override
+  public int hashCode() {
+    return Long.hashCode(number);
+  }
 
-    @Override
-    public int compareTo(Generation other) {
-        return Long.compare(number, other.number);
-    }
+  @Override
+  public int compareTo(Generation other) {
+    return Long.compare(number, other.number);
+  }
 
-    @Override
-    public String toString() {
-        return Long.toString(number);
-    }
+  @Override
+  public String toString() {
+    return Long.toString(number);
+  }
 }

@@ -4,17 +4,17 @@ import static heartbeat4j.protocol.model.Invariants.check;
 
 /** The name of a heartbeat link as operators see it: the interface, such as {@code eth0}. */
 public record LinkName(String text) implements Comparable<LinkName> {
-    public LinkName {
-        check(!text.isEmpty(), "empty link name");
-    }
+  public LinkName {
+    check(!text.isEmpty(), "empty link name");
+  }
 
-    @Override
-    public int compareTo(LinkName other) {
-        return text.compareTo(other.text);
-    }
+  @Override
+  public int compareTo(LinkName other) {
+    return text.compareTo(other.text);
+  }
 
-    @Override
-    public String toString() {
-        return text;
-    }
+  @Override
+  public String toString() {
+    return text;
+  }
 }

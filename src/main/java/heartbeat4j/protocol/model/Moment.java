@@ -7,50 +7,50 @@ import java.time.Duration;
  * nanoseconds. All decisions use it; wall-clock time is only displayed.
  */
 public record Moment(long nanos) implements Comparable<Moment> {
-    /** Later than any moment that occurs; means "no deadline". */
-    public static final Moment NEVER = new Moment(Long.MAX_VALUE);
+  /** Later than any moment that occurs; means "no deadline". */
+  public static final Moment NEVER = new Moment(Long.MAX_VALUE);
 
-    /** Earlier than any moment that occurs. */
-    public static final Moment LONG_AGO = new Moment(Long.MIN_VALUE / 2);
+  /** Earlier than any moment that occurs. */
+  public static final Moment LONG_AGO = new Moment(Long.MIN_VALUE / 2);
 
-    public Moment plus(Duration duration) {
-        return this.equals(NEVER) ? NEVER : new Moment(nanos + duration.toNanos());
-    }
+  public Moment plus(Duration duration) {
+    return this.equals(NEVER) ? NEVER : new Moment(nanos + duration.toNanos());
+  }
 
-    public Moment minus(Duration duration) {
-        return this.equals(NEVER) ? NEVER : new Moment(nanos - duration.toNanos());
-    }
+  public Moment minus(Duration duration) {
+    return this.equals(NEVER) ? NEVER : new Moment(nanos - duration.toNanos());
+  }
 
-    public Duration since(Moment earlier) {
-        return Duration.ofNanos(nanos - earlier.nanos);
-    }
+  public Duration since(Moment earlier) {
+    return Duration.ofNanos(nanos - earlier.nanos);
+  }
 
-    /** True at the moment itself too: a deadline that is reached has passed. */
-    public boolean hasReached(Moment deadline) {
-        return nanos >= deadline.nanos;
-    }
+  /** True at the moment itself too: a deadline that is reached has passed. */
+  public boolean hasReached(Moment deadline) {
+    return nanos >= deadline.nanos;
+  }
 
-    public static Moment earlier(Moment one, Moment other) {
-        return one.compareTo(other) <= 0 ? one : other;
-    }
+  public static Moment earlier(Moment one, Moment other) {
+    return one.compareTo(other) <= 0 ? one : other;
+  }
 
-    public static Moment later(Moment one, Moment other) {
-        return one.compareTo(other) >= 0 ? one : other;
-    }
+  public static Moment later(Moment one, Moment other) {
+    return one.compareTo(other) >= 0 ? one : other;
+  }
 
-    // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof Moment that && nanos == that.nanos;
-    }
+  // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Moment that && nanos == that.nanos;
+  }
 
-    @Override
-    public int hashCode() {
-        return Long.hashCode(nanos);
-    }
+  @Override
+  public int hashCode() {
+    return Long.hashCode(nanos);
+  }
 
-    @Override
-    public int compareTo(Moment other) {
-        return Long.compare(nanos, other.nanos);
-    }
+  @Override
+  public int compareTo(Moment other) {
+    return Long.compare(nanos, other.nanos);
+  }
 }

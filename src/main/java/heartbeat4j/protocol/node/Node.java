@@ -4,22 +4,8 @@ import static heartbeat4j.protocol.model.Invariants.check;
 import static heartbeat4j.protocol.model.Notice.Level.INFO;
 import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
-import heartbeat4j.protocol.model.Durations;
-import heartbeat4j.protocol.model.Generation;
-import heartbeat4j.protocol.model.Holdings;
-import heartbeat4j.protocol.model.LinkName;
-import heartbeat4j.protocol.model.Moment;
-import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.model.NodeUuid;
-import heartbeat4j.protocol.resources.address.ClusterView;
 import heartbeat4j.protocol.assessment.ClusterAssessment;
-import heartbeat4j.protocol.safety.fencing.FenceLog;
-import heartbeat4j.protocol.resources.Isolation;
-import heartbeat4j.protocol.resources.ResourceTable;
-import heartbeat4j.protocol.resources.RoleNotifier;
-import heartbeat4j.protocol.resources.StopFailures;
 import heartbeat4j.protocol.heartbeat3.Ipfail;
-import heartbeat4j.protocol.safety.memberchange.MemberChange;
 import heartbeat4j.protocol.membership.AwaitedPeers;
 import heartbeat4j.protocol.membership.ClientPrograms;
 import heartbeat4j.protocol.membership.CommonSilence;
@@ -33,26 +19,20 @@ import heartbeat4j.protocol.membership.Roster;
 import heartbeat4j.protocol.membership.SilentNodes;
 import heartbeat4j.protocol.membership.StallDetector;
 import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Holdings;
+import heartbeat4j.protocol.model.LinkName;
+import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.message.Acknowledgement;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.ownership.ClusterSnapshot;
-import heartbeat4j.protocol.ownership.ConfigMismatches;
-import heartbeat4j.protocol.ownership.LocalCondition;
-import heartbeat4j.protocol.ownership.OwnershipProtocol;
-import heartbeat4j.protocol.ownership.OwnershipState;
-import heartbeat4j.protocol.ownership.PhaseTracker;
-import heartbeat4j.protocol.ownership.ReportCompactor;
-import heartbeat4j.protocol.ownership.RestartRules;
-import heartbeat4j.protocol.ownership.RuleContext;
-import heartbeat4j.protocol.ownership.VotingOwnership;
-import heartbeat4j.protocol.placement.PlacementFactory;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.BuiltInAddresses;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
-import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
-import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
 import heartbeat4j.protocol.model.status.GroupPlacement;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Action;
@@ -65,7 +45,26 @@ import heartbeat4j.protocol.model.step.MemberState;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.model.step.StateChange;
-
+import heartbeat4j.protocol.ownership.ClusterSnapshot;
+import heartbeat4j.protocol.ownership.ConfigMismatches;
+import heartbeat4j.protocol.ownership.LocalCondition;
+import heartbeat4j.protocol.ownership.OwnershipProtocol;
+import heartbeat4j.protocol.ownership.OwnershipState;
+import heartbeat4j.protocol.ownership.PhaseTracker;
+import heartbeat4j.protocol.ownership.ReportCompactor;
+import heartbeat4j.protocol.ownership.RestartRules;
+import heartbeat4j.protocol.ownership.RuleContext;
+import heartbeat4j.protocol.ownership.VotingOwnership;
+import heartbeat4j.protocol.placement.PlacementFactory;
+import heartbeat4j.protocol.resources.Isolation;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.resources.RoleNotifier;
+import heartbeat4j.protocol.resources.StopFailures;
+import heartbeat4j.protocol.resources.address.ClusterView;
+import heartbeat4j.protocol.safety.fencing.FenceLog;
+import heartbeat4j.protocol.safety.memberchange.MemberChange;
+import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
+import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -78,737 +77,704 @@ import java.util.SortedMap;
  * after all queued input.
  */
 public final class Node implements ClusterView {
-    /** How often received heartbeats are evaluated within one batching delay. */
-    private static final int EVALUATIONS_PER_BATCH = 3;
+  /** How often received heartbeats are evaluated within one batching delay. */
+  private static final int EVALUATIONS_PER_BATCH = 3;
 
-    private final NodeUuid uuid;
-    private final Outbox outbox = new Outbox();
-    private final Transmitter transmitter;
-    private final Membership membership;
-    private final AwaitedPeers awaitedPeers;
-    private final PingMonitor pingMonitor;
-    private final Roster roster;
-    private final ConfigConsistency consistency;
-    private final ResourceExclusion exclusion;
-    private final ResourceTable resources;
-    private final StopFailures stopFailures;
-    private final RuleContext context;
-    private final OwnershipProtocol ownership;
-    private final Ipfail ipfail;
-    private final StallDetector stallDetector;
-    private final StallResponse stallResponse;
-    private final CommonSilence commonSilence;
-    private final LocalCondition condition;
-    private final Isolation isolation;
-    private final ClientPrograms clients;
-    private final PlannedRestart plannedRestart;
-    private final HeartbeatBuilder heartbeatBuilder;
-    private final HeartbeatSender heartbeatSender;
-    private final ScriptMessages scriptMessages;
-    private final OperatorRequests operatorRequests;
-    private final ReportCompactor compactor;
-    private final RoleNotifier roleNotifier;
-    private final TakeoverPredictor predictor;
-    private final Waits waits = new Waits(outbox);
-    private final SilentNodes silentNodes;
-    private final RollbackDetector rollbackDetector;
-    private final ClusterAssessment assessment;
-    private Policy policy;
+  private final NodeUuid uuid;
+  private final Outbox outbox = new Outbox();
+  private final Transmitter transmitter;
+  private final Membership membership;
+  private final AwaitedPeers awaitedPeers;
+  private final PingMonitor pingMonitor;
+  private final Roster roster;
+  private final ConfigConsistency consistency;
+  private final ResourceExclusion exclusion;
+  private final ResourceTable resources;
+  private final StopFailures stopFailures;
+  private final RuleContext context;
+  private final OwnershipProtocol ownership;
+  private final Ipfail ipfail;
+  private final StallDetector stallDetector;
+  private final StallResponse stallResponse;
+  private final CommonSilence commonSilence;
+  private final LocalCondition condition;
+  private final Isolation isolation;
+  private final ClientPrograms clients;
+  private final PlannedRestart plannedRestart;
+  private final HeartbeatBuilder heartbeatBuilder;
+  private final HeartbeatSender heartbeatSender;
+  private final ScriptMessages scriptMessages;
+  private final OperatorRequests operatorRequests;
+  private final ReportCompactor compactor;
+  private final RoleNotifier roleNotifier;
+  private final TakeoverPredictor predictor;
+  private final Waits waits = new Waits(outbox);
+  private final SilentNodes silentNodes;
+  private final RollbackDetector rollbackDetector;
+  private final ClusterAssessment assessment;
+  private Policy policy;
 
-    private Moment wake;
-    private Moment nodeListLoadedAt = Moment.LONG_AGO;
+  private Moment wake;
+  private Moment nodeListLoadedAt = Moment.LONG_AGO;
 
-    /**
-     * Begins a generation.
-     *
-     * @param generation higher than every earlier one, and stored durably
-     * @param leftRunning the groups that a previous daemon on this machine marked as running
-     * @param former the state carried over from this process's previous generation
-     */
-    public Node(
-            Moment now,
-            Policy policy,
-            NodeUuid uuid,
-            Generation generation,
-            List<Group> leftRunning,
-            PreviousGeneration former) {
-        this(now, policy, uuid, generation, leftRunning, former, PlacementFactory.STANDARD);
+  /**
+   * Begins a generation.
+   *
+   * @param generation higher than every earlier one, and stored durably
+   * @param leftRunning the groups that a previous daemon on this machine marked as running
+   * @param former the state carried over from this process's previous generation
+   */
+  public Node(
+      Moment now,
+      Policy policy,
+      NodeUuid uuid,
+      Generation generation,
+      List<Group> leftRunning,
+      PreviousGeneration former) {
+    this(now, policy, uuid, generation, leftRunning, former, PlacementFactory.STANDARD);
+  }
+
+  /** Begins a generation with another placement than the standard one. */
+  public Node(
+      Moment now,
+      Policy policy,
+      NodeUuid uuid,
+      Generation generation,
+      List<Group> leftRunning,
+      PreviousGeneration former,
+      PlacementFactory placement) {
+    this.policy = policy;
+    this.uuid = uuid;
+    this.transmitter = new Transmitter(policy, uuid, generation, outbox);
+    Duration initialTimeout = former.joined() ? Duration.ZERO : policy.timing().initdead();
+    this.membership =
+        new Membership(policy, transmitter, outbox, now, initialTimeout, former.peers());
+    this.awaitedPeers = new AwaitedPeers(membership.peers());
+    this.rollbackDetector = new RollbackDetector(policy.self(), transmitter);
+    this.silentNodes = new SilentNodes(outbox, rollbackDetector);
+    this.roster = new Roster(policy, membership, outbox);
+    this.pingMonitor = new PingMonitor(policy.pings(), outbox, now, initialTimeout);
+    this.stallDetector = new StallDetector(now);
+    this.commonSilence = new CommonSilence(membership, pingMonitor, stallDetector);
+    membership.setLocalHealth(stallDetector.localHealth());
+    this.consistency = new ConfigConsistency(policy, membership.peers());
+    this.exclusion = new ResourceExclusion(consistency);
+    this.resources = new ResourceTable(policy, leftRunning, exclusion, outbox);
+    this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
+    this.condition = newLocalCondition(now);
+    condition.selfFence().restorePreviousState(leftRunning, former.takeoverWait());
+    this.isolation = new Isolation(membership.peers(), condition.checks());
+    PhaseTracker phaseTracker = new PhaseTracker(transmitter, resources, outbox);
+    this.context =
+        new RuleContext(
+            transmitter,
+            outbox,
+            resources,
+            consistency,
+            new ConfigMismatches(consistency),
+            condition,
+            phaseTracker,
+            placement);
+    this.ownership = newOwnership(now);
+    this.stallResponse = new StallResponse(stallDetector, ownership, outbox);
+    this.compactor = new ReportCompactor(policy);
+    this.ipfail = new Ipfail(policy, transmitter, outbox, pingMonitor, ownership);
+    this.clients = new ClientPrograms(outbox);
+    this.plannedRestart =
+        new PlannedRestart(policy, ownership, condition.selfFence(), transmitter, outbox);
+    this.heartbeatBuilder = newHeartbeatBuilder();
+    this.assessment = new ClusterAssessment(policy, membership, pingMonitor, ownership, context);
+    this.heartbeatSender = newHeartbeatSender(now);
+    this.scriptMessages = newScriptMessages();
+    this.operatorRequests =
+        new OperatorRequests(ownership, /* fencing= */ ownership, context, ipfail);
+    this.predictor = new TakeoverPredictor(membership, outbox);
+    this.roleNotifier = new RoleNotifier(policy, resources, condition.checks(), outbox);
+
+    this.wake = now;
+    stallDetector.expectWakeAt(now);
+  }
+
+  private LocalCondition newLocalCondition(Moment now) {
+    return LocalCondition.of(
+        now, policy, stallDetector.localHealth(), peers(), resources, transmitter, outbox);
+  }
+
+  private HeartbeatSender newHeartbeatSender(Moment now) {
+    return new HeartbeatSender(
+        now,
+        heartbeatBuilder,
+        ownership,
+        context,
+        membership,
+        rollbackDetector,
+        compactor,
+        stallDetector,
+        assessment);
+  }
+
+  private ScriptMessages newScriptMessages() {
+    return new ScriptMessages(
+        policy.self(), transmitter, outbox, membership, roster, resources, ownership, ipfail);
+  }
+
+  private HeartbeatBuilder newHeartbeatBuilder() {
+    return new HeartbeatBuilder(
+        membership, ownership, condition, stopFailures, plannedRestart, exclusion, resources);
+  }
+
+  private OwnershipProtocol newOwnership(Moment now) {
+    List<Peer> peers = membership.peers();
+    return peers.size() == 1
+        ? new TwoNodes(policy, peers.getFirst(), context, now)
+        : new VotingOwnership(policy, peers, context, now);
+  }
+
+  /** Restores the persistent state; call before the first step. */
+  public void restorePersistentState(
+      Moment now, SortedMap<NodeName, Generation> peers, AdminState admin, MemberState members) {
+    condition.memberChange().restore(members);
+    ownership.fences().restore(condition.memberChange().withUnaccountedGenerations(peers));
+    condition.admin().restore(now, admin);
+  }
+
+  /**
+   * Continues a planned restart; call after {@link #restorePersistentState} and before the first
+   * step.
+   */
+  public void resumeAfterPlannedRestart(RestartState state) {
+    restartRules().restoreState(state);
+    if (state.clusterFormed()) {
+      awaitedPeers.onClusterFormed();
     }
+    pingMonitor.skipInitialTimeout();
+    roleNotifier.inheritRoles(state.roles());
+  }
 
-    /** Begins a generation with another placement than the standard one. */
-    public Node(
-            Moment now,
-            Policy policy,
-            NodeUuid uuid,
-            Generation generation,
-            List<Group> leftRunning,
-            PreviousGeneration former,
-            PlacementFactory placement) {
-        this.policy = policy;
-        this.uuid = uuid;
-        this.transmitter = new Transmitter(policy, uuid, generation, outbox);
-        Duration initialTimeout = former.joined() ? Duration.ZERO : policy.timing().initdead();
-        this.membership =
-                new Membership(policy, transmitter, outbox, now, initialTimeout, former.peers());
-        this.awaitedPeers = new AwaitedPeers(membership.peers());
-        this.rollbackDetector = new RollbackDetector(policy.self(), transmitter);
-        this.silentNodes = new SilentNodes(outbox, rollbackDetector);
-        this.roster = new Roster(policy, membership, outbox);
-        this.pingMonitor = new PingMonitor(policy.pings(), outbox, now, initialTimeout);
-        this.stallDetector = new StallDetector(now);
-        this.commonSilence = new CommonSilence(membership, pingMonitor, stallDetector);
-        membership.setLocalHealth(stallDetector.localHealth());
-        this.consistency = new ConfigConsistency(policy, membership.peers());
-        this.exclusion = new ResourceExclusion(consistency);
-        this.resources = new ResourceTable(policy, leftRunning, exclusion, outbox);
-        this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
-        this.condition = newLocalCondition(now);
-        condition.selfFence().restorePreviousState(leftRunning, former.takeoverWait());
-        this.isolation = new Isolation(membership.peers(), condition.checks());
-        PhaseTracker phaseTracker = new PhaseTracker(transmitter, resources, outbox);
-        this.context =
-                new RuleContext(
-                        transmitter,
-                        outbox,
-                        resources,
-                        consistency,
-                        new ConfigMismatches(consistency),
-                        condition,
-                        phaseTracker,
-                        placement);
-        this.ownership = newOwnership(now);
-        this.stallResponse = new StallResponse(stallDetector, ownership, outbox);
-        this.compactor = new ReportCompactor(policy);
-        this.ipfail = new Ipfail(policy, transmitter, outbox, pingMonitor, ownership);
-        this.clients = new ClientPrograms(outbox);
-        this.plannedRestart =
-                new PlannedRestart(policy, ownership, condition.selfFence(), transmitter, outbox);
-        this.heartbeatBuilder = newHeartbeatBuilder();
-        this.assessment =
-                new ClusterAssessment(policy, membership, pingMonitor, ownership, context);
-        this.heartbeatSender = newHeartbeatSender(now);
-        this.scriptMessages = newScriptMessages();
-        this.operatorRequests =
-                new OperatorRequests(ownership, /* fencing= */ ownership, context, ipfail);
-        this.predictor = new TakeoverPredictor(membership, outbox);
-        this.roleNotifier = new RoleNotifier(policy, resources, condition.checks(), outbox);
+  public RestartState captureRestartState(Moment now, Moment until) {
+    return restartRules()
+        .captureState(now, until, awaitedPeers.hasClusterFormed(), roleNotifier.notifiedRoles());
+  }
 
-        this.wake = now;
-        stallDetector.expectWakeAt(now);
+  public RestartRules restartRules() {
+    return ownership.restartRules();
+  }
+
+  /** Processes one event; the time must not go backwards. */
+  public List<Action> step(Moment now, Event event) {
+    outbox.beginStep(now);
+    StallDetector.Lateness lateness =
+        stallDetector.detectStall(now, policy, ownership.areHeartbeatsSuspended());
+    ownership.beginStep(now, stallDetector, event);
+    stallResponse.warnOrRejoin(
+        lateness, policy.nodes().size() > 1 || condition.memberChange().isChanging());
+    dispatch(now, event);
+    if (shouldDeferEvaluation(now, event)) {
+      Duration delay = Durations.divide(ownership.batchDelay(), EVALUATIONS_PER_BATCH);
+      wake = Moment.earlier(wake, now.plus(delay));
+    } else {
+      evaluate(now);
+      wake = computeNextWake();
     }
+    // A timer that this step has moved into the past is no sign of a stall.
+    stallDetector.expectWakeAt(Moment.later(wake, now));
+    checkInvariants();
+    return outbox.drainActions();
+  }
 
-    private LocalCondition newLocalCondition(Moment now) {
-        return LocalCondition.of(
-                now, policy, stallDetector.localHealth(), peers(), resources, transmitter, outbox);
-    }
-
-    private HeartbeatSender newHeartbeatSender(Moment now) {
-        return new HeartbeatSender(
-                now,
-                heartbeatBuilder,
-                ownership,
-                context,
-                membership,
-                rollbackDetector,
-                compactor,
-                stallDetector,
-                assessment);
-    }
-
-    private ScriptMessages newScriptMessages() {
-        return new ScriptMessages(
-                policy.self(),
-                transmitter,
-                outbox,
-                membership,
-                roster,
-                resources,
-                ownership,
-                ipfail);
-    }
-
-    private HeartbeatBuilder newHeartbeatBuilder() {
-        return new HeartbeatBuilder(
-                membership,
-                ownership,
-                condition,
-                stopFailures,
-                plannedRestart,
-                exclusion,
-                resources);
-    }
-
-    private OwnershipProtocol newOwnership(Moment now) {
-        List<Peer> peers = membership.peers();
-        return peers.size() == 1
-                ? new TwoNodes(policy, peers.getFirst(), context, now)
-                : new VotingOwnership(policy, peers, context, now);
-    }
-
-    /** Restores the persistent state; call before the first step. */
-    public void restorePersistentState(
-            Moment now,
-            SortedMap<NodeName, Generation> peers,
-            AdminState admin,
-            MemberState members) {
-        condition.memberChange().restore(members);
-        ownership.fences().restore(condition.memberChange().withUnaccountedGenerations(peers));
-        condition.admin().restore(now, admin);
-    }
-
-    /**
-     * Continues a planned restart; call after {@link #restorePersistentState} and before the first
-     * step.
-     */
-    public void resumeAfterPlannedRestart(RestartState state) {
-        restartRules().restoreState(state);
-        if (state.clusterFormed()) {
-            awaitedPeers.onClusterFormed();
+  private void dispatch(Moment now, Event event) {
+    switch (event) {
+      case Event.TimePassed _ -> onTimePassed(now);
+      case Event.MessageArrived it -> onMessageArrived(now, it);
+      case Event.PingReplied(NodeName node, List<Message.Text> echo) -> {
+        pingMonitor.onReply(now, node);
+        condition.tiebreaker().onReply(node, PingMonitor.parseEchoedSendTime(now, echo));
+      }
+      case Event.CarrierChanged(LinkName link, boolean present) ->
+          stallDetector.localHealth().setCarrier(link, present, policy.links());
+      case Event.HostSeen(NodeName host, HostEvidence evidence, String detail) -> {
+        silentNodes.recordEvidence(now, host, evidence, detail);
+        if (evidence == HostEvidence.OTHER_KEY) {
+          awaitedPeers.onPacketRejected(host);
         }
-        pingMonitor.skipInitialTimeout();
-        roleNotifier.inheritRoles(state.roles());
+      }
+      case Event.BuiltInCheck result -> condition.checks().onBuiltInCheck(now, result);
+      case Event.AddressInterfaces interfaces ->
+          condition.checks().setInterfaceChecks(now, interfaces);
+      case Event.AddressesBuiltIn(BuiltInAddresses addresses) ->
+          resources.setBuiltInAddresses(addresses);
+      case Event.CheckFinished checkResult -> condition.checks().recordResult(now, checkResult);
+      case Event.HostExamined result -> assessment.onHostExamined(result);
+      case Event.FailbackWindow(boolean open) -> condition.failbackSchedule().setWindowOpen(open);
+      case Event.WatchdogReport report -> condition.selfFence().onWatchdogReport(report);
+      case Event.ScriptEnds ends -> resources.onScriptsFinished(now, ends.all());
+      case Event.AddressLost lost -> resources.onAddressLost(lost);
+      case Event.StartUnblocked unblocked -> resources.onStartUnblocked(unblocked);
+      case Event.FenceFinished(FenceId attempt, FenceResult result) ->
+          ownership.fences().onAttemptEnded(now, attempt, result);
+      case Event.CommandReceived(RequestId request, Event.OperatorCommand command) ->
+          operatorRequests.executeAndReply(now, policy, request, command);
+      case Event.RestartRequested(RequestId request, int seconds) -> {
+        plannedRestart.begin(now, request, seconds);
+        heartbeatSender.makeDue(now);
+      }
+      case Event.RestartWithdrawn(RequestId request) -> plannedRestart.withdraw(request);
+      case Event.ScriptMessage(List<Message.Text> texts) ->
+          scriptMessages.onLocalMessage(now, texts);
+      case Event.ClientsChanged(List<String> names) -> clients.setSignedOn(names);
+      case Event.ClientQueried(NodeName node, String client, String asker) ->
+          membership.sendTo(node, new Body.ClientQuery(client, asker));
+      case Event.PolicyChanged(Policy changed) -> changePolicy(now, changed);
+      case Event.NodeListChanging _ -> {}
+      case Event.ShutdownRequested(String reason) -> ownership.beginShutdown(reason);
     }
+  }
 
-    public RestartState captureRestartState(Moment now, Moment until) {
-        return restartRules()
-                .captureState(
-                        now, until, awaitedPeers.hasClusterFormed(), roleNotifier.notifiedRoles());
+  /**
+   * In a large cluster, heartbeats arrive in bursts. A node that evaluated all groups after each
+   * one would fall behind, lose its votes, and so cause still more traffic for its peers. The timer
+   * fires after a backlog and evaluates once for all of it, so it may be one batch late.
+   */
+  private boolean shouldDeferEvaluation(Moment now, Event event) {
+    return event instanceof Event.MessageArrived(Message message, _, _)
+        && (message.body() instanceof Body.Status || message.body() instanceof Body.Ack)
+        && ownership.batchDelay().isPositive()
+        && !now.hasReached(wake.plus(ownership.batchDelay()));
+  }
+
+  /** Derives all decisions again from the current state. */
+  private void evaluate(Moment now) {
+    awaitedPeers.update(policy);
+    resources.regroup(isolation.isolatedGroups(now, policy, ownership.usesLegacyProtocol()));
+    ownership.setPingLimits(ipfail.updatePingLimits(now));
+    // Before the ownership protocol, which may let a blocked group continue to run.
+    stopFailures.evaluate();
+    condition
+        .memberChange()
+        .evaluate(now, stallDetector.stallFreeSince(), localStateForMemberChange());
+    membership.updateCommunicationUp();
+    // A list that is not in force yet may omit the very peer that is missing.
+    if (membership.isCommunicationUp() && !condition.memberChange().isChanging()) {
+      awaitedPeers.onClusterFormed();
     }
-
-    public RestartRules restartRules() {
-        return ownership.restartRules();
+    pingMonitor.updateAllRepliedOrDied();
+    ownership.evaluate(mayJoin());
+    roleNotifier.notifyChanges(ownership.isLeaving() && !ownership.phase().isRejoining());
+    plannedRestart.evaluate(now);
+    if (!outbox.isProcessEnding()) {
+      ipfail.evaluate(now);
     }
-
-    /** Processes one event; the time must not go backwards. */
-    public List<Action> step(Moment now, Event event) {
-        outbox.beginStep(now);
-        StallDetector.Lateness lateness =
-                stallDetector.detectStall(now, policy, ownership.areHeartbeatsSuspended());
-        ownership.beginStep(now, stallDetector, event);
-        stallResponse.warnOrRejoin(
-                lateness, policy.nodes().size() > 1 || condition.memberChange().isChanging());
-        dispatch(now, event);
-        if (shouldDeferEvaluation(now, event)) {
-            Duration delay = Durations.divide(ownership.batchDelay(), EVALUATIONS_PER_BATCH);
-            wake = Moment.earlier(wake, now.plus(delay));
-        } else {
-            evaluate(now);
-            wake = computeNextWake();
-        }
-        // A timer that this step has moved into the past is no sign of a stall.
-        stallDetector.expectWakeAt(Moment.later(wake, now));
-        checkInvariants();
-        return outbox.drainActions();
+    stallResponse.updateHealth(now, policy);
+    if (!ownership.areHeartbeatsSuspended()) {
+      silentNodes.logDiagnoses(now, membership.peers(), policy.timing());
     }
-
-    private void dispatch(Moment now, Event event) {
-        switch (event) {
-            case Event.TimePassed _ -> onTimePassed(now);
-            case Event.MessageArrived it -> onMessageArrived(now, it);
-            case Event.PingReplied(NodeName node, List<Message.Text> echo) -> {
-                pingMonitor.onReply(now, node);
-                condition.tiebreaker().onReply(node, PingMonitor.parseEchoedSendTime(now, echo));
-            }
-            case Event.CarrierChanged(LinkName link, boolean present) ->
-                    stallDetector.localHealth().setCarrier(link, present, policy.links());
-            case Event.HostSeen(NodeName host, HostEvidence evidence, String detail) -> {
-                silentNodes.recordEvidence(now, host, evidence, detail);
-                if (evidence == HostEvidence.OTHER_KEY) {
-                    awaitedPeers.onPacketRejected(host);
-                }
-            }
-            case Event.BuiltInCheck result -> condition.checks().onBuiltInCheck(now, result);
-            case Event.AddressInterfaces interfaces ->
-                    condition.checks().setInterfaceChecks(now, interfaces);
-            case Event.AddressesBuiltIn(BuiltInAddresses addresses) ->
-                    resources.setBuiltInAddresses(addresses);
-            case Event.CheckFinished checkResult ->
-                    condition.checks().recordResult(now, checkResult);
-            case Event.HostExamined result -> assessment.onHostExamined(result);
-            case Event.FailbackWindow(boolean open) ->
-                    condition.failbackSchedule().setWindowOpen(open);
-            case Event.WatchdogReport report -> condition.selfFence().onWatchdogReport(report);
-            case Event.ScriptEnds ends -> resources.onScriptsFinished(now, ends.all());
-            case Event.AddressLost lost -> resources.onAddressLost(lost);
-            case Event.StartUnblocked unblocked -> resources.onStartUnblocked(unblocked);
-            case Event.FenceFinished(FenceId attempt, FenceResult result) ->
-                    ownership.fences().onAttemptEnded(now, attempt, result);
-            case Event.CommandReceived(RequestId request, Event.OperatorCommand command) ->
-                    operatorRequests.executeAndReply(now, policy, request, command);
-            case Event.RestartRequested(RequestId request, int seconds) -> {
-                plannedRestart.begin(now, request, seconds);
-                heartbeatSender.makeDue(now);
-            }
-            case Event.RestartWithdrawn(RequestId request) -> plannedRestart.withdraw(request);
-            case Event.ScriptMessage(List<Message.Text> texts) ->
-                    scriptMessages.onLocalMessage(now, texts);
-            case Event.ClientsChanged(List<String> names) -> clients.setSignedOn(names);
-            case Event.ClientQueried(NodeName node, String client, String asker) ->
-                    membership.sendTo(node, new Body.ClientQuery(client, asker));
-            case Event.PolicyChanged(Policy changed) -> changePolicy(now, changed);
-            case Event.NodeListChanging _ -> {}
-            case Event.ShutdownRequested(String reason) -> ownership.beginShutdown(reason);
-        }
+    context.mismatches().logChanges(outbox);
+    membership.updateCommunicationUp();
+    waits.trackAndLogLongWaits(now, Waits.currentWaits(membership, ownership));
+    assessment.sampleIfDue(now);
+    if (heartbeatSender.sendIfDue(now, policy)) {
+      pingMonitor.pingAll(now);
+      condition.tiebreaker().pingAll(now);
     }
+  }
 
-    /**
-     * In a large cluster, heartbeats arrive in bursts. A node that evaluated all groups after each
-     * one would fall behind, lose its votes, and so cause still more traffic for its peers. The
-     * timer fires after a backlog and evaluates once for all of it, so it may be one batch late.
-     */
-    private boolean shouldDeferEvaluation(Moment now, Event event) {
-        return event instanceof Event.MessageArrived(Message message, _, _)
-                && (message.body() instanceof Body.Status || message.body() instanceof Body.Ack)
-                && ownership.batchDelay().isPositive()
-                && !now.hasReached(wake.plus(ownership.batchDelay()));
+  private MemberChange.LocalState localStateForMemberChange() {
+    if (!ownership.hasJoined() || ownership.isLeaving()) {
+      return MemberChange.LocalState.IN_TRANSITION;
     }
+    return resources.isReleased(Holdings.ALL)
+        ? MemberChange.LocalState.IDLE
+        : MemberChange.LocalState.HOLDING_GROUPS;
+  }
 
-    /** Derives all decisions again from the current state. */
-    private void evaluate(Moment now) {
-        awaitedPeers.update(policy);
-        resources.regroup(isolation.isolatedGroups(now, policy, ownership.usesLegacyProtocol()));
-        ownership.setPingLimits(ipfail.updatePingLimits(now));
-        // Before the ownership protocol, which may let a blocked group continue to run.
-        stopFailures.evaluate();
-        condition
-                .memberChange()
-                .evaluate(now, stallDetector.stallFreeSince(), localStateForMemberChange());
-        membership.updateCommunicationUp();
-        // A list that is not in force yet may omit the very peer that is missing.
-        if (membership.isCommunicationUp() && !condition.memberChange().isChanging()) {
-            awaitedPeers.onClusterFormed();
-        }
-        pingMonitor.updateAllRepliedOrDied();
-        ownership.evaluate(mayJoin());
-        roleNotifier.notifyChanges(ownership.isLeaving() && !ownership.phase().isRejoining());
-        plannedRestart.evaluate(now);
-        if (!outbox.isProcessEnding()) {
-            ipfail.evaluate(now);
-        }
-        stallResponse.updateHealth(now, policy);
-        if (!ownership.areHeartbeatsSuspended()) {
-            silentNodes.logDiagnoses(now, membership.peers(), policy.timing());
-        }
-        context.mismatches().logChanges(outbox);
-        membership.updateCommunicationUp();
-        waits.trackAndLogLongWaits(now, Waits.currentWaits(membership, ownership));
-        assessment.sampleIfDue(now);
-        if (heartbeatSender.sendIfDue(now, policy)) {
-            pingMonitor.pingAll(now);
-            condition.tiebreaker().pingAll(now);
-        }
+  /**
+   * Ping nodes affect placement only in a pair, so a voter does not wait for them. A node that
+   * changes its members starts nothing, and has to keep its groups meanwhile. However, it must not
+   * join during {@code wait_for_all}, because that would end the wait of its peers.
+   */
+  private boolean mayJoin() {
+    boolean peersKnown = membership.isCommunicationUp();
+    return (peersKnown && pingMonitor.haveAllRepliedOrDied())
+        || (peersKnown && policy.requiresMajority())
+        || (condition.memberChange().isChanging() && !awaitedPeers.isWaitingForAll());
+  }
+
+  private void onTimePassed(Moment now) {
+    if (ownership.areHeartbeatsSuspended()) {
+      return;
     }
-
-    private MemberChange.LocalState localStateForMemberChange() {
-        if (!ownership.hasJoined() || ownership.isLeaving()) {
-            return MemberChange.LocalState.IN_TRANSITION;
-        }
-        return resources.isReleased(Holdings.ALL)
-                ? MemberChange.LocalState.IDLE
-                : MemberChange.LocalState.HOLDING_GROUPS;
+    commonSilence.recordIfAllSilent(now);
+    for (Peer deadPeer : membership.detectFailures(now, stallDetector)) {
+      if (ownership.isMember(deadPeer)) {
+        ownership.onPeerDied(deadPeer);
+        ipfail.resetPeerState();
+      }
+      clients.onNodeDied(deadPeer.name());
     }
+    predictor.prepareLikelyTakeovers(now, policy, stallDetector, ownership);
+    pingMonitor.detectFailures(now, stallDetector);
+    membership.requestRetransmissions(now);
+  }
 
-    /**
-     * Ping nodes affect placement only in a pair, so a voter does not wait for them. A node that
-     * changes its members starts nothing, and has to keep its groups meanwhile. However, it must
-     * not join during {@code wait_for_all}, because that would end the wait of its peers.
-     */
-    private boolean mayJoin() {
-        boolean peersKnown = membership.isCommunicationUp();
-        return (peersKnown && pingMonitor.haveAllRepliedOrDied())
-                || (peersKnown && policy.requiresMajority())
-                || (condition.memberChange().isChanging() && !awaitedPeers.isWaitingForAll());
+  private void onMessageArrived(Moment now, Event.MessageArrived event) {
+    processMessage(now, event.message(), event.link());
+    for (Peer peer : peers()) {
+      if (event.sender().isPresent() && peer.name().equals(event.message().header().source())) {
+        peer.recordSourceAddress(event.message().header(), event.sender().get());
+        condition.memberChange().recordAddresses(peer.name(), peer.endpoints().sources());
+      }
     }
+  }
 
-    private void onTimePassed(Moment now) {
-        if (ownership.areHeartbeatsSuspended()) {
-            return;
-        }
-        commonSilence.recordIfAllSilent(now);
-        for (Peer deadPeer : membership.detectFailures(now, stallDetector)) {
-            if (ownership.isMember(deadPeer)) {
-                ownership.onPeerDied(deadPeer);
-                ipfail.resetPeerState();
-            }
-            clients.onNodeDied(deadPeer.name());
-        }
-        predictor.prepareLikelyTakeovers(now, policy, stallDetector, ownership);
-        pingMonitor.detectFailures(now, stallDetector);
-        membership.requestRetransmissions(now);
+  private void processMessage(Moment now, Message wireMessage, LinkName link) {
+    if (ownership.areHeartbeatsSuspended()) {
+      return;
     }
-
-    private void onMessageArrived(Moment now, Event.MessageArrived event) {
-        processMessage(now, event.message(), event.link());
-        for (Peer peer : peers()) {
-            if (event.sender().isPresent()
-                    && peer.name().equals(event.message().header().source())) {
-                peer.recordSourceAddress(event.message().header(), event.sender().get());
-                condition.memberChange().recordAddresses(peer.name(), peer.endpoints().sources());
-            }
-        }
+    Acknowledgement acknowledgement =
+        Acknowledgement.in(wireMessage.body(), policy.self(), transmitter.generation());
+    condition.memberChange().onMessage(now, wireMessage, acknowledgement);
+    if (!condition.memberChange().passesShutdownReplayCheck(wireMessage)) {
+      return;
     }
-
-    private void processMessage(Moment now, Message wireMessage, LinkName link) {
-        if (ownership.areHeartbeatsSuspended()) {
-            return;
+    switch (membership.receive(now, wireMessage, link)) {
+      case Membership.Arrival.Ignored _ ->
+          silentNodes.onMessageRejected(now, wireMessage, membership.peers());
+      case Membership.Arrival.Accepted(Peer peer, boolean toUs, Membership.PeerChange change) -> {
+        if (toUs && rejoinIfRolledBack(now, peer, wireMessage)) {
+          // Otherwise a shutdown of its former generation would be reported for this one.
+          if (ownership.isMember(peer)) {
+            ownership.onPeerGenerationChanged(peer, change);
+          }
+          return;
         }
-        Acknowledgement acknowledgement =
-                Acknowledgement.in(wireMessage.body(), policy.self(), transmitter.generation());
-        condition.memberChange().onMessage(now, wireMessage, acknowledgement);
-        if (!condition.memberChange().passesShutdownReplayCheck(wireMessage)) {
-            return;
-        }
-        switch (membership.receive(now, wireMessage, link)) {
-            case Membership.Arrival.Ignored _ ->
-                    silentNodes.onMessageRejected(now, wireMessage, membership.peers());
-            case Membership.Arrival.Accepted(
-                            Peer peer,
-                            boolean toUs,
-                            Membership.PeerChange change) -> {
-                if (toUs && rejoinIfRolledBack(now, peer, wireMessage)) {
-                    // Otherwise a shutdown of its former generation would be reported for this one.
-                    if (ownership.isMember(peer)) {
-                        ownership.onPeerGenerationChanged(peer, change);
-                    }
-                    return;
-                }
-                Message message = compactor.decode(wireMessage);
-                consistency.onMessage(peer, message, acknowledgement);
-                if (ownership.isMember(peer)) {
-                    ownership.onPeerGenerationChanged(peer, change);
-                    ipfail.onPeerGenerationChanged(change);
-                    peer.adminReport()
-                            .ifPresent(report -> condition.admin().mergePeerSettings(now, report));
-                }
-                if (toUs) {
-                    ipfail.onMessage(now, message);
-                    dispatchByType(now, peer, message, acknowledgement);
-                    clients.onMessage(wireMessage);
-                    predictor.prepareIncomingHandover(ownership);
-                }
-            }
-        }
-    }
-
-    /**
-     * Rejoins if this node's generation has been rolled back; returns whether it does. A rollback
-     * that is only suspected causes a rejoin only while no resource runs here.
-     */
-    private boolean rejoinIfRolledBack(Moment now, Peer peer, Message message) {
-        Optional<String> reason = rollbackDetector.detectRollback(now, peer, message);
-        if (reason.isEmpty()
-                && rollbackDetector.suspectsRollback(now, peer, policy.timing())
-                && resources.isReleased(Holdings.ALL)) {
-            reason = rollbackDetector.assumeRollback(message.header());
-        }
-        if (reason.isEmpty() || ownership.isLeaving()) {
-            return false;
-        }
-        outbox.logDecision(
-                WARN,
-                "Rejoining with a generation above %s."
-                        .formatted(rollbackDetector.generationFloor()),
-                reason.get());
-        ownership.releaseAndRejoin("peers do not accept generation " + generation());
-        return true;
-    }
-
-    /** Dispatches a message by its type. */
-    private void dispatchByType(
-            Moment now, Peer peer, Message message, Acknowledgement acknowledgement) {
-        switch (message.body()) {
-            case Body.Ack(long sequence) ->
-                    peer.recordAcknowledgement(sequence, transmitter.lastSentSequence());
-            case Body.Retransmit request -> {
-                // Its earlier messages claim groups that other nodes may own by now.
-                if (!ownership.phase().isRejoining()) {
-                    transmitter.retransmit(now, peer, request);
-                }
-                forwardToOwnership(peer, message, Acknowledgement.NONE);
-            }
-            case Body.CannotRetransmit(long sequence, _) ->
-                    peer.receiveWindow().stopRequesting(sequence);
-            case Body.RequestNodes _ -> transmitter.sendTo(peer, roster.nodeListReply());
-            case Body.ClientQuery query ->
-                    transmitter.sendTo(peer, ipfail.answerClientQuery(query, clients));
-            case Body.Status _,
-                    Body.Starting _,
-                    Body.ResourceReport _,
-                    Body.AskResources _,
-                    Body.MoveRequest _,
-                    Body.ShutdownDone _ ->
-                    forwardToOwnership(peer, message, acknowledgement);
-            case Body.TakeoverRequest _ -> runHandlerAndForward("hb_takeover", peer, message);
-            case Body.FenceReport _ -> runHandlerAndForward("stonith", peer, message);
-            case Body.GroupRequest _ -> runHandlerAndForward("ip-request", peer, message);
-            case Body.GroupRequestAnswer _ ->
-                    runHandlerAndForward("ip-request-resp", peer, message);
-            case Body.Custom(String type) -> scriptMessages.dispatch(now, type, message);
-            case Body.ReplyNodes _, Body.PingStatus _, Body.ClientAnswer _, Body.Unreadable _ -> {}
-        }
-    }
-
-    private void runHandlerAndForward(String handler, Peer peer, Message message) {
-        outbox.add(new Action.RunHandler(handler, message));
-        forwardToOwnership(peer, message, Acknowledgement.NONE);
-    }
-
-    /** Nodes that are not in ha.cf take no part in the ownership protocol. */
-    private void forwardToOwnership(Peer peer, Message message, Acknowledgement acknowledgement) {
+        Message message = compactor.decode(wireMessage);
+        consistency.onMessage(peer, message, acknowledgement);
         if (ownership.isMember(peer)) {
-            ownership.onMessage(message, acknowledgement);
+          ownership.onPeerGenerationChanged(peer, change);
+          ipfail.onPeerGenerationChanged(change);
+          peer.adminReport().ifPresent(report -> condition.admin().mergePeerSettings(now, report));
         }
-    }
-
-    private void changePolicy(Moment now, Policy configured) {
-        check(
-                configured.self().equals(policy.self())
-                        && configured.nodes().equals(policy.nodes()),
-                "the nodes changed from %s to %s",
-                policy.nodes(),
-                configured.nodes());
-        Policy changed = ownership.adaptPolicy(configured);
-        policy = changed;
-        transmitter.setPolicy(changed);
-        membership.setPolicy(changed);
-        pingMonitor.setPolicy(now, changed.pings());
-        exclusion.setPolicy(configured);
-        compactor.setPolicy(configured);
-        resources.setPolicy(changed);
-        stopFailures.setPolicy(changed);
-        ownership.setPolicy(changed);
-        plannedRestart.setPolicy(changed);
-        ipfail.setPolicy(changed);
-        condition.setPolicy(now, changed);
-        roleNotifier.setPolicy(changed);
-        assessment.setPolicy(changed);
-        outbox.logDecision(INFO, "Configuration reloaded.", "an operator requested it");
-    }
-
-    /** The peer for which a rejected packet from this address would be a sign of life. */
-    public Optional<NodeName> findUnseenPeerAt(String address) {
-        return awaitedPeers.findUnseenPeerAt(
-                policy, address, condition.memberChange()::addressesOf);
-    }
-
-    /** Whether heartbeats are suspended while this node releases groups that were taken over. */
-    public boolean areHeartbeatsSuspended() {
-        return ownership.areHeartbeatsSuspended();
-    }
-
-    /** The lease to grant after a heartbeat, which may advertise a longer one. */
-    public OptionalInt addressLeaseSeconds() {
-        return heartbeatBuilder.addressLeaseSeconds();
-    }
-
-    /** What the last step has changed, for the history. */
-    public List<StateChange> lastStepChanges() {
-        return outbox.lastStepChanges();
-    }
-
-    /** The deadline for the next step. */
-    public Moment wakeAt() {
-        return wake;
-    }
-
-    private Moment computeNextWake() {
-        if (ownership.areHeartbeatsSuspended()) {
-            return ownership.wakeAt();
+        if (toUs) {
+          ipfail.onMessage(now, message);
+          dispatchByType(now, peer, message, acknowledgement);
+          clients.onMessage(wireMessage);
+          predictor.prepareIncomingHandover(ownership);
         }
-        Moment next = Moment.earlier(heartbeatSender.dueAt(), membership.wakeAt(stallDetector));
-        next = Moment.earlier(next, predictor.wakeAt(policy));
-        next = Moment.earlier(next, pingMonitor.wakeAt(stallDetector));
-        next = Moment.earlier(next, ipfail.wakeAt());
-        next = Moment.earlier(next, plannedRestart.wakeAt());
-        next = Moment.earlier(next, commonSilence.wakeAt());
-        next = Moment.earlier(next, condition.admin().wakeAt());
-        next = Moment.earlier(next, condition.memberChange().wakeAt());
-        next = Moment.earlier(next, stallDetector.localHealth().wakeAt(policy.timing()));
-        return Moment.earlier(next, ownership.wakeAt());
+      }
     }
+  }
 
-    /**
-     * The state to carry into the next generation.
-     *
-     * @param joined see {@link Action.Rejoin}
-     */
-    public PreviousGeneration asPreviousGeneration(boolean joined) {
-        return new PreviousGeneration(
-                joined,
-                membership.peerSnapshotsForRejoin(),
-                condition.selfFence().storedTakeoverWait());
+  /**
+   * Rejoins if this node's generation has been rolled back; returns whether it does. A rollback
+   * that is only suspected causes a rejoin only while no resource runs here.
+   */
+  private boolean rejoinIfRolledBack(Moment now, Peer peer, Message message) {
+    Optional<String> reason = rollbackDetector.detectRollback(now, peer, message);
+    if (reason.isEmpty()
+        && rollbackDetector.suspectsRollback(now, peer, policy.timing())
+        && resources.isReleased(Holdings.ALL)) {
+      reason = rollbackDetector.assumeRollback(message.header());
     }
-
-    /** Why this generation cannot pass its groups on to one with other nodes right now. */
-    public Optional<String> nodeListChangeObstacle(Policy changed) {
-        return NodeListReload.refusalReason(
-                policy, changed, ownership, resources, condition.selfFence());
+    if (reason.isEmpty() || ownership.isLeaving()) {
+      return false;
     }
+    outbox.logDecision(
+        WARN,
+        "Rejoining with a generation above %s.".formatted(rollbackDetector.generationFloor()),
+        reason.get());
+    ownership.releaseAndRejoin("peers do not accept generation " + generation());
+    return true;
+  }
 
-    /**
-     * Continues from the generation that a reload with other nodes replaces; call before the first
-     * step.
-     */
-    public void adoptGroupsFrom(Moment now, Node previous) {
-        resources.adoptGroups(previous.resources);
-        nodeListLoadedAt = now;
-        resumeAfterPlannedRestart(previous.captureRestartState(now, now));
-    }
-
-    /** Continues the waits, role notifications and checks of this process's previous generation. */
-    public void continueFrom(Node previous) {
-        awaitedPeers.continueFrom(previous.awaitedPeers);
-        resources.continueFrom(previous.resources);
-        assessment.continueFrom(previous.assessment);
-        roleNotifier.continueFrom(previous.roleNotifier);
-        condition.tiebreaker().continueFrom(previous.condition.tiebreaker());
-    }
-
-    /** Call before the first step of a generation that follows an {@link Action.Rejoin}. */
-    public void onRejoined() {
-        transmitter.markRejoined();
-    }
-
-    /** The last actions of a daemon that exits because it cannot begin its next generation. */
-    public List<Action> abandonRejoin() {
-        roleNotifier.notifyExit();
-        return outbox.drainActions();
-    }
-
-    /** Groups may be running, so the watchdog must stay armed if the daemon ends now. */
-    public boolean mustKeepWatchdogArmed() {
-        return condition.selfFence().mustStayArmed();
-    }
-
-    /** Why self-fencing lets this node own nothing. */
-    public Optional<String> watchdogUnarmedReason() {
-        return condition.selfFence().unarmedReason();
-    }
-
-    public NodeUuid uuid() {
-        return uuid;
-    }
-
-    /** Call for a daemon's first generation only: it acts on a suspected rollback, and warms up. */
-    public void onDaemonStarted(Moment now, long unixSeconds) {
-        stallDetector.localHealth().onProcessStarted(now);
-        rollbackDetector.setDaemonStartTime(unixSeconds);
-    }
-
-    /** The next generation must also be higher than this one, which peers may have seen. */
-    public Generation generationFloor() {
-        return rollbackDetector.generationFloor();
-    }
-
-    /** False while a peer is not alive: it may return as an earlier release. */
-    public boolean allPeersAcceptSegments() {
-        return membership.peers().stream().allMatch(p -> p.isAlive() && p.sendsReceptionReports());
-    }
-
-    public Generation generation() {
-        return transmitter.generation();
-    }
-
-    /** Unknown until a message from that node is received. */
-    public NodeUuid uuidOf(NodeName node) {
-        return membership.uuidOf(node);
-    }
-
-    /** Whether so many messages are unacknowledged that client programs should pause. */
-    public boolean hasAckBacklog() {
-        return membership.peers().stream()
-                .anyMatch(p -> p.isBehindWithAcks(transmitter.lastSentSequence()));
-    }
-
-    /** The messages that this generation has discarded, by reason; all are harmless. */
-    public SortedMap<String, Long> ignoredMessageCounts() {
-        return membership.ignoredMessageCounts();
-    }
-
-    /** What hb_setweight has set; nothing depends on it. */
-    public int weightOf(NodeName node) {
-        return roster.weight(node);
-    }
-
-    /** What hb_setsite has set; nothing depends on it. */
-    public String siteOf(NodeName node) {
-        return roster.site(node);
-    }
-
-    /** The status that peers and scripts see: up or active. */
-    public String advertisedState() {
-        return ownership.hasJoined() ? Peer.ACTIVE : Peer.UP;
-    }
-
-    @Override
-    public List<Peer> peers() {
-        return membership.peers();
-    }
-
-    @Override
-    public boolean wantsGroup(GroupName group) {
-        return resources.mayFinishStart(group);
-    }
-
-    @Override
-    public boolean isStartOnHold(GroupName group) {
-        return resources.isStartOnHold(group);
-    }
-
-    /** The groups' local states; much cheaper than a full {@link #status}. */
-    @Override
-    public List<Status.GroupView> groups() {
-        return resources.groupViews();
-    }
-
-    /** The present if the members are changing, or else when this generation adopted a new list. */
-    public Moment lastMemberChangeAt(Moment now) {
-        return condition.memberChange().blocksStarts() ? now : nodeListLoadedAt;
-    }
-
-    public List<GroupPlacement> groupPlacements(Moment now) {
-        return GroupPlacements.of(
-                ownership.ownersByGroup(), condition.admin().status(now), peers());
-    }
-
-    public Status status(Moment now) {
-        return Snapshot.of(
-                now,
-                policy,
-                membership,
-                pingMonitor,
-                ipfail,
-                stopFailures,
-                ownership,
-                context,
-                waits.describeLoggedWaits(now),
-                silentNodes,
-                assessment.findings(now));
-    }
-
-    /** Whether this node would fence that node automatically now, or why not, as a sentence. */
-    public String explainFenceDecision(Moment now, NodeName name) {
-        return FenceLog.manualFenceRefusal(policy, name)
-                .map(reason -> "no: " + reason)
-                .orElseGet(() -> ownership.fences().explainDecision(now, name));
-    }
-
-    /** Absent with a peer that uses Heartbeat 3's protocol. */
-    public Optional<ClusterSnapshot> clusterSnapshot(Moment now) {
-        return ownership
-                .ownershipState()
-                .map(it -> it.captureSnapshot(now, ipfail.arePingCountsBalanced()));
-    }
-
-    public Optional<OwnershipState> ownershipState() {
-        return ownership.ownershipState();
-    }
-
-    private void checkInvariants() {
-        if (!ownership.hasJoined()) {
-            Holdings held = ownership.ownHoldings();
-            check(held == Holdings.NONE, "holds %s before it has joined", held);
+  /** Dispatches a message by its type. */
+  private void dispatchByType(
+      Moment now, Peer peer, Message message, Acknowledgement acknowledgement) {
+    switch (message.body()) {
+      case Body.Ack(long sequence) ->
+          peer.recordAcknowledgement(sequence, transmitter.lastSentSequence());
+      case Body.Retransmit request -> {
+        // Its earlier messages claim groups that other nodes may own by now.
+        if (!ownership.phase().isRejoining()) {
+          transmitter.retransmit(now, peer, request);
         }
-        membership.checkInvariants();
+        forwardToOwnership(peer, message, Acknowledgement.NONE);
+      }
+      case Body.CannotRetransmit(long sequence, _) -> peer.receiveWindow().stopRequesting(sequence);
+      case Body.RequestNodes _ -> transmitter.sendTo(peer, roster.nodeListReply());
+      case Body.ClientQuery query ->
+          transmitter.sendTo(peer, ipfail.answerClientQuery(query, clients));
+      case Body.Status _,
+          Body.Starting _,
+          Body.ResourceReport _,
+          Body.AskResources _,
+          Body.MoveRequest _,
+          Body.ShutdownDone _ ->
+          forwardToOwnership(peer, message, acknowledgement);
+      case Body.TakeoverRequest _ -> runHandlerAndForward("hb_takeover", peer, message);
+      case Body.FenceReport _ -> runHandlerAndForward("stonith", peer, message);
+      case Body.GroupRequest _ -> runHandlerAndForward("ip-request", peer, message);
+      case Body.GroupRequestAnswer _ -> runHandlerAndForward("ip-request-resp", peer, message);
+      case Body.Custom(String type) -> scriptMessages.dispatch(now, type, message);
+      case Body.ReplyNodes _, Body.PingStatus _, Body.ClientAnswer _, Body.Unreadable _ -> {}
     }
+  }
+
+  private void runHandlerAndForward(String handler, Peer peer, Message message) {
+    outbox.add(new Action.RunHandler(handler, message));
+    forwardToOwnership(peer, message, Acknowledgement.NONE);
+  }
+
+  /** Nodes that are not in ha.cf take no part in the ownership protocol. */
+  private void forwardToOwnership(Peer peer, Message message, Acknowledgement acknowledgement) {
+    if (ownership.isMember(peer)) {
+      ownership.onMessage(message, acknowledgement);
+    }
+  }
+
+  private void changePolicy(Moment now, Policy configured) {
+    check(
+        configured.self().equals(policy.self()) && configured.nodes().equals(policy.nodes()),
+        "the nodes changed from %s to %s",
+        policy.nodes(),
+        configured.nodes());
+    Policy changed = ownership.adaptPolicy(configured);
+    policy = changed;
+    transmitter.setPolicy(changed);
+    membership.setPolicy(changed);
+    pingMonitor.setPolicy(now, changed.pings());
+    exclusion.setPolicy(configured);
+    compactor.setPolicy(configured);
+    resources.setPolicy(changed);
+    stopFailures.setPolicy(changed);
+    ownership.setPolicy(changed);
+    plannedRestart.setPolicy(changed);
+    ipfail.setPolicy(changed);
+    condition.setPolicy(now, changed);
+    roleNotifier.setPolicy(changed);
+    assessment.setPolicy(changed);
+    outbox.logDecision(INFO, "Configuration reloaded.", "an operator requested it");
+  }
+
+  /** The peer for which a rejected packet from this address would be a sign of life. */
+  public Optional<NodeName> findUnseenPeerAt(String address) {
+    return awaitedPeers.findUnseenPeerAt(policy, address, condition.memberChange()::addressesOf);
+  }
+
+  /** Whether heartbeats are suspended while this node releases groups that were taken over. */
+  public boolean areHeartbeatsSuspended() {
+    return ownership.areHeartbeatsSuspended();
+  }
+
+  /** The lease to grant after a heartbeat, which may advertise a longer one. */
+  public OptionalInt addressLeaseSeconds() {
+    return heartbeatBuilder.addressLeaseSeconds();
+  }
+
+  /** What the last step has changed, for the history. */
+  public List<StateChange> lastStepChanges() {
+    return outbox.lastStepChanges();
+  }
+
+  /** The deadline for the next step. */
+  public Moment wakeAt() {
+    return wake;
+  }
+
+  private Moment computeNextWake() {
+    if (ownership.areHeartbeatsSuspended()) {
+      return ownership.wakeAt();
+    }
+    Moment next = Moment.earlier(heartbeatSender.dueAt(), membership.wakeAt(stallDetector));
+    next = Moment.earlier(next, predictor.wakeAt(policy));
+    next = Moment.earlier(next, pingMonitor.wakeAt(stallDetector));
+    next = Moment.earlier(next, ipfail.wakeAt());
+    next = Moment.earlier(next, plannedRestart.wakeAt());
+    next = Moment.earlier(next, commonSilence.wakeAt());
+    next = Moment.earlier(next, condition.admin().wakeAt());
+    next = Moment.earlier(next, condition.memberChange().wakeAt());
+    next = Moment.earlier(next, stallDetector.localHealth().wakeAt(policy.timing()));
+    return Moment.earlier(next, ownership.wakeAt());
+  }
+
+  /**
+   * The state to carry into the next generation.
+   *
+   * @param joined see {@link Action.Rejoin}
+   */
+  public PreviousGeneration asPreviousGeneration(boolean joined) {
+    return new PreviousGeneration(
+        joined, membership.peerSnapshotsForRejoin(), condition.selfFence().storedTakeoverWait());
+  }
+
+  /** Why this generation cannot pass its groups on to one with other nodes right now. */
+  public Optional<String> nodeListChangeObstacle(Policy changed) {
+    return NodeListReload.refusalReason(
+        policy, changed, ownership, resources, condition.selfFence());
+  }
+
+  /**
+   * Continues from the generation that a reload with other nodes replaces; call before the first
+   * step.
+   */
+  public void adoptGroupsFrom(Moment now, Node previous) {
+    resources.adoptGroups(previous.resources);
+    nodeListLoadedAt = now;
+    resumeAfterPlannedRestart(previous.captureRestartState(now, now));
+  }
+
+  /** Continues the waits, role notifications and checks of this process's previous generation. */
+  public void continueFrom(Node previous) {
+    awaitedPeers.continueFrom(previous.awaitedPeers);
+    resources.continueFrom(previous.resources);
+    assessment.continueFrom(previous.assessment);
+    roleNotifier.continueFrom(previous.roleNotifier);
+    condition.tiebreaker().continueFrom(previous.condition.tiebreaker());
+  }
+
+  /** Call before the first step of a generation that follows an {@link Action.Rejoin}. */
+  public void onRejoined() {
+    transmitter.markRejoined();
+  }
+
+  /** The last actions of a daemon that exits because it cannot begin its next generation. */
+  public List<Action> abandonRejoin() {
+    roleNotifier.notifyExit();
+    return outbox.drainActions();
+  }
+
+  /** Groups may be running, so the watchdog must stay armed if the daemon ends now. */
+  public boolean mustKeepWatchdogArmed() {
+    return condition.selfFence().mustStayArmed();
+  }
+
+  /** Why self-fencing lets this node own nothing. */
+  public Optional<String> watchdogUnarmedReason() {
+    return condition.selfFence().unarmedReason();
+  }
+
+  public NodeUuid uuid() {
+    return uuid;
+  }
+
+  /** Call for a daemon's first generation only: it acts on a suspected rollback, and warms up. */
+  public void onDaemonStarted(Moment now, long unixSeconds) {
+    stallDetector.localHealth().onProcessStarted(now);
+    rollbackDetector.setDaemonStartTime(unixSeconds);
+  }
+
+  /** The next generation must also be higher than this one, which peers may have seen. */
+  public Generation generationFloor() {
+    return rollbackDetector.generationFloor();
+  }
+
+  /** False while a peer is not alive: it may return as an earlier release. */
+  public boolean allPeersAcceptSegments() {
+    return membership.peers().stream().allMatch(p -> p.isAlive() && p.sendsReceptionReports());
+  }
+
+  public Generation generation() {
+    return transmitter.generation();
+  }
+
+  /** Unknown until a message from that node is received. */
+  public NodeUuid uuidOf(NodeName node) {
+    return membership.uuidOf(node);
+  }
+
+  /** Whether so many messages are unacknowledged that client programs should pause. */
+  public boolean hasAckBacklog() {
+    return membership.peers().stream()
+        .anyMatch(p -> p.isBehindWithAcks(transmitter.lastSentSequence()));
+  }
+
+  /** The messages that this generation has discarded, by reason; all are harmless. */
+  public SortedMap<String, Long> ignoredMessageCounts() {
+    return membership.ignoredMessageCounts();
+  }
+
+  /** What hb_setweight has set; nothing depends on it. */
+  public int weightOf(NodeName node) {
+    return roster.weight(node);
+  }
+
+  /** What hb_setsite has set; nothing depends on it. */
+  public String siteOf(NodeName node) {
+    return roster.site(node);
+  }
+
+  /** The status that peers and scripts see: up or active. */
+  public String advertisedState() {
+    return ownership.hasJoined() ? Peer.ACTIVE : Peer.UP;
+  }
+
+  @Override
+  public List<Peer> peers() {
+    return membership.peers();
+  }
+
+  @Override
+  public boolean wantsGroup(GroupName group) {
+    return resources.mayFinishStart(group);
+  }
+
+  @Override
+  public boolean isStartOnHold(GroupName group) {
+    return resources.isStartOnHold(group);
+  }
+
+  /** The groups' local states; much cheaper than a full {@link #status}. */
+  @Override
+  public List<Status.GroupView> groups() {
+    return resources.groupViews();
+  }
+
+  /** The present if the members are changing, or else when this generation adopted a new list. */
+  public Moment lastMemberChangeAt(Moment now) {
+    return condition.memberChange().blocksStarts() ? now : nodeListLoadedAt;
+  }
+
+  public List<GroupPlacement> groupPlacements(Moment now) {
+    return GroupPlacements.of(ownership.ownersByGroup(), condition.admin().status(now), peers());
+  }
+
+  public Status status(Moment now) {
+    return Snapshot.of(
+        now,
+        policy,
+        membership,
+        pingMonitor,
+        ipfail,
+        stopFailures,
+        ownership,
+        context,
+        waits.describeLoggedWaits(now),
+        silentNodes,
+        assessment.findings(now));
+  }
+
+  /** Whether this node would fence that node automatically now, or why not, as a sentence. */
+  public String explainFenceDecision(Moment now, NodeName name) {
+    return FenceLog.manualFenceRefusal(policy, name)
+        .map(reason -> "no: " + reason)
+        .orElseGet(() -> ownership.fences().explainDecision(now, name));
+  }
+
+  /** Absent with a peer that uses Heartbeat 3's protocol. */
+  public Optional<ClusterSnapshot> clusterSnapshot(Moment now) {
+    return ownership
+        .ownershipState()
+        .map(it -> it.captureSnapshot(now, ipfail.arePingCountsBalanced()));
+  }
+
+  public Optional<OwnershipState> ownershipState() {
+    return ownership.ownershipState();
+  }
+
+  private void checkInvariants() {
+    if (!ownership.hasJoined()) {
+      Holdings held = ownership.ownHoldings();
+      check(held == Holdings.NONE, "holds %s before it has joined", held);
+    }
+    membership.checkInvariants();
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.protocol.observer;
 import heartbeat4j.protocol.model.Formats;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-
 import java.time.Duration;
 import java.util.Optional;
 
@@ -18,22 +17,22 @@ import java.util.Optional;
  */
 record Expected(Optional<NodeName> owner, String reason, String event, Moment from, Moment due) {
 
-    static Expected noOwner(String reason) {
-        return new Expected(Optional.empty(), reason, "", Moment.NEVER, Moment.NEVER);
-    }
+  static Expected noOwner(String reason) {
+    return new Expected(Optional.empty(), reason, "", Moment.NEVER, Moment.NEVER);
+  }
 
-    /** An expectation that is due as soon as the event occurs. */
-    static Expected of(NodeName owner, String reason, String event, Moment from) {
-        return new Expected(Optional.of(owner), reason, event, from, from);
-    }
+  /** An expectation that is due as soon as the event occurs. */
+  static Expected of(NodeName owner, String reason, String event, Moment from) {
+    return new Expected(Optional.of(owner), reason, event, from, from);
+  }
 
-    /** How long after the event heartbeat4j would begin to act, as text. */
-    String delayText() {
-        Duration wait = due.since(from);
-        return wait.isZero() ? "at once" : "after " + Formats.roundedDuration(wait);
-    }
+  /** How long after the event heartbeat4j would begin to act, as text. */
+  String delayText() {
+    Duration wait = due.since(from);
+    return wait.isZero() ? "at once" : "after " + Formats.roundedDuration(wait);
+  }
 
-    boolean hasSameOwner(Expected other) {
-        return owner.equals(other.owner);
-    }
+  boolean hasSameOwner(Expected other) {
+    return owner.equals(other.owner);
+  }
 }

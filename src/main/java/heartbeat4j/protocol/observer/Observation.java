@@ -5,7 +5,6 @@ import heartbeat4j.protocol.model.policy.Failback;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.status.StatusDocument;
-
 import java.util.List;
 import java.util.Optional;
 
@@ -17,25 +16,25 @@ import java.util.Optional;
  * @param differences where the cluster currently differs from what heartbeat4j would do
  */
 public record Observation(
-        Failback failback,
-        String handOver,
-        List<StatusDocument.Node> nodes,
-        List<GroupView> groups,
-        List<Status.Decision> decisions,
-        List<String> differences) {
-    public Observation {
-        nodes = List.copyOf(nodes);
-        groups = List.copyOf(groups);
-        decisions = List.copyOf(decisions);
-        differences = List.copyOf(differences);
-    }
+    Failback failback,
+    String handOver,
+    List<StatusDocument.Node> nodes,
+    List<GroupView> groups,
+    List<Status.Decision> decisions,
+    List<String> differences) {
+  public Observation {
+    nodes = List.copyOf(nodes);
+    groups = List.copyOf(groups);
+    decisions = List.copyOf(decisions);
+    differences = List.copyOf(differences);
+  }
 
-    /**
-     * A group and the node on which heartbeat4j would run it.
-     *
-     * @param wanted where heartbeat4j would run it; absent while it would wait or cannot know
-     * @param reason the reason
-     */
-    public record GroupView(
-            GroupName name, NodeName preferred, Optional<NodeName> wanted, String reason) {}
+  /**
+   * A group and the node on which heartbeat4j would run it.
+   *
+   * @param wanted where heartbeat4j would run it; absent while it would wait or cannot know
+   * @param reason the reason
+   */
+  public record GroupView(
+      GroupName name, NodeName preferred, Optional<NodeName> wanted, String reason) {}
 }

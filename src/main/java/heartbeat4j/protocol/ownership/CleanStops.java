@@ -2,9 +2,9 @@ package heartbeat4j.protocol.ownership;
 
 import static java.util.stream.Collectors.joining;
 
+import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.safety.voting.Candidacies;
@@ -13,7 +13,6 @@ import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 import heartbeat4j.protocol.safety.voting.Voting;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,199 +26,192 @@ import java.util.stream.Stream;
  * deciding voter although all members are alive.
  */
 public final class CleanStops {
-    private final Policy policy;
-    private final Voting voting;
-    private final Electorate electorate;
-    private final Candidacies candidacies;
+  private final Policy policy;
+  private final Voting voting;
+  private final Electorate electorate;
+  private final Candidacies candidacies;
 
-    /**
-     * Why a stop would cause an outage.
-     *
-     * @param text the consequence and its cause
-     * @param linkFailed false if the only cause is that members are absent
-     */
-    public record Obstacle(String text, boolean linkFailed) {
-        /** The text with its remedy, for a refused operation such as "restart". */
-        public String describeRefusalOf(String operation) {
-            return linkFailed
-                    ? text + "; repair that link first"
-                    : "%s; repeat the %s when that node is back".formatted(text, operation);
-        }
+  /**
+   * Why a stop would cause an outage.
+   *
+   * @param text the consequence and its cause
+   * @param linkFailed false if the only cause is that members are absent
+   */
+  public record Obstacle(String text, boolean linkFailed) {
+    /** The text with its remedy, for a refused operation such as "restart". */
+    public String describeRefusalOf(String operation) {
+      return linkFailed
+          ? text + "; repair that link first"
+          : "%s; repeat the %s when that node is back".formatted(text, operation);
     }
+  }
 
-    CleanStops(Policy policy, BundleTable table) {
-        this.policy = policy;
-        this.voting = table.voting();
-        this.electorate = voting.electorate();
-        this.candidacies = table.candidacies();
-    }
+  CleanStops(Policy policy, BundleTable table) {
+    this.policy = policy;
+    this.voting = table.voting();
+    this.electorate = voting.electorate();
+    this.candidacies = table.candidacies();
+  }
 
-    /** Why a shutdown of the node would stop another owner's groups, or leave its own stopped. */
-    public Optional<Obstacle> findObstacle(Moment now, NodeName stopping) {
-        return findDependentOwner(now, stopping).or(() -> findStrandedGroups(now, stopping));
-    }
+  /** Why a shutdown of the node would stop another owner's groups, or leave its own stopped. */
+  public Optional<Obstacle> findObstacle(Moment now, NodeName stopping) {
+    return findDependentOwner(now, stopping).or(() -> findStrandedGroups(now, stopping));
+  }
 
-    /**
-     * The members whose stop a link failure makes unsafe. Empty while a member is absent or the
-     * members change, because the reports of the nodes then differ without any fault.
-     */
-    public Map<NodeName, Obstacle> findObstaclesFromFailedLinks(Moment now) {
-        Map<NodeName, Obstacle> obstacles = new TreeMap<>();
-        if (electorate.majority().isRequired()
-                && !electorate.memberChange().blocksStarts()
-                && policy.nodes().stream().allMatch(it -> isPresent(now, it))
-                && policy.nodes().stream().anyMatch(it -> !missingVoters(now, it).isEmpty())) {
-            for (NodeName node : policy.nodes()) {
-                findObstacle(now, node).ifPresent(it -> obstacles.put(node, it));
-            }
-        }
-        return obstacles;
+  /**
+   * The members whose stop a link failure makes unsafe. Empty while a member is absent or the
+   * members change, because the reports of the nodes then differ without any fault.
+   */
+  public Map<NodeName, Obstacle> findObstaclesFromFailedLinks(Moment now) {
+    Map<NodeName, Obstacle> obstacles = new TreeMap<>();
+    if (electorate.majority().isRequired()
+        && !electorate.memberChange().blocksStarts()
+        && policy.nodes().stream().allMatch(it -> isPresent(now, it))
+        && policy.nodes().stream().anyMatch(it -> !missingVoters(now, it).isEmpty())) {
+      for (NodeName node : policy.nodes()) {
+        findObstacle(now, node).ifPresent(it -> obstacles.put(node, it));
+      }
     }
+    return obstacles;
+  }
 
-    /** Why another owner needs the node's vote; this also forbids a planned restart. */
-    Optional<Obstacle> findDependentOwner(Moment now, NodeName stopping) {
-        return policy.nodes().stream()
-                .filter(it -> !it.equals(stopping) && !hasMajorityWithout(now, it, stopping))
-                .filter(it -> runsGroups(now, it) && areInContact(now, it, stopping))
-                .findFirst()
-                .map(
-                        owner ->
-                                describe(
-                                        now,
-                                        "%s would lose its majority and stop its groups",
-                                        owner,
-                                        stopping));
-    }
+  /** Why another owner needs the node's vote; this also forbids a planned restart. */
+  Optional<Obstacle> findDependentOwner(Moment now, NodeName stopping) {
+    return policy.nodes().stream()
+        .filter(it -> !it.equals(stopping) && !hasMajorityWithout(now, it, stopping))
+        .filter(it -> runsGroups(now, it) && areInContact(now, it, stopping))
+        .findFirst()
+        .map(
+            owner ->
+                describe(now, "%s would lose its majority and stop its groups", owner, stopping));
+  }
 
-    /** A group that no node is eligible to take is a matter of placement, not of contact. */
-    private Optional<Obstacle> findStrandedGroups(Moment now, NodeName stopping) {
-        for (Candidacy candidacy : candidacies.all()) {
-            ClaimState claim = candidacy.claim();
-            if (!holds(now, stopping, candidacy)
-                    || voting.adminRules().isPinnedByMaintenance(claim)) {
-                continue;
-            }
-            List<NodeName> eligible = eligibleSuccessors(now, claim, stopping);
-            if (!eligible.isEmpty()
-                    && eligible.stream().noneMatch(it -> hasMajorityWithout(now, it, stopping))) {
-                return Optional.of(
-                        describe(
-                                now,
-                                "%s would have no majority to take the groups over",
-                                eligible.getFirst(),
-                                stopping));
-            }
-        }
-        return Optional.empty();
+  /** A group that no node is eligible to take is a matter of placement, not of contact. */
+  private Optional<Obstacle> findStrandedGroups(Moment now, NodeName stopping) {
+    for (Candidacy candidacy : candidacies.all()) {
+      ClaimState claim = candidacy.claim();
+      if (!holds(now, stopping, candidacy) || voting.adminRules().isPinnedByMaintenance(claim)) {
+        continue;
+      }
+      List<NodeName> eligible = eligibleSuccessors(now, claim, stopping);
+      if (!eligible.isEmpty()
+          && eligible.stream().noneMatch(it -> hasMajorityWithout(now, it, stopping))) {
+        return Optional.of(
+            describe(
+                now,
+                "%s would have no majority to take the groups over",
+                eligible.getFirst(),
+                stopping));
+      }
     }
+    return Optional.empty();
+  }
 
-    /** Whether another node could take the bundle after the shutdown of this one. */
-    boolean hasSuccessor(Moment now, ClaimState claim) {
-        return eligibleSuccessors(now, claim, policy.self()).stream()
-                .anyMatch(it -> hasMajorityWithout(now, it, policy.self()));
-    }
+  /** Whether another node could take the bundle after the shutdown of this one. */
+  boolean hasSuccessor(Moment now, ClaimState claim) {
+    return eligibleSuccessors(now, claim, policy.self()).stream()
+        .anyMatch(it -> hasMajorityWithout(now, it, policy.self()));
+  }
 
-    private List<NodeName> eligibleSuccessors(Moment now, ClaimState claim, NodeName stopping) {
-        return claim.bundle().order().stream()
-                .filter(it -> !it.equals(stopping))
-                .filter(it -> voting.eligibility().ineligibilityReason(now, it, claim).isEmpty())
-                .toList();
-    }
+  private List<NodeName> eligibleSuccessors(Moment now, ClaimState claim, NodeName stopping) {
+    return claim.bundle().order().stream()
+        .filter(it -> !it.equals(stopping))
+        .filter(it -> voting.eligibility().ineligibilityReason(now, it, claim).isEmpty())
+        .toList();
+  }
 
-    private boolean holds(Moment now, NodeName node, Candidacy candidacy) {
-        return !candidacy.bundle().isEmpty()
-                && electorate.stanceOf(now, node, candidacy.claim()).mayBeRunning();
-    }
+  private boolean holds(Moment now, NodeName node, Candidacy candidacy) {
+    return !candidacy.bundle().isEmpty()
+        && electorate.stanceOf(now, node, candidacy.claim()).mayBeRunning();
+  }
 
-    private boolean runsGroups(Moment now, NodeName node) {
-        if (node.equals(policy.self())) {
-            return candidacies.all().stream().anyMatch(it -> holds(now, node, it));
-        }
-        PeerOwnershipState member = electorate.peer(node);
-        return !candidacies.bundles().groupsOf(member.report().heldBundles()).isEmpty()
-                || (!electorate.hasSameHaresources() && !member.report().heldBundles().isEmpty());
+  private boolean runsGroups(Moment now, NodeName node) {
+    if (node.equals(policy.self())) {
+      return candidacies.all().stream().anyMatch(it -> holds(now, node, it));
     }
+    PeerOwnershipState member = electorate.peer(node);
+    return !candidacies.bundles().groupsOf(member.report().heldBundles()).isEmpty()
+        || (!electorate.hasSameHaresources() && !member.report().heldBundles().isEmpty());
+  }
 
-    private boolean hasMajorityWithout(Moment now, NodeName node, NodeName stopping) {
-        if (!electorate.majority().isRequired()) {
-            return true;
-        }
-        int lost = 1 + missingVotersOtherThan(now, node, stopping).size();
-        return policy.nodes().size() - lost >= electorate.majority().votesNeeded();
+  private boolean hasMajorityWithout(Moment now, NodeName node, NodeName stopping) {
+    if (!electorate.majority().isRequired()) {
+      return true;
     }
+    int lost = 1 + missingVotersOtherThan(now, node, stopping).size();
+    return policy.nodes().size() - lost >= electorate.majority().votesNeeded();
+  }
 
-    private List<NodeName> missingVotersOtherThan(Moment now, NodeName node, NodeName stopping) {
-        return missingVoters(now, node).stream().filter(it -> !it.equals(stopping)).toList();
-    }
+  private List<NodeName> missingVotersOtherThan(Moment now, NodeName node, NodeName stopping) {
+    return missingVoters(now, node).stream().filter(it -> !it.equals(stopping)).toList();
+  }
 
-    private List<NodeName> missingVoters(Moment now, NodeName node) {
-        List<NodeName> missing = new ArrayList<>(policy.nodes());
-        missing.removeIf(
-                it -> it.equals(node) || (isPresent(now, it) && areInContact(now, node, it)));
-        return missing;
-    }
+  private List<NodeName> missingVoters(Moment now, NodeName node) {
+    List<NodeName> missing = new ArrayList<>(policy.nodes());
+    missing.removeIf(it -> it.equals(node) || (isPresent(now, it) && areInContact(now, node, it)));
+    return missing;
+  }
 
-    /** A node counts as alive until its deadtime, although it may already have left. */
-    private boolean isPresent(Moment now, NodeName node) {
-        if (node.equals(policy.self())) {
-            return true;
-        }
-        PeerOwnershipState member = electorate.peer(node);
-        Peer peer = member.peer();
-        return member.isLiveMember()
-                && member.report().received().isPresent()
-                && peer.wasRecentlySeen(now)
-                && !AddressLease.isPlannedRestartDeadtime(peer.deadtime(), policy.timing());
+  /** A node counts as alive until its deadtime, although it may already have left. */
+  private boolean isPresent(Moment now, NodeName node) {
+    if (node.equals(policy.self())) {
+      return true;
     }
+    PeerOwnershipState member = electorate.peer(node);
+    Peer peer = member.peer();
+    return member.isLiveMember()
+        && member.report().received().isPresent()
+        && peer.wasRecentlySeen(now)
+        && !AddressLease.isPlannedRestartDeadtime(peer.deadtime(), policy.timing());
+  }
 
-    private boolean areInContact(Moment now, NodeName one, NodeName other) {
-        return receives(now, one, other) && receives(now, other, one);
-    }
+  private boolean areInContact(Moment now, NodeName one, NodeName other) {
+    return receives(now, one, other) && receives(now, other, one);
+  }
 
-    /**
-     * A node acknowledges the same heartbeat until its deadtime, but the vote expires earlier. So
-     * the acknowledgement must have advanced while both nodes were sending.
-     */
-    private boolean receives(Moment now, NodeName receiver, NodeName sender) {
-        if (receiver.equals(policy.self())) {
-            return electorate.peer(sender).peer().isAlive();
-        }
-        Moment bothSending =
-                Moment.earlier(lastHeartbeatOf(now, receiver), lastHeartbeatOf(now, sender));
-        return electorate
-                .peer(receiver)
-                .report()
-                .lastReceptionOf(sender)
-                .filter(it -> !bothSending.hasReached(it.plus(policy.voteHoldTime())))
-                .isPresent();
+  /**
+   * A node acknowledges the same heartbeat until its deadtime, but the vote expires earlier. So the
+   * acknowledgement must have advanced while both nodes were sending.
+   */
+  private boolean receives(Moment now, NodeName receiver, NodeName sender) {
+    if (receiver.equals(policy.self())) {
+      return electorate.peer(sender).peer().isAlive();
     }
+    Moment bothSending =
+        Moment.earlier(lastHeartbeatOf(now, receiver), lastHeartbeatOf(now, sender));
+    return electorate
+        .peer(receiver)
+        .report()
+        .lastReceptionOf(sender)
+        .filter(it -> !bothSending.hasReached(it.plus(policy.voteHoldTime())))
+        .isPresent();
+  }
 
-    private Moment lastHeartbeatOf(Moment now, NodeName node) {
-        return node.equals(policy.self()) ? now : electorate.peer(node).peer().lastHeartbeatAt();
-    }
+  private Moment lastHeartbeatOf(Moment now, NodeName node) {
+    return node.equals(policy.self()) ? now : electorate.peer(node).peer().lastHeartbeatAt();
+  }
 
-    private Obstacle describe(Moment now, String consequence, NodeName node, NodeName stopping) {
-        List<NodeName> missing = missingVotersOtherThan(now, node, stopping);
-        String links =
-                missing.stream()
-                        .filter(it -> isPresent(now, it))
-                        .flatMap(
-                                it ->
-                                        Stream.concat(
-                                                describeLoss(now, it, node).stream(),
-                                                describeLoss(now, node, it).stream()))
-                        .collect(joining(" and "));
-        return new Obstacle(
-                consequence.formatted(node)
-                        + ", because it also lacks the vote of "
-                        + missing.stream().map(NodeName::text).collect(joining(", "))
-                        + (links.isEmpty() ? "" : ": " + links),
-                !links.isEmpty());
-    }
+  private Obstacle describe(Moment now, String consequence, NodeName node, NodeName stopping) {
+    List<NodeName> missing = missingVotersOtherThan(now, node, stopping);
+    String links =
+        missing.stream()
+            .filter(it -> isPresent(now, it))
+            .flatMap(
+                it ->
+                    Stream.concat(
+                        describeLoss(now, it, node).stream(), describeLoss(now, node, it).stream()))
+            .collect(joining(" and "));
+    return new Obstacle(
+        consequence.formatted(node)
+            + ", because it also lacks the vote of "
+            + missing.stream().map(NodeName::text).collect(joining(", "))
+            + (links.isEmpty() ? "" : ": " + links),
+        !links.isEmpty());
+  }
 
-    private Optional<String> describeLoss(Moment now, NodeName receiver, NodeName sender) {
-        return receives(now, receiver, sender)
-                ? Optional.empty()
-                : Optional.of("%s receives no heartbeats from %s".formatted(receiver, sender));
-    }
+  private Optional<String> describeLoss(Moment now, NodeName receiver, NodeName sender) {
+    return receives(now, receiver, sender)
+        ? Optional.empty()
+        : Optional.of("%s receives no heartbeats from %s".formatted(receiver, sender));
+  }
 }

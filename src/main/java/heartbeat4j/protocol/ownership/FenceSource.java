@@ -4,5 +4,5 @@ import heartbeat4j.protocol.safety.fencing.Fences;
 
 /** Provides the current fencing state, which a change of protocol may replace. */
 public interface FenceSource {
-    Fences fences();
+  Fences fences();
 }

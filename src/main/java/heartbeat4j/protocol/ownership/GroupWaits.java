@@ -6,7 +6,6 @@ import heartbeat4j.protocol.model.step.Wait;
 import heartbeat4j.protocol.safety.voting.Candidacy;
 import heartbeat4j.protocol.safety.voting.Electorate;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -15,86 +14,76 @@ import java.util.Optional;
 
 /** Explains what each group that this node should take over is waiting for. */
 final class GroupWaits {
-    private final BundleTable table;
-    private final Electorate electorate;
-    private final Moment now;
+  private final BundleTable table;
+  private final Electorate electorate;
+  private final Moment now;
 
-    private GroupWaits(BundleTable table, Moment now) {
-        this.table = table;
-        this.electorate = table.voting().electorate();
-        this.now = now;
-    }
+  private GroupWaits(BundleTable table, Moment now) {
+    this.table = table;
+    this.electorate = table.voting().electorate();
+    this.now = now;
+  }
 
-    static List<Wait> of(Moment now, BundleTable table) {
-        Electorate electorate = table.voting().electorate();
-        Collection<Candidacy> candidacies = table.candidacies().all();
-        GroupWaits explainer = new GroupWaits(table, now);
-        List<Wait> waits = new ArrayList<>();
-        // Skip settled groups unless a dead peer is awaited, which is rare.
-        boolean awaitsDeadPeer = electorate.anyPeerMatches(each -> each.isAwaitingVoteTimeout(now));
-        for (Candidacy each : candidacies) {
-            if (!each.bundle().isEmpty() && (awaitsDeadPeer || !each.isSettled())) {
-                explainer.waitOf(each).ifPresent(waits::add);
-            }
-        }
-        table.voting()
-                .reportRelay()
-                .findUnreachableHolder(now)
-                .filter(_ -> !electorate.memberChange().blocksStarts())
-                .filter(
-                        _ ->
-                                candidacies.stream()
-                                        .anyMatch(it -> it.claim().hasUnstartedResources()))
-                .map(GroupWaits::unreachableHolderWait)
-                .ifPresent(waits::add);
-        return waits;
+  static List<Wait> of(Moment now, BundleTable table) {
+    Electorate electorate = table.voting().electorate();
+    Collection<Candidacy> candidacies = table.candidacies().all();
+    GroupWaits explainer = new GroupWaits(table, now);
+    List<Wait> waits = new ArrayList<>();
+    // Skip settled groups unless a dead peer is awaited, which is rare.
+    boolean awaitsDeadPeer = electorate.anyPeerMatches(each -> each.isAwaitingVoteTimeout(now));
+    for (Candidacy each : candidacies) {
+      if (!each.bundle().isEmpty() && (awaitsDeadPeer || !each.isSettled())) {
+        explainer.waitOf(each).ifPresent(waits::add);
+      }
     }
+    table
+        .voting()
+        .reportRelay()
+        .findUnreachableHolder(now)
+        .filter(_ -> !electorate.memberChange().blocksStarts())
+        .filter(_ -> candidacies.stream().anyMatch(it -> it.claim().hasUnstartedResources()))
+        .map(GroupWaits::unreachableHolderWait)
+        .ifPresent(waits::add);
+    return waits;
+  }
 
-    private static Wait unreachableHolderWait(NodeName node) {
-        return Wait.atMostUntil(
-                Moment.NEVER,
-                "Resources are not started",
-                node + " may run them under a different haresources, and has not answered");
-    }
+  private static Wait unreachableHolderWait(NodeName node) {
+    return Wait.atMostUntil(
+        Moment.NEVER,
+        "Resources are not started",
+        node + " may run them under a different haresources, and has not answered");
+  }
 
-    private Optional<Wait> waitOf(Candidacy candidacy) {
-        String subject = candidacy.bundle().asSubjectAndVerb() + " not acquired";
-        return switch (candidacy.stance()) {
-            case IDLE ->
-                    isNextInLine(candidacy) ? deadPeerWait(candidacy, subject) : Optional.empty();
-            case ASKING, FOUND ->
-                    Optional.of(
-                            Wait.atMostUntil(
-                                    Moment.NEVER,
-                                    subject,
-                                    table.explanationOf(candidacy).describeStance(now)));
-            case OWNING, RELEASING, UNFIT -> Optional.empty();
-        };
-    }
+  private Optional<Wait> waitOf(Candidacy candidacy) {
+    String subject = candidacy.bundle().asSubjectAndVerb() + " not acquired";
+    return switch (candidacy.stance()) {
+      case IDLE -> isNextInLine(candidacy) ? deadPeerWait(candidacy, subject) : Optional.empty();
+      case ASKING, FOUND ->
+          Optional.of(
+              Wait.atMostUntil(
+                  Moment.NEVER, subject, table.explanationOf(candidacy).describeStance(now)));
+      case OWNING, RELEASING, UNFIT -> Optional.empty();
+    };
+  }
 
-    /** Whether this node is next in line and no live node owns the group. */
-    private boolean isNextInLine(Candidacy candidacy) {
-        return table.voting().eligibility().isEligible(now, electorate.self(), candidacy.claim())
-                && table.ranking().countBetterEligibleNodes(now, candidacy.claim()) == 0
-                && electorate.ownersOf(now, candidacy.claim()).stream()
-                        .flatMap(owner -> electorate.findPeer(owner).stream())
-                        .allMatch(owner -> owner.isAwaitingVoteTimeout(now));
-    }
+  /** Whether this node is next in line and no live node owns the group. */
+  private boolean isNextInLine(Candidacy candidacy) {
+    return table.voting().eligibility().isEligible(now, electorate.self(), candidacy.claim())
+        && table.ranking().countBetterEligibleNodes(now, candidacy.claim()) == 0
+        && electorate.ownersOf(now, candidacy.claim()).stream()
+            .flatMap(owner -> electorate.findPeer(owner).stream())
+            .allMatch(owner -> owner.isAwaitingVoteTimeout(now));
+  }
 
-    private Optional<Wait> deadPeerWait(Candidacy candidacy, String subject) {
-        return electorate.peers().stream()
-                .filter(
-                        each ->
-                                each.isAwaitingVoteTimeout(now)
-                                        && each.mayBeRunning(now, candidacy.name()))
-                .max(Comparator.comparing(PeerOwnershipState::goneAt))
-                .map(
-                        dead ->
-                                Wait.until(
-                                        dead.goneAt(),
-                                        subject,
-                                        dead.name()
-                                                + " may still be running resources; the"
-                                                + " wait for it ends"));
-    }
+  private Optional<Wait> deadPeerWait(Candidacy candidacy, String subject) {
+    return electorate.peers().stream()
+        .filter(each -> each.isAwaitingVoteTimeout(now) && each.mayBeRunning(now, candidacy.name()))
+        .max(Comparator.comparing(PeerOwnershipState::goneAt))
+        .map(
+            dead ->
+                Wait.until(
+                    dead.goneAt(),
+                    subject,
+                    dead.name() + " may still be running resources; the" + " wait for it ends"));
+  }
 }

@@ -1,19 +1,18 @@
 package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.protocol.model.Moment;
-import heartbeat4j.protocol.resources.admin.Administration;
-import heartbeat4j.protocol.safety.fencing.SelfFence;
-import heartbeat4j.protocol.resources.Checks;
-import heartbeat4j.protocol.resources.FailbackSchedule;
-import heartbeat4j.protocol.resources.ResourceTable;
-import heartbeat4j.protocol.safety.memberchange.MemberChange;
 import heartbeat4j.protocol.membership.LocalHealth;
 import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.membership.TiebreakerMonitor;
 import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.step.Outbox;
-
+import heartbeat4j.protocol.resources.Checks;
+import heartbeat4j.protocol.resources.FailbackSchedule;
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.resources.admin.Administration;
+import heartbeat4j.protocol.safety.fencing.SelfFence;
+import heartbeat4j.protocol.safety.memberchange.MemberChange;
 import java.util.List;
 
 /**
@@ -21,37 +20,37 @@ import java.util.List;
  * change of the members.
  */
 public record LocalCondition(
-        LocalHealth health,
-        TiebreakerMonitor tiebreaker,
-        Checks checks,
-        FailbackSchedule failbackSchedule,
-        SelfFence selfFence,
-        Administration admin,
-        MemberChange memberChange) {
-    public static LocalCondition of(
-            Moment now,
-            Policy policy,
-            LocalHealth health,
-            List<Peer> peers,
-            ResourceTable resources,
-            Transmitter transmitter,
-            Outbox outbox) {
-        return new LocalCondition(
-                health,
-                new TiebreakerMonitor(policy, outbox),
-                new Checks(now, policy.health(), resources, outbox),
-                new FailbackSchedule(policy.health()),
-                new SelfFence(now, policy, resources, outbox),
-                new Administration(policy, peers, resources, outbox),
-                new MemberChange(now, policy, transmitter, outbox));
-    }
+    LocalHealth health,
+    TiebreakerMonitor tiebreaker,
+    Checks checks,
+    FailbackSchedule failbackSchedule,
+    SelfFence selfFence,
+    Administration admin,
+    MemberChange memberChange) {
+  public static LocalCondition of(
+      Moment now,
+      Policy policy,
+      LocalHealth health,
+      List<Peer> peers,
+      ResourceTable resources,
+      Transmitter transmitter,
+      Outbox outbox) {
+    return new LocalCondition(
+        health,
+        new TiebreakerMonitor(policy, outbox),
+        new Checks(now, policy.health(), resources, outbox),
+        new FailbackSchedule(policy.health()),
+        new SelfFence(now, policy, resources, outbox),
+        new Administration(policy, peers, resources, outbox),
+        new MemberChange(now, policy, transmitter, outbox));
+  }
 
-    public void setPolicy(Moment now, Policy changed) {
-        tiebreaker.setPolicy(changed);
-        checks.setRules(now, changed.health());
-        failbackSchedule.setRules(changed.health());
-        selfFence.setPolicy(changed);
-        admin.setPolicy(now, changed);
-        memberChange.setPolicy(changed);
-    }
+  public void setPolicy(Moment now, Policy changed) {
+    tiebreaker.setPolicy(changed);
+    checks.setRules(now, changed.health());
+    failbackSchedule.setRules(changed.health());
+    selfFence.setPolicy(changed);
+    admin.setPolicy(now, changed);
+    memberChange.setPolicy(changed);
+  }
 }

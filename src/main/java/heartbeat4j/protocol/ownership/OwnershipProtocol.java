@@ -1,14 +1,14 @@
 package heartbeat4j.protocol.ownership;
 
-import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.membership.Membership;
 import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.membership.StallDetector;
+import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.message.Acknowledgement;
 import heartbeat4j.protocol.model.message.Message;
-import heartbeat4j.protocol.placement.PingLimits;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.placement.PingLimits;
 
 /**
  * Decides which groups this node owns. The desired ownership is recomputed from the current state
@@ -17,49 +17,49 @@ import heartbeat4j.protocol.model.step.Event;
  * <p>Only the node drives the protocol; all other classes take one of the roles that it extends.
  */
 public interface OwnershipProtocol
-        extends OwnershipStatus,
-                MoveCommands,
-                LeaveCommands,
-                TakeoverForecast,
-                HeartbeatSource,
-                RestartView {
-    /**
-     * Ends all exchanges with peers, because another protocol implementation takes over.
-     *
-     * @return whether an operator had moved foreign groups to this node
-     */
-    boolean stopForProtocolSwitch();
+    extends OwnershipStatus,
+        MoveCommands,
+        LeaveCommands,
+        TakeoverForecast,
+        HeartbeatSource,
+        RestartView {
+  /**
+   * Ends all exchanges with peers, because another protocol implementation takes over.
+   *
+   * @return whether an operator had moved foreign groups to this node
+   */
+  boolean stopForProtocolSwitch();
 
-    /** Adapts a changed configuration to this protocol. */
-    default Policy adaptPolicy(Policy changed) {
-        return changed;
-    }
+  /** Adapts a changed configuration to this protocol. */
+  default Policy adaptPolicy(Policy changed) {
+    return changed;
+  }
 
-    /**
-     * Called first in every step.
-     *
-     * @param stalls whether this node has stalled, in which case peer reports may be stale
-     * @param event the event that this step handles
-     */
-    void beginStep(Moment moment, StallDetector stalls, Event event);
+  /**
+   * Called first in every step.
+   *
+   * @param stalls whether this node has stalled, in which case peer reports may be stale
+   * @param event the event that this step handles
+   */
+  void beginStep(Moment moment, StallDetector stalls, Event event);
 
-    void setPolicy(Policy changed);
+  void setPolicy(Policy changed);
 
-    // ---- events ----
+  // ---- events ----
 
-    void onPeerDied(Peer peer);
+  void onPeerDied(Peer peer);
 
-    void onPeerGenerationChanged(Peer peer, Membership.PeerChange change);
+  void onPeerGenerationChanged(Peer peer, Membership.PeerChange change);
 
-    void onMessage(Message message, Acknowledgement acknowledgement);
+  void onMessage(Message message, Acknowledgement acknowledgement);
 
-    /** Sets which moves the ping nodes allow. */
-    void setPingLimits(PingLimits limits);
+  /** Sets which moves the ping nodes allow. */
+  void setPingLimits(PingLimits limits);
 
-    // ---- evaluation ----
+  // ---- evaluation ----
 
-    /** Computes which groups this node should hold, and starts the scripts to get there. */
-    void evaluate(boolean communicationUp);
+  /** Computes which groups this node should hold, and starts the scripts to get there. */
+  void evaluate(boolean communicationUp);
 
-    Moment wakeAt();
+  Moment wakeAt();
 }

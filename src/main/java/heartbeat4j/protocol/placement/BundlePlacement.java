@@ -2,17 +2,16 @@ package heartbeat4j.protocol.placement;
 
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.resources.GroupRunner;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.resources.GroupRunner;
 import heartbeat4j.protocol.safety.voting.Bundle;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
 import heartbeat4j.protocol.safety.voting.PlacementAdvisor;
 import heartbeat4j.protocol.safety.voting.Voting;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,205 +21,206 @@ import java.util.Optional;
  * an operator has moved it.
  */
 public class BundlePlacement implements PlacementAdvisor {
-    private final ClaimState claim;
-    private final Voting voting;
-    private final Electorate electorate;
-    private final Ranking ranking;
-    private final RequestSchedule schedule;
-    private final Preemption preemption;
+  private final ClaimState claim;
+  private final Voting voting;
+  private final Electorate electorate;
+  private final Ranking ranking;
+  private final RequestSchedule schedule;
+  private final Preemption preemption;
 
-    /** Set for good once any node may have run the bundle; its first acquisition is not a move. */
-    private boolean everOwned;
+  /** Set for good once any node may have run the bundle; its first acquisition is not a move. */
+  private boolean everOwned;
 
-    /** Applies in the stance FOUND: when the manual move that brought the bundle here ends. */
-    private Optional<Moment> inheritedMoveEnd = Optional.empty();
+  /** Applies in the stance FOUND: when the manual move that brought the bundle here ends. */
+  private Optional<Moment> inheritedMoveEnd = Optional.empty();
 
-    public BundlePlacement(ClaimState claim, PlacementContext context) {
-        this.claim = claim;
-        this.voting = context.voting();
-        this.electorate = voting.electorate();
-        this.ranking = context.ranking();
-        this.schedule = new RequestSchedule(claim, ranking);
-        this.preemption = new Preemption(claim, context);
+  public BundlePlacement(ClaimState claim, PlacementContext context) {
+    this.claim = claim;
+    this.voting = context.voting();
+    this.electorate = voting.electorate();
+    this.ranking = context.ranking();
+    this.schedule = new RequestSchedule(claim, ranking);
+    this.preemption = new Preemption(claim, context);
+  }
+
+  // ---- advice ----
+
+  @Override
+  public List<NodeName> ownersByPriority() {
+    return ranking.priorityOrder(claim);
+  }
+
+  @Override
+  public boolean shouldRequestVotes(Moment now) {
+    return now.hasReached(schedule.retryFrom()) && now.hasReached(earliestRequestAt(now, schedule));
+  }
+
+  /** When the better nodes have had their chance to take the unowned bundle. */
+  protected Moment earliestRequestAt(Moment now, RequestSchedule requests) {
+    return requests.earliestRequestAt(now);
+  }
+
+  @Override
+  public boolean shouldYieldToBetterNode(Moment now) {
+    return ranking.isBetterNodeRequesting(now, claim);
+  }
+
+  @Override
+  public Advice adviseOwner(Moment now) {
+    Optional<Move> move =
+        claim.hasFailedGroup()
+            ? chooseMoveAfterFailedStart(now)
+            : preemption.evaluateMove(now, areEnabledGroupsRunning());
+    return move.map(this::beginMove).orElseGet(Advice.Keep::new);
+  }
+
+  private Optional<Move> chooseMoveAfterFailedStart(Moment now) {
+    if (preemption.isFlapDamped(now)) {
+      return Optional.empty();
     }
+    String detail = "group %s failed to start on this node".formatted(claim.failedGroupNames());
+    return successor(now).map(to -> new Move(to, MoveReason.FAILED_START, detail));
+  }
 
-    // ---- advice ----
+  /** Turns a move that is due into advice. */
+  protected Advice beginMove(Move move) {
+    return move.reason() == MoveReason.FAILED_START
+        ? new Advice.LeaveToOthers()
+        : new Advice.HandOver(move.to(), move.reason().toOwnershipReason(), move.detail());
+  }
 
-    @Override
-    public List<NodeName> ownersByPriority() {
-        return ranking.priorityOrder(claim);
+  private boolean areEnabledGroupsRunning() {
+    return claim.isRunningExcept(
+        it ->
+            claim.bundle().isNodeExcludedFromGroup(electorate.self(), it)
+                || voting.adminRules().isDisabled(it)
+                || voting.adminRules().mustStopForRequiredCheck(it));
+  }
+
+  @Override
+  public Optional<NodeName> successor(Moment now) {
+    return ranking.bestEligiblePeer(now, claim);
+  }
+
+  @Override
+  public boolean shouldRetryFailedStart(Moment now) {
+    Duration wait =
+        voting.eligibility().isAnyPeerEligible(now, claim)
+            ? HealthReport.FAILED_START_TIMEOUT
+            : GroupRunner.RETRY;
+    return now.hasReached(claim.stanceEnteredAt().plus(wait))
+        || electorate.incomingHandover(claim.name()).filter(Handover::manual).isPresent()
+        || !voting.eligibility().isAnyAllowedPeerPresent(claim);
+  }
+
+  @Override
+  public boolean mayChangeOnAnyHeartbeat() {
+    return (claim.stance() == Stance.OWNING && !areEnabledGroupsRunning())
+        || preemption.isMoveDeferred();
+  }
+
+  @Override
+  public Moment wakeAt(Moment now) {
+    Moment due =
+        switch (claim.stance()) {
+          case IDLE -> nextRequestAt(now);
+          case UNFIT -> nextRetryAt(now);
+          case ASKING, FOUND, OWNING, RELEASING -> Moment.NEVER;
+        };
+    return Moment.earlier(due, preemption.wakeAt(now));
+  }
+
+  private Moment nextRequestAt(Moment now) {
+    if (schedule.unownedSince().equals(Moment.NEVER)
+        || !voting.eligibility().isEligible(now, electorate.self(), claim)) {
+      return Moment.NEVER;
     }
+    Moment due = Moment.later(schedule.retryFrom(), earliestRequestAt(now, schedule));
+    // A request that is already due waits for a peer's report, not for a timer.
+    return now.hasReached(due) ? Moment.NEVER : due;
+  }
 
-    @Override
-    public boolean shouldRequestVotes(Moment now) {
-        return now.hasReached(schedule.retryFrom())
-                && now.hasReached(earliestRequestAt(now, schedule));
+  private Moment nextRetryAt(Moment now) {
+    Moment retry = claim.stanceEnteredAt().plus(GroupRunner.RETRY);
+    return now.hasReached(retry)
+        ? claim.stanceEnteredAt().plus(HealthReport.FAILED_START_TIMEOUT)
+        : retry;
+  }
+
+  // ---- notifications ----
+
+  @Override
+  public void beginEvaluation(Moment now, boolean mayRunOnPeer) {
+    everOwned |= mayRunOnPeer;
+    schedule.trackUnownedTime(now, mayRunOnPeer);
+  }
+
+  @Override
+  public void onStanceChanged(Moment now, Stance previous) {
+    boolean owns = claim.stance() == Stance.OWNING;
+    if (everOwned && (owns || previous == Stance.OWNING)) {
+      preemption.recordMove(now);
     }
-
-    /** When the better nodes have had their chance to take the unowned bundle. */
-    protected Moment earliestRequestAt(Moment now, RequestSchedule requests) {
-        return requests.earliestRequestAt(now);
+    everOwned |= owns;
+    if (!owns) {
+      preemption.onOwnershipEnded();
+    } else if (previous == Stance.RELEASING) {
+      preemption.onStopFailed(now);
+    } else if (inheritedMoveEnd.isPresent()) {
+      preemption.resumeManualMove(now, inheritedMoveEnd.get());
+    } else {
+      preemption.onAcquired(now, electorate.incomingHandover(claim.name()));
     }
+    inheritedMoveEnd = Optional.empty();
+  }
 
-    @Override
-    public boolean shouldYieldToBetterNode(Moment now) {
-        return ranking.isBetterNodeRequesting(now, claim);
+  @Override
+  public void onBundleRedefined(Bundle previous) {
+    NodeName preferred = claim.bundle().preferredNode();
+    if (claim.stance() == Stance.OWNING
+        && electorate.onlyPeer().isPresent()
+        && !preferred.equals(previous.preferredNode())) {
+      preemption.onPreferredNodeChanged(preferred);
     }
+  }
 
-    @Override
-    public Advice adviseOwner(Moment now) {
-        Optional<Move> move =
-                claim.hasFailedGroup()
-                        ? chooseMoveAfterFailedStart(now)
-                        : preemption.evaluateMove(now, areEnabledGroupsRunning());
-        return move.map(this::beginMove).orElseGet(Advice.Keep::new);
-    }
+  @Override
+  public void onRequestTimedOut(Moment now) {
+    schedule.onRequestTimedOut(now);
+  }
 
-    private Optional<Move> chooseMoveAfterFailedStart(Moment now) {
-        if (preemption.isFlapDamped(now)) {
-            return Optional.empty();
-        }
-        String detail = "group %s failed to start on this node".formatted(claim.failedGroupNames());
-        return successor(now).map(to -> new Move(to, MoveReason.FAILED_START, detail));
-    }
+  // ---- manual moves and explanations ----
 
-    /** Turns a move that is due into advice. */
-    protected Advice beginMove(Move move) {
-        return move.reason() == MoveReason.FAILED_START
-                ? new Advice.LeaveToOthers()
-                : new Advice.HandOver(move.to(), move.reason().toOwnershipReason(), move.detail());
-    }
+  /** Records that an operator had moved the bundle, which has just been found running, here. */
+  public void inheritManualMove(Moment end) {
+    inheritedMoveEnd = Optional.of(end);
+  }
 
-    private boolean areEnabledGroupsRunning() {
-        return claim.isRunningExcept(
-                it ->
-                        claim.bundle().isNodeExcludedFromGroup(electorate.self(), it)
-                                || voting.adminRules().isDisabled(it)
-                                || voting.adminRules().mustStopForRequiredCheck(it));
-    }
+  /** Until when a manual move keeps the bundle here. */
+  public Optional<Moment> manualMoveEnd() {
+    return inheritedMoveEnd.or(preemption::manualMoveEnd);
+  }
 
-    @Override
-    public Optional<NodeName> successor(Moment now) {
-        return ranking.bestEligiblePeer(now, claim);
-    }
+  /** Why the bundle stays here for now, although the ping nodes favour the other node. */
+  public Optional<String> moveDeferralReason(Moment now, NodeName to) {
+    return claim.stance() == Stance.OWNING
+        ? preemption.moveDeferralReason(now, to)
+        : Optional.empty();
+  }
 
-    @Override
-    public boolean shouldRetryFailedStart(Moment now) {
-        Duration wait =
-                voting.eligibility().isAnyPeerEligible(now, claim)
-                        ? HealthReport.FAILED_START_TIMEOUT
-                        : GroupRunner.RETRY;
-        return now.hasReached(claim.stanceEnteredAt().plus(wait))
-                || electorate.incomingHandover(claim.name()).filter(Handover::manual).isPresent()
-                || !voting.eligibility().isAnyAllowedPeerPresent(claim);
-    }
+  /** The node on which the bundle belongs, and why. */
+  public Optional<Status.Wanted> wantedOwner(Moment now) {
+    return ranking
+        .pendingHandover(claim)
+        .map(it -> new Status.Wanted(it.to(), "a handover is in progress"))
+        .or(
+            () ->
+                ranking
+                    .chooseOwner(now, claim, preemption::noFailbackReason)
+                    .map(Placement.Verdict::toWanted));
+  }
 
-    @Override
-    public boolean mayChangeOnAnyHeartbeat() {
-        return (claim.stance() == Stance.OWNING && !areEnabledGroupsRunning())
-                || preemption.isMoveDeferred();
-    }
-
-    @Override
-    public Moment wakeAt(Moment now) {
-        Moment due =
-                switch (claim.stance()) {
-                    case IDLE -> nextRequestAt(now);
-                    case UNFIT -> nextRetryAt(now);
-                    case ASKING, FOUND, OWNING, RELEASING -> Moment.NEVER;
-                };
-        return Moment.earlier(due, preemption.wakeAt(now));
-    }
-
-    private Moment nextRequestAt(Moment now) {
-        if (schedule.unownedSince().equals(Moment.NEVER)
-                || !voting.eligibility().isEligible(now, electorate.self(), claim)) {
-            return Moment.NEVER;
-        }
-        Moment due = Moment.later(schedule.retryFrom(), earliestRequestAt(now, schedule));
-        // A request that is already due waits for a peer's report, not for a timer.
-        return now.hasReached(due) ? Moment.NEVER : due;
-    }
-
-    private Moment nextRetryAt(Moment now) {
-        Moment retry = claim.stanceEnteredAt().plus(GroupRunner.RETRY);
-        return now.hasReached(retry)
-                ? claim.stanceEnteredAt().plus(HealthReport.FAILED_START_TIMEOUT)
-                : retry;
-    }
-
-    // ---- notifications ----
-
-    @Override
-    public void beginEvaluation(Moment now, boolean mayRunOnPeer) {
-        everOwned |= mayRunOnPeer;
-        schedule.trackUnownedTime(now, mayRunOnPeer);
-    }
-
-    @Override
-    public void onStanceChanged(Moment now, Stance previous) {
-        boolean owns = claim.stance() == Stance.OWNING;
-        if (everOwned && (owns || previous == Stance.OWNING)) {
-            preemption.recordMove(now);
-        }
-        everOwned |= owns;
-        if (!owns) {
-            preemption.onOwnershipEnded();
-        } else if (previous == Stance.RELEASING) {
-            preemption.onStopFailed(now);
-        } else if (inheritedMoveEnd.isPresent()) {
-            preemption.resumeManualMove(now, inheritedMoveEnd.get());
-        } else {
-            preemption.onAcquired(now, electorate.incomingHandover(claim.name()));
-        }
-        inheritedMoveEnd = Optional.empty();
-    }
-
-    @Override
-    public void onBundleRedefined(Bundle previous) {
-        NodeName preferred = claim.bundle().preferredNode();
-        if (claim.stance() == Stance.OWNING
-                && electorate.onlyPeer().isPresent()
-                && !preferred.equals(previous.preferredNode())) {
-            preemption.onPreferredNodeChanged(preferred);
-        }
-    }
-
-    @Override
-    public void onRequestTimedOut(Moment now) {
-        schedule.onRequestTimedOut(now);
-    }
-
-    // ---- manual moves and explanations ----
-
-    /** Records that an operator had moved the bundle, which has just been found running, here. */
-    public void inheritManualMove(Moment end) {
-        inheritedMoveEnd = Optional.of(end);
-    }
-
-    /** Until when a manual move keeps the bundle here. */
-    public Optional<Moment> manualMoveEnd() {
-        return inheritedMoveEnd.or(preemption::manualMoveEnd);
-    }
-
-    /** Why the bundle stays here for now, although the ping nodes favour the other node. */
-    public Optional<String> moveDeferralReason(Moment now, NodeName to) {
-        return claim.stance() == Stance.OWNING
-                ? preemption.moveDeferralReason(now, to)
-                : Optional.empty();
-    }
-
-    /** The node on which the bundle belongs, and why. */
-    public Optional<Status.Wanted> wantedOwner(Moment now) {
-        return ranking.pendingHandover(claim)
-                .map(it -> new Status.Wanted(it.to(), "a handover is in progress"))
-                .or(
-                        () ->
-                                ranking.chooseOwner(now, claim, preemption::noFailbackReason)
-                                        .map(Placement.Verdict::toWanted));
-    }
-
-    public Preemption preemption() {
-        return preemption;
-    }
+  public Preemption preemption() {
+    return preemption;
+  }
 }

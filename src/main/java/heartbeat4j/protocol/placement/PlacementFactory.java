@@ -7,12 +7,12 @@ import heartbeat4j.protocol.safety.voting.ClaimState;
  */
 @FunctionalInterface
 public interface PlacementFactory {
-    PlacementFactory STANDARD = BundlePlacement::new;
+  PlacementFactory STANDARD = BundlePlacement::new;
 
-    BundlePlacement create(ClaimState claim, PlacementContext context);
+  BundlePlacement create(ClaimState claim, PlacementContext context);
 
-    /** Whether a step may skip the groups whose inputs have not changed. */
-    default boolean allowsIncrementalEvaluation() {
-        return true;
-    }
+  /** Whether a step may skip the groups whose inputs have not changed. */
+  default boolean allowsIncrementalEvaluation() {
+    return true;
+  }
 }

@@ -4,15 +4,14 @@ import static heartbeat4j.protocol.model.Notice.Level.INFO;
 
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.resources.FlapDamping;
-import heartbeat4j.protocol.resources.GroupRunner;
 import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
 import heartbeat4j.protocol.model.policy.Failback;
+import heartbeat4j.protocol.resources.FlapDamping;
+import heartbeat4j.protocol.resources.GroupRunner;
 import heartbeat4j.protocol.safety.voting.Candidacy;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
-
 import java.time.Duration;
 import java.util.Optional;
 
@@ -21,268 +20,265 @@ import java.util.Optional;
  * releases are decided in {@link Candidacy}.
  */
 public final class Preemption {
-    private final PlacementContext context;
-    private final Ranking ranking;
-    private final HealthComparison health;
-    private final ClaimState claim;
-    private final Electorate electorate;
+  private final PlacementContext context;
+  private final Ranking ranking;
+  private final HealthComparison health;
+  private final ClaimState claim;
+  private final Electorate electorate;
 
-    private final ManualPlacement manualPlacement = new ManualPlacement();
-    private final FlapDamping damping = new FlapDamping();
-    private int toleratedAdvantage;
+  private final ManualPlacement manualPlacement = new ManualPlacement();
+  private final FlapDamping damping = new FlapDamping();
+  private int toleratedAdvantage;
 
-    /** Set when the group was handed over to this node; cleared once it runs here. */
-    private boolean awaitingFirstStart;
+  /** Set when the group was handed over to this node; cleared once it runs here. */
+  private boolean awaitingFirstStart;
 
-    private Optional<NodeName> failbackTarget = Optional.empty();
-    private Moment targetHealthySince = Moment.NEVER;
-    private String deferralReason = "";
-    private Moment retryAt = Moment.LONG_AGO;
+  private Optional<NodeName> failbackTarget = Optional.empty();
+  private Moment targetHealthySince = Moment.NEVER;
+  private String deferralReason = "";
+  private Moment retryAt = Moment.LONG_AGO;
 
-    Preemption(ClaimState claim, PlacementContext context) {
-        this.claim = claim;
-        this.context = context;
-        this.electorate = context.voting().electorate();
-        this.ranking = context.ranking();
-        this.health = context.health();
+  Preemption(ClaimState claim, PlacementContext context) {
+    this.claim = claim;
+    this.context = context;
+    this.electorate = context.voting().electorate();
+    this.ranking = context.ranking();
+    this.health = context.health();
+  }
+
+  /** Records a move to or from this node, for flap damping. */
+  void recordMove(Moment now) {
+    damping.recordMove(now, electorate.policy().flaps());
+  }
+
+  /** This node now owns the group, possibly through a handover. */
+  public void onAcquired(Moment now, Optional<Handover> handover) {
+    awaitingFirstStart = handover.isPresent();
+    boolean manual = handover.filter(Handover::manual).isPresent();
+    if (manual) {
+      Duration limit = handover.orElseThrow().left();
+      manualPlacement.holdUntil(limit.isPositive() ? now.plus(limit) : Moment.NEVER);
     }
+    toleratedAdvantage = manual ? bestPeerHealthAdvantage(now) : 0;
+  }
 
-    /** Records a move to or from this node, for flap damping. */
-    void recordMove(Moment now) {
-        damping.recordMove(now, electorate.policy().flaps());
+  /** This node owns the group again, under a manual move that precedes a restart. */
+  void resumeManualMove(Moment now, Moment moveEnd) {
+    awaitingFirstStart = true;
+    manualPlacement.holdUntil(moveEnd);
+    toleratedAdvantage = bestPeerHealthAdvantage(now);
+  }
+
+  /** A handover has failed at a stop: the group is restarted here before the next attempt. */
+  void onStopFailed(Moment now) {
+    retryAt = now.plus(GroupRunner.RETRY);
+  }
+
+  /** This node no longer owns the group. */
+  void onOwnershipEnded() {
+    manualPlacement.clear();
+    deferralReason = "";
+    failbackTarget = Optional.empty();
+    targetHealthySince = Moment.NEVER;
+  }
+
+  /** A reload has changed the group's preferred node in a pair. */
+  void onPreferredNodeChanged(NodeName to) {
+    if (to.equals(electorate.self())) {
+      manualPlacement.clear();
+    } else {
+      manualPlacement.expire();
     }
+  }
 
-    /** This node now owns the group, possibly through a handover. */
-    public void onAcquired(Moment now, Optional<Handover> handover) {
-        awaitingFirstStart = handover.isPresent();
-        boolean manual = handover.filter(Handover::manual).isPresent();
-        if (manual) {
-            Duration limit = handover.orElseThrow().left();
-            manualPlacement.holdUntil(limit.isPositive() ? now.plus(limit) : Moment.NEVER);
-        }
-        toleratedAdvantage = manual ? bestPeerHealthAdvantage(now) : 0;
+  /** Whether a manual move keeps the group here, with or without a time limit. */
+  public boolean isManuallyPlaced() {
+    return manualPlacement.isInEffect();
+  }
+
+  Optional<Moment> manualMoveEnd() {
+    return manualPlacement.expiresAt();
+  }
+
+  /** Why the owner keeps the group although the preferred node could take it. */
+  Optional<String> noFailbackReason(NodeName owner) {
+    boolean here = owner.equals(electorate.self());
+    if (here && manualPlacement.isInEffect()) {
+      return Optional.of("moved there by an operator");
     }
+    return here && isAutoFailbackOn()
+        ? Optional.of(deferralReason).filter(reason -> !reason.isEmpty())
+        : Optional.of(Placement.noFailbackReason(electorate.policy().failback(), owner));
+  }
 
-    /** This node owns the group again, under a manual move that precedes a restart. */
-    void resumeManualMove(Moment now, Moment moveEnd) {
-        awaitingFirstStart = true;
-        manualPlacement.holdUntil(moveEnd);
-        toleratedAdvantage = bestPeerHealthAdvantage(now);
+  /** The flap damping message; may be empty. */
+  public String dampingMessage(Moment now) {
+    return damping.describeSuppression(now, electorate.policy().flaps());
+  }
+
+  /** How much lower the penalty of the best other node is; 0 if it is not. */
+  private int bestPeerHealthAdvantage(Moment now) {
+    if (electorate.healthPenaltyOf(electorate.self(), claim) == 0) {
+      return 0;
     }
+    return ranking
+        .bestEligiblePeer(now, claim)
+        .map(other -> health.penaltyAdvantageOf(other, claim))
+        .filter(advantage -> advantage > 0)
+        .orElse(0);
+  }
 
-    /** A handover has failed at a stop: the group is restarted here before the next attempt. */
-    void onStopFailed(Moment now) {
-        retryAt = now.plus(GroupRunner.RETRY);
+  /**
+   * Returns the move that is due. A group that was handed over must run here before it moves on,
+   * because the previous owner waits for that.
+   */
+  Optional<Move> evaluateMove(Moment now, boolean running) {
+    awaitingFirstStart &= !running;
+    if (awaitingFirstStart) {
+      return Optional.empty();
     }
-
-    /** This node no longer owns the group. */
-    void onOwnershipEnded() {
-        manualPlacement.clear();
-        deferralReason = "";
-        failbackTarget = Optional.empty();
-        targetHealthySince = Moment.NEVER;
+    String previousDeferral = deferralReason;
+    deferralReason = "";
+    int advantage = bestPeerHealthAdvantage(now);
+    // A manual move does not override a required check.
+    toleratedAdvantage =
+        electorate.failsRequiredCheck(electorate.self(), claim)
+            ? 0
+            : Math.min(toleratedAdvantage, advantage);
+    Optional<Move> move =
+        advantage > toleratedAdvantage ? evaluateHealthMove(now, advantage) : evaluateFailback(now);
+    if (deferralReason.isEmpty() && move.isPresent() && !now.hasReached(retryAt)) {
+      deferralReason = "its last stop failed";
     }
-
-    /** A reload has changed the group's preferred node in a pair. */
-    void onPreferredNodeChanged(NodeName to) {
-        if (to.equals(electorate.self())) {
-            manualPlacement.clear();
-        } else {
-            manualPlacement.expire();
-        }
+    if (move.isPresent() && !deferralReason.isEmpty()) {
+      if (previousDeferral.isEmpty() && !claim.bundle().isEmpty()) {
+        context
+            .outbox()
+            .logDecision(
+                INFO,
+                "%s not handed over to %s"
+                    .formatted(claim.bundle().asSubjectAndVerb(), move.get().to()),
+                deferralReason);
+      }
+      return Optional.empty();
     }
+    return move;
+  }
 
-    /** Whether a manual move keeps the group here, with or without a time limit. */
-    public boolean isManuallyPlaced() {
-        return manualPlacement.isInEffect();
+  private Optional<Move> evaluateHealthMove(Moment now, int advantage) {
+    NodeName other = ranking.bestEligiblePeer(now, claim).orElseThrow();
+    // Leaving an unhealthy node is mandatory, so flap damping does not apply.
+    String dampingReason =
+        advantage == HealthPenalty.UNHEALTHY
+            ? ""
+            : damping.describeSuppression(now, electorate.policy().flaps());
+    deferralReason =
+        dampingReason.isEmpty()
+            ? health
+                .unknownHealthReason(now, other)
+                .or(() -> health.pingObstacle(other, MoveReason.HEALTH))
+                .orElse("")
+            : dampingReason;
+    return Optional.of(new Move(other, MoveReason.HEALTH, health.describeHealthMove(other, claim)));
+  }
+
+  /** Failback is optional: it waits while the group is flapping or the target is no better. */
+  private Optional<Move> evaluateFailback(Moment now) {
+    Optional<NodeName> before = failbackTarget;
+    failbackTarget = ranking.failbackTarget(now, claim);
+    targetHealthySince =
+        failbackTarget.isEmpty()
+            ? Moment.NEVER
+            : failbackTarget.equals(before) ? targetHealthySince : now;
+    if (failbackTarget.isEmpty()) {
+      return Optional.empty();
     }
-
-    Optional<Moment> manualMoveEnd() {
-        return manualPlacement.expiresAt();
+    manualPlacement.expireIfDue(now);
+    if (manualPlacement.isInEffect() || !(manualPlacement.isExpired() || isAutoFailbackOn())) {
+      return Optional.empty();
     }
-
-    /** Why the owner keeps the group although the preferred node could take it. */
-    Optional<String> noFailbackReason(NodeName owner) {
-        boolean here = owner.equals(electorate.self());
-        if (here && manualPlacement.isInEffect()) {
-            return Optional.of("moved there by an operator");
-        }
-        return here && isAutoFailbackOn()
-                ? Optional.of(deferralReason).filter(reason -> !reason.isEmpty())
-                : Optional.of(Placement.noFailbackReason(electorate.policy().failback(), owner));
-    }
-
-    /** The flap damping message; may be empty. */
-    public String dampingMessage(Moment now) {
-        return damping.describeSuppression(now, electorate.policy().flaps());
-    }
-
-    /** How much lower the penalty of the best other node is; 0 if it is not. */
-    private int bestPeerHealthAdvantage(Moment now) {
-        if (electorate.healthPenaltyOf(electorate.self(), claim) == 0) {
-            return 0;
-        }
-        return ranking.bestEligiblePeer(now, claim)
-                .map(other -> health.penaltyAdvantageOf(other, claim))
-                .filter(advantage -> advantage > 0)
-                .orElse(0);
-    }
-
-    /**
-     * Returns the move that is due. A group that was handed over must run here before it moves on,
-     * because the previous owner waits for that.
-     */
-    Optional<Move> evaluateMove(Moment now, boolean running) {
-        awaitingFirstStart &= !running;
-        if (awaitingFirstStart) {
-            return Optional.empty();
-        }
-        String previousDeferral = deferralReason;
-        deferralReason = "";
-        int advantage = bestPeerHealthAdvantage(now);
-        // A manual move does not override a required check.
-        toleratedAdvantage =
-                electorate.failsRequiredCheck(electorate.self(), claim)
-                        ? 0
-                        : Math.min(toleratedAdvantage, advantage);
-        Optional<Move> move =
-                advantage > toleratedAdvantage
-                        ? evaluateHealthMove(now, advantage)
-                        : evaluateFailback(now);
-        if (deferralReason.isEmpty() && move.isPresent() && !now.hasReached(retryAt)) {
-            deferralReason = "its last stop failed";
-        }
-        if (move.isPresent() && !deferralReason.isEmpty()) {
-            if (previousDeferral.isEmpty() && !claim.bundle().isEmpty()) {
-                context.outbox()
-                        .logDecision(
-                                INFO,
-                                "%s not handed over to %s"
-                                        .formatted(
-                                                claim.bundle().asSubjectAndVerb(), move.get().to()),
-                                deferralReason);
-            }
-            return Optional.empty();
-        }
-        return move;
-    }
-
-    private Optional<Move> evaluateHealthMove(Moment now, int advantage) {
-        NodeName other = ranking.bestEligiblePeer(now, claim).orElseThrow();
-        // Leaving an unhealthy node is mandatory, so flap damping does not apply.
-        String dampingReason =
-                advantage == HealthPenalty.UNHEALTHY
-                        ? ""
-                        : damping.describeSuppression(now, electorate.policy().flaps());
-        deferralReason =
-                dampingReason.isEmpty()
-                        ? health.unknownHealthReason(now, other)
-                                .or(() -> health.pingObstacle(other, MoveReason.HEALTH))
-                                .orElse("")
-                        : dampingReason;
-        return Optional.of(
-                new Move(other, MoveReason.HEALTH, health.describeHealthMove(other, claim)));
-    }
-
-    /** Failback is optional: it waits while the group is flapping or the target is no better. */
-    private Optional<Move> evaluateFailback(Moment now) {
-        Optional<NodeName> before = failbackTarget;
-        failbackTarget = ranking.failbackTarget(now, claim);
-        targetHealthySince =
-                failbackTarget.isEmpty()
-                        ? Moment.NEVER
-                        : failbackTarget.equals(before) ? targetHealthySince : now;
-        if (failbackTarget.isEmpty()) {
-            return Optional.empty();
-        }
-        manualPlacement.expireIfDue(now);
-        if (manualPlacement.isInEffect() || !(manualPlacement.isExpired() || isAutoFailbackOn())) {
-            return Optional.empty();
-        }
-        NodeName to = failbackTarget.get();
-        String dampingReason = damping.describeSuppression(now, electorate.policy().flaps());
-        deferralReason =
-                dampingReason.isEmpty()
-                        ? health.optionalMoveObstacle(now, to)
-                                .or(() -> health.pingObstacle(to, MoveReason.FAILBACK))
-                                .or(() -> electionObstacle(to))
-                                .or(
-                                        () ->
-                                                manualPlacement.isExpired()
-                                                        ? Optional.empty()
-                                                        : failbackDeferralReason(now, to))
-                                .orElse("")
-                        : dampingReason;
-        return Optional.of(
-                new Move(
-                        to,
-                        MoveReason.FAILBACK,
+    NodeName to = failbackTarget.get();
+    String dampingReason = damping.describeSuppression(now, electorate.policy().flaps());
+    deferralReason =
+        dampingReason.isEmpty()
+            ? health
+                .optionalMoveObstacle(now, to)
+                .or(() -> health.pingObstacle(to, MoveReason.FAILBACK))
+                .or(() -> electionObstacle(to))
+                .or(
+                    () ->
                         manualPlacement.isExpired()
-                                ? "its placement on this node has expired"
-                                : "auto_failback: preferred node %s is available again"
-                                        .formatted(to)));
-    }
+                            ? Optional.empty()
+                            : failbackDeferralReason(now, to))
+                .orElse("")
+            : dampingReason;
+    return Optional.of(
+        new Move(
+            to,
+            MoveReason.FAILBACK,
+            manualPlacement.isExpired()
+                ? "its placement on this node has expired"
+                : "auto_failback: preferred node %s is available again".formatted(to)));
+  }
 
-    /** The group would be down until the target's request times out, and then return here. */
-    private Optional<String> electionObstacle(NodeName to) {
-        return electorate
-                .findVoterOutOfReach(to)
-                .map(it -> "%s needs the vote of %s, which does not receive it".formatted(to, it));
-    }
+  /** The group would be down until the target's request times out, and then return here. */
+  private Optional<String> electionObstacle(NodeName to) {
+    return electorate
+        .findVoterOutOfReach(to)
+        .map(it -> "%s needs the vote of %s, which does not receive it".formatted(to, it));
+  }
 
-    private boolean isAutoFailbackOn() {
-        return electorate.policy().failback() != Failback.OFF;
-    }
+  private boolean isAutoFailbackOn() {
+    return electorate.policy().failback() != Failback.OFF;
+  }
 
-    /**
-     * A node that has missed a change would restart a running group as its old file describes it.
-     */
-    private Optional<String> failbackDeferralReason(Moment now, NodeName to) {
-        if (electorate.wouldRestartUnderOtherHaresources(to, claim)) {
-            return Optional.of("%s has a different haresources".formatted(to));
-        }
-        return context.failbackSchedule().deferralReason(now, to, targetHealthySince);
+  /** A node that has missed a change would restart a running group as its old file describes it. */
+  private Optional<String> failbackDeferralReason(Moment now, NodeName to) {
+    if (electorate.wouldRestartUnderOtherHaresources(to, claim)) {
+      return Optional.of("%s has a different haresources".formatted(to));
     }
+    return context.failbackSchedule().deferralReason(now, to, targetHealthySince);
+  }
 
-    /** Whether a move is held back, for example until the target's health is known. */
-    boolean isMoveDeferred() {
-        return !deferralReason.isEmpty();
-    }
+  /** Whether a move is held back, for example until the target's health is known. */
+  boolean isMoveDeferred() {
+    return !deferralReason.isEmpty();
+  }
 
-    /** Why the group does not move to the node now, whatever favours the move. */
-    Optional<String> moveDeferralReason(Moment now, NodeName to) {
-        return isFlapDamped(now)
-                ? Optional.of(damping.describeSuppression(now, electorate.policy().flaps()))
-                : health.notReadyReason(now, to, claim);
-    }
+  /** Why the group does not move to the node now, whatever favours the move. */
+  Optional<String> moveDeferralReason(Moment now, NodeName to) {
+    return isFlapDamped(now)
+        ? Optional.of(damping.describeSuppression(now, electorate.policy().flaps()))
+        : health.notReadyReason(now, to, claim);
+  }
 
-    public boolean isFlapDamped(Moment now) {
-        return damping.isSuppressed(now, electorate.policy().flaps());
-    }
+  public boolean isFlapDamped(Moment now) {
+    return damping.isSuppressed(now, electorate.policy().flaps());
+  }
 
-    Moment wakeAt(Moment now) {
-        Moment wake = damping.wakeAt(now, electorate.policy().flaps());
-        if (!claim.stance().mayBeRunning()) {
-            return wake;
-        }
-        if (!now.hasReached(retryAt)) {
-            wake = Moment.earlier(wake, retryAt);
-        }
-        Moment failbackAt = context.failbackSchedule().wakeAt(now, targetHealthySince);
-        return Moment.earlier(Moment.earlier(wake, failbackAt), manualPlacement.wakeAt(now));
+  Moment wakeAt(Moment now) {
+    Moment wake = damping.wakeAt(now, electorate.policy().flaps());
+    if (!claim.stance().mayBeRunning()) {
+      return wake;
     }
+    if (!now.hasReached(retryAt)) {
+      wake = Moment.earlier(wake, retryAt);
+    }
+    Moment failbackAt = context.failbackSchedule().wakeAt(now, targetHealthySince);
+    return Moment.earlier(Moment.earlier(wake, failbackAt), manualPlacement.wakeAt(now));
+  }
 
-    /** Why the group stays here, for status output; may be empty. */
-    public String describeReasonToStay(Moment now) {
-        String dampingReason = damping.describeSuppression(now, electorate.policy().flaps());
-        String problems = health.describeLocalProblems(claim);
-        String reason = dampingReason.isEmpty() ? deferralReason : dampingReason;
-        if (problems.isEmpty() || !reason.isEmpty()) {
-            return problems.isEmpty() ? reason : problems + "; " + reason;
-        }
-        return problems
-                + (bestPeerHealthAdvantage(now) > 0
-                        ? "; an operator moved it to this node"
-                        : "; no other node is healthier");
+  /** Why the group stays here, for status output; may be empty. */
+  public String describeReasonToStay(Moment now) {
+    String dampingReason = damping.describeSuppression(now, electorate.policy().flaps());
+    String problems = health.describeLocalProblems(claim);
+    String reason = dampingReason.isEmpty() ? deferralReason : dampingReason;
+    if (problems.isEmpty() || !reason.isEmpty()) {
+      return problems.isEmpty() ? reason : problems + "; " + reason;
     }
+    return problems
+        + (bestPeerHealthAdvantage(now) > 0
+            ? "; an operator moved it to this node"
+            : "; no other node is healthier");
+  }
 }

@@ -9,7 +9,6 @@ import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
 import heartbeat4j.protocol.safety.voting.Eligibility;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,152 +16,137 @@ import java.util.function.Function;
 
 /** Orders the nodes that may take a bundle, by haresources, health and any pending handover. */
 public record Ranking(Electorate electorate, Eligibility eligibility) {
-    public Placement buildPlacement(Moment now, ClaimState claim) {
-        List<Placement.Candidate> candidates = new ArrayList<>();
-        for (NodeName node : claim.bundle().order()) {
-            boolean owns = electorate.stanceOf(now, node, claim) == Stance.OWNING;
-            candidates.add(
-                    new Placement.Candidate(
-                            node,
-                            owns,
-                            eligibility.ineligibilityReason(now, node, claim),
-                            electorate.healthPenaltyOf(node, claim)));
-        }
-        return new Placement(candidates);
+  public Placement buildPlacement(Moment now, ClaimState claim) {
+    List<Placement.Candidate> candidates = new ArrayList<>();
+    for (NodeName node : claim.bundle().order()) {
+      boolean owns = electorate.stanceOf(now, node, claim) == Stance.OWNING;
+      candidates.add(
+          new Placement.Candidate(
+              node,
+              owns,
+              eligibility.ineligibilityReason(now, node, claim),
+              electorate.healthPenaltyOf(node, claim)));
     }
+    return new Placement(candidates);
+  }
 
-    /** See {@link Placement#chooseOwner}. */
-    Optional<Placement.Verdict> chooseOwner(
-            Moment now, ClaimState claim, Function<NodeName, Optional<String>> reasonToStay) {
-        return buildPlacement(now, claim).chooseOwner(takeoverOrder(claim), reasonToStay);
-    }
+  /** See {@link Placement#chooseOwner}. */
+  Optional<Placement.Verdict> chooseOwner(
+      Moment now, ClaimState claim, Function<NodeName, Optional<String>> reasonToStay) {
+    return buildPlacement(now, claim).chooseOwner(takeoverOrder(claim), reasonToStay);
+  }
 
-    /** The takeover order. Groups are spread only while all nodes would compute the same spread. */
-    private List<NodeName> takeoverOrder(ClaimState claim) {
-        return electorate.isConfigIdenticalOnAllPeers()
-                ? claim.bundle().loadSpreadOwnerOrder()
-                : claim.bundle().order();
-    }
+  /** The takeover order. Groups are spread only while all nodes would compute the same spread. */
+  private List<NodeName> takeoverOrder(ClaimState claim) {
+    return electorate.isConfigIdenticalOnAllPeers()
+        ? claim.bundle().loadSpreadOwnerOrder()
+        : claim.bundle().order();
+  }
 
-    int ownRank(ClaimState claim) {
-        return claim.bundle().order().indexOf(electorate.self());
-    }
+  int ownRank(ClaimState claim) {
+    return claim.bundle().order().indexOf(electorate.self());
+  }
 
-    /** The nodes by priority; the target of a handover comes first. */
-    List<NodeName> priorityOrder(ClaimState claim) {
-        List<NodeName> order =
-                Placement.sortByHealth(
-                        takeoverOrder(claim), node -> electorate.healthPenaltyOf(node, claim));
-        pendingHandover(claim).map(Handover::to).filter(order::remove).ifPresent(order::addFirst);
-        return order;
-    }
+  /** The nodes by priority; the target of a handover comes first. */
+  List<NodeName> priorityOrder(ClaimState claim) {
+    List<NodeName> order =
+        Placement.sortByHealth(
+            takeoverOrder(claim), node -> electorate.healthPenaltyOf(node, claim));
+    pendingHandover(claim).map(Handover::to).filter(order::remove).ifPresent(order::addFirst);
+    return order;
+  }
 
-    /** The pending handover of the bundle, by this node or by a peer. */
-    public Optional<Handover> pendingHandover(ClaimState claim) {
-        if (!electorate.anyPeerMatches(it -> !it.report().handovers().isEmpty())) {
-            return claim.handover();
-        }
-        return claim.handover()
-                .or(
-                        () ->
-                                electorate.peers().stream()
-                                        .flatMap(
-                                                member ->
-                                                        member
-                                                                .reportedHandover(claim.name())
-                                                                .stream())
-                                        .findFirst());
+  /** The pending handover of the bundle, by this node or by a peer. */
+  public Optional<Handover> pendingHandover(ClaimState claim) {
+    if (!electorate.anyPeerMatches(it -> !it.report().handovers().isEmpty())) {
+      return claim.handover();
     }
+    return claim
+        .handover()
+        .or(
+            () ->
+                electorate.peers().stream()
+                    .flatMap(member -> member.reportedHandover(claim.name()).stream())
+                    .findFirst());
+  }
 
-    private List<NodeName> higherPriorityNodes(List<NodeName> order) {
-        int rank = order.indexOf(electorate.self());
-        return rank < 0 ? order : order.subList(0, rank);
-    }
+  private List<NodeName> higherPriorityNodes(List<NodeName> order) {
+    int rank = order.indexOf(electorate.self());
+    return rank < 0 ? order : order.subList(0, rank);
+  }
 
-    /** The number of eligible nodes with a higher priority than this node. */
-    public int countBetterEligibleNodes(Moment now, ClaimState claim) {
-        List<NodeName> order = priorityOrder(claim);
-        return (int)
-                higherPriorityNodes(order).stream()
-                        .filter(node -> eligibility.isEligible(now, node, claim))
-                        .count();
-    }
+  /** The number of eligible nodes with a higher priority than this node. */
+  public int countBetterEligibleNodes(Moment now, ClaimState claim) {
+    List<NodeName> order = priorityOrder(claim);
+    return (int)
+        higherPriorityNodes(order).stream()
+            .filter(node -> eligibility.isEligible(now, node, claim))
+            .count();
+  }
 
-    /**
-     * Like {@link #countBetterEligibleNodes}, for a cold start, when the group has never had an
-     * owner. Nodes often start together, as when a switch comes up, so joining nodes count too:
-     * otherwise a node whose link is not yet stable would lose its groups.
-     */
-    int countBetterNodesAtColdStart(Moment now, ClaimState claim) {
-        List<NodeName> aheadByConfig = higherPriorityNodes(takeoverOrder(claim));
-        // Two nodes would wait for each other: the preferred node takes the group, and hands it
-        // over if the peer is healthier.
-        List<NodeName> aheadByPriority =
-                electorate.peers().size() == 1
-                        ? aheadByConfig
-                        : higherPriorityNodes(priorityOrder(claim));
-        return (int)
-                claim.bundle().order().stream()
-                        .filter(
-                                node ->
-                                        aheadByConfig.contains(node)
-                                                || aheadByPriority.contains(node))
-                        .filter(node -> isEligibleOrJoiningPeer(now, node, claim))
-                        .count();
-    }
+  /**
+   * Like {@link #countBetterEligibleNodes}, for a cold start, when the group has never had an
+   * owner. Nodes often start together, as when a switch comes up, so joining nodes count too:
+   * otherwise a node whose link is not yet stable would lose its groups.
+   */
+  int countBetterNodesAtColdStart(Moment now, ClaimState claim) {
+    List<NodeName> aheadByConfig = higherPriorityNodes(takeoverOrder(claim));
+    // Two nodes would wait for each other: the preferred node takes the group, and hands it
+    // over if the peer is healthier.
+    List<NodeName> aheadByPriority =
+        electorate.peers().size() == 1 ? aheadByConfig : higherPriorityNodes(priorityOrder(claim));
+    return (int)
+        claim.bundle().order().stream()
+            .filter(node -> aheadByConfig.contains(node) || aheadByPriority.contains(node))
+            .filter(node -> isEligibleOrJoiningPeer(now, node, claim))
+            .count();
+  }
 
-    /** Whether the node is a peer that is eligible for the group or is about to join. */
-    boolean isEligibleOrJoiningPeer(Moment now, NodeName node, ClaimState claim) {
-        return !node.equals(electorate.self())
-                && eligibility.exclusionReason(now, node, claim).isEmpty()
-                && (eligibility.isEligible(now, node, claim) || isJoining(electorate.peer(node)));
-    }
+  /** Whether the node is a peer that is eligible for the group or is about to join. */
+  boolean isEligibleOrJoiningPeer(Moment now, NodeName node, ClaimState claim) {
+    return !node.equals(electorate.self())
+        && eligibility.exclusionReason(now, node, claim).isEmpty()
+        && (eligibility.isEligible(now, node, claim) || isJoining(electorate.peer(node)));
+  }
 
-    private static boolean isJoining(PeerOwnershipState member) {
-        return member.isLiveMember() && !member.isReadyToOwnGroups();
-    }
+  private static boolean isJoining(PeerOwnershipState member) {
+    return member.isLiveMember() && !member.isReadyToOwnGroups();
+  }
 
-    /** Whether this node is next in line for a group that the given node owns. */
-    public boolean isNextInLineAfter(Moment now, ClaimState claim, NodeName owner) {
-        if (electorate.onlyPeer().isPresent()) {
-            return !claim.stance().mayBeRunning();
-        }
-        return electorate.ownersOf(now, claim).equals(List.of(owner))
-                && eligibility.isEligible(now, electorate.self(), claim)
-                && higherPriorityNodes(priorityOrder(claim)).stream()
-                        .noneMatch(
-                                node ->
-                                        !node.equals(owner)
-                                                && eligibility.isEligible(now, node, claim));
+  /** Whether this node is next in line for a group that the given node owns. */
+  public boolean isNextInLineAfter(Moment now, ClaimState claim, NodeName owner) {
+    if (electorate.onlyPeer().isPresent()) {
+      return !claim.stance().mayBeRunning();
     }
+    return electorate.ownersOf(now, claim).equals(List.of(owner))
+        && eligibility.isEligible(now, electorate.self(), claim)
+        && higherPriorityNodes(priorityOrder(claim)).stream()
+            .noneMatch(node -> !node.equals(owner) && eligibility.isEligible(now, node, claim));
+  }
 
-    boolean isBetterNodeRequesting(Moment now, ClaimState claim) {
-        List<NodeName> order = priorityOrder(claim);
-        return higherPriorityNodes(order).stream()
-                .anyMatch(
-                        node ->
-                                eligibility.isEligible(now, node, claim)
-                                        && electorate.peer(node).stance(now, claim.name())
-                                                == Stance.ASKING);
-    }
+  boolean isBetterNodeRequesting(Moment now, ClaimState claim) {
+    List<NodeName> order = priorityOrder(claim);
+    return higherPriorityNodes(order).stream()
+        .anyMatch(
+            node ->
+                eligibility.isEligible(now, node, claim)
+                    && electorate.peer(node).stance(now, claim.name()) == Stance.ASKING);
+  }
 
-    Optional<NodeName> bestEligiblePeer(Moment now, ClaimState claim) {
-        return buildPlacement(now, claim)
-                .eligibleNodes(takeoverOrder(claim))
-                .filter(node -> !node.equals(electorate.self()))
-                .findFirst();
-    }
+  Optional<NodeName> bestEligiblePeer(Moment now, ClaimState claim) {
+    return buildPlacement(now, claim)
+        .eligibleNodes(takeoverOrder(claim))
+        .filter(node -> !node.equals(electorate.self()))
+        .findFirst();
+  }
 
-    /** The failback target. A spread bundle fails back only to its preferred node. */
-    Optional<NodeName> failbackTarget(Moment now, ClaimState claim) {
-        Bundle bundle = claim.bundle();
-        return bundle.preferredNode().equals(electorate.self())
-                ? Optional.empty()
-                : buildPlacement(now, claim)
-                        .failbackTarget(electorate.self())
-                        .filter(
-                                node ->
-                                        bundle.spreadIndex().isEmpty()
-                                                || node.equals(bundle.preferredNode()));
-    }
+  /** The failback target. A spread bundle fails back only to its preferred node. */
+  Optional<NodeName> failbackTarget(Moment now, ClaimState claim) {
+    Bundle bundle = claim.bundle();
+    return bundle.preferredNode().equals(electorate.self())
+        ? Optional.empty()
+        : buildPlacement(now, claim)
+            .failbackTarget(electorate.self())
+            .filter(node -> bundle.spreadIndex().isEmpty() || node.equals(bundle.preferredNode()));
+  }
 }

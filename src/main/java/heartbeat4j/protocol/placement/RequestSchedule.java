@@ -7,73 +7,70 @@ import heartbeat4j.protocol.safety.voting.Electorate;
 
 /** Decides when this node may request votes for one bundle, so that better nodes go first. */
 public final class RequestSchedule {
-    private final ClaimState claim;
-    private final Ranking ranking;
-    private final Electorate electorate;
+  private final ClaimState claim;
+  private final Ranking ranking;
+  private final Electorate electorate;
 
-    private Moment retryFrom = Moment.LONG_AGO;
-    private Moment unownedSince = Moment.NEVER;
+  private Moment retryFrom = Moment.LONG_AGO;
+  private Moment unownedSince = Moment.NEVER;
 
-    /** Set for good once any node has held the bundle; until then, absent nodes are expected. */
-    private boolean everHeld;
+  /** Set for good once any node has held the bundle; until then, absent nodes are expected. */
+  private boolean everHeld;
 
-    RequestSchedule(ClaimState claim, Ranking ranking) {
-        this.claim = claim;
-        this.ranking = ranking;
-        this.electorate = ranking.electorate();
+  RequestSchedule(ClaimState claim, Ranking ranking) {
+    this.claim = claim;
+    this.ranking = ranking;
+    this.electorate = ranking.electorate();
+  }
+
+  /**
+   * Records whether the bundle has an owner.
+   *
+   * @param mayRunOnPeer whether a peer may run the bundle
+   */
+  void trackUnownedTime(Moment now, boolean mayRunOnPeer) {
+    // The wait for better nodes starts only once this node is willing to take over.
+    boolean willing =
+        electorate.isWillingToOwnGroups()
+            && ranking.eligibility().exclusionReason(now, electorate.self(), claim).isEmpty();
+    boolean held = claim.stance().mayBeRunning();
+    boolean unowned = willing && !mayRunOnPeer && !held;
+    unownedSince = unowned ? Moment.earlier(unownedSince, now) : Moment.NEVER;
+    everHeld = everHeld || held || electorate.isHeldByPeer(now, claim.name());
+  }
+
+  /** Delays the next request. The vote may be split, so a higher-priority node retries sooner. */
+  void onRequestTimedOut(Moment now) {
+    int rank = 1 + ranking.ownRank(claim);
+    retryFrom = now.plus(Durations.divide(Durations.multiply(electorate.voteTimeout(), rank), 4));
+  }
+
+  /** The end of the pause after a request that has timed out. */
+  Moment retryFrom() {
+    return retryFrom;
+  }
+
+  /** Since when this node could take the bundle; {@link Moment#NEVER} while it cannot. */
+  public Moment unownedSince() {
+    return unownedSince;
+  }
+
+  /** When it is this node's turn: each better node gets one vote timeout first. */
+  Moment earliestRequestAt(Moment now) {
+    Moment secondTurnAt = unownedSince.plus(electorate.voteTimeout());
+    if (!everHeld
+        && !now.hasReached(secondTurnAt)
+        && ranking.isEligibleOrJoiningPeer(now, claim.bundle().preferredNode(), claim)) {
+      // Returning early spares each node from ranking all groups at a cold start.
+      return secondTurnAt;
     }
-
-    /**
-     * Records whether the bundle has an owner.
-     *
-     * @param mayRunOnPeer whether a peer may run the bundle
-     */
-    void trackUnownedTime(Moment now, boolean mayRunOnPeer) {
-        // The wait for better nodes starts only once this node is willing to take over.
-        boolean willing =
-                electorate.isWillingToOwnGroups()
-                        && ranking.eligibility()
-                                .exclusionReason(now, electorate.self(), claim)
-                                .isEmpty();
-        boolean held = claim.stance().mayBeRunning();
-        boolean unowned = willing && !mayRunOnPeer && !held;
-        unownedSince = unowned ? Moment.earlier(unownedSince, now) : Moment.NEVER;
-        everHeld = everHeld || held || electorate.isHeldByPeer(now, claim.name());
+    int nodesAhead =
+        everHeld
+            ? ranking.countBetterEligibleNodes(now, claim)
+            : ranking.countBetterNodesAtColdStart(now, claim);
+    if (nodesAhead > 0 && electorate.mayPeerHaveOtherGroups()) {
+      return Moment.NEVER;
     }
-
-    /** Delays the next request. The vote may be split, so a higher-priority node retries sooner. */
-    void onRequestTimedOut(Moment now) {
-        int rank = 1 + ranking.ownRank(claim);
-        retryFrom =
-                now.plus(Durations.divide(Durations.multiply(electorate.voteTimeout(), rank), 4));
-    }
-
-    /** The end of the pause after a request that has timed out. */
-    Moment retryFrom() {
-        return retryFrom;
-    }
-
-    /** Since when this node could take the bundle; {@link Moment#NEVER} while it cannot. */
-    public Moment unownedSince() {
-        return unownedSince;
-    }
-
-    /** When it is this node's turn: each better node gets one vote timeout first. */
-    Moment earliestRequestAt(Moment now) {
-        Moment secondTurnAt = unownedSince.plus(electorate.voteTimeout());
-        if (!everHeld
-                && !now.hasReached(secondTurnAt)
-                && ranking.isEligibleOrJoiningPeer(now, claim.bundle().preferredNode(), claim)) {
-            // Returning early spares each node from ranking all groups at a cold start.
-            return secondTurnAt;
-        }
-        int nodesAhead =
-                everHeld
-                        ? ranking.countBetterEligibleNodes(now, claim)
-                        : ranking.countBetterNodesAtColdStart(now, claim);
-        if (nodesAhead > 0 && electorate.mayPeerHaveOtherGroups()) {
-            return Moment.NEVER;
-        }
-        return unownedSince.plus(Durations.multiply(electorate.voteTimeout(), nodesAhead));
-    }
+    return unownedSince.plus(Durations.multiply(electorate.voteTimeout(), nodesAhead));
+  }
 }

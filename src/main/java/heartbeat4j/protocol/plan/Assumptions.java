@@ -2,11 +2,10 @@ package heartbeat4j.protocol.plan;
 
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.HealthPenalty;
-import heartbeat4j.protocol.ownership.ClusterSnapshot;
-import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.GroupName;
-
+import heartbeat4j.protocol.ownership.ClusterSnapshot;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,94 +14,89 @@ import java.util.stream.Collectors;
 
 /** States where the model simplifies, as far as that can matter for one plan. */
 final class Assumptions {
-    private static final int NAMES_MAX = 5;
+  private static final int NAMES_MAX = 5;
 
-    private Assumptions() {}
+  private Assumptions() {}
 
-    /**
-     * Returns sentences.
-     *
-     * @param held the bundles that the model keeps in place as if they had been moved manually
-     */
-    static List<String> of(
-            ClusterSnapshot snapshot,
-            Change change,
-            Set<GroupName> held,
-            List<Plan.Step> steps,
-            List<Plan.Outcome> groups) {
-        Policy policy = change instanceof Change.Reload(Policy it) ? it : snapshot.policy();
-        List<String> all = new ArrayList<>();
-        boolean isReload = change instanceof Change.Reload;
-        if (!isReload || !steps.isEmpty()) {
-            all.add("Scripts and fencing succeed, addresses are free, and nothing else fails.");
-        }
-        boolean moves = groups.stream().anyMatch(it -> it.effect() == Plan.Effect.MOVES);
-        switch (change) {
-            case Change.Kill(NodeName node) -> all.add(node + " loses power and stays down.");
-            case Change.Standby _ -> {}
-            case Change.Reload _ -> addReloadAssumptions(all, snapshot, policy, moves);
-        }
-        if (isReload && steps.isEmpty()) {
-            // The remaining assumptions explain where a group goes, and none does.
-            return all;
-        }
-        if (policy.tiebreaker().isConfigured() || !policy.pings().nodes().isEmpty()) {
-            all.add("The peers reach all ping nodes and tie-breakers.");
-        }
-        if (snapshot.settings().stream().anyMatch(it -> it.on() && it.left().isPresent())) {
-            all.add("No maintenance, standby or disabled setting expires.");
-        }
-        if (snapshot.claims().stream().anyMatch(it -> !it.failedOn().isEmpty())) {
-            all.add("No recent start failure expires or is cleared.");
-        }
-        List<GroupName> kept =
-                snapshot.claims().stream()
-                        .filter(it -> held.contains(it.bundle()))
-                        .flatMap(it -> it.groups().stream())
-                        .toList();
-        if (!kept.isEmpty()) {
-            all.add(
-                    "A manual move or a delay continues to prevent a move of "
-                            + joinFirstNames(kept)
-                            + ".");
-        }
-        for (Member member : snapshot.members()) {
-            if (groups.stream().anyMatch(it -> endsOnUnhealthyNode(it, member))) {
-                all.add(member.name() + " can run its groups although it is unhealthy.");
-            }
-        }
-        return all;
+  /**
+   * Returns sentences.
+   *
+   * @param held the bundles that the model keeps in place as if they had been moved manually
+   */
+  static List<String> of(
+      ClusterSnapshot snapshot,
+      Change change,
+      Set<GroupName> held,
+      List<Plan.Step> steps,
+      List<Plan.Outcome> groups) {
+    Policy policy = change instanceof Change.Reload(Policy it) ? it : snapshot.policy();
+    List<String> all = new ArrayList<>();
+    boolean isReload = change instanceof Change.Reload;
+    if (!isReload || !steps.isEmpty()) {
+      all.add("Scripts and fencing succeed, addresses are free, and nothing else fails.");
     }
-
-    private static void addReloadAssumptions(
-            List<String> all, ClusterSnapshot snapshot, Policy policy, boolean moves) {
-        if (moves || !policy.links().equals(snapshot.policy().links())) {
-            all.add("All live nodes reload at once, and their links and keys keep working.");
-        }
-        if (!policy.health().checks().equals(snapshot.policy().health().checks())) {
-            all.add("The new health checks pass.");
-        }
-        if (moves
-                && (policy.health().preemptDelay().isPositive()
-                        || policy.health().failbackHours().isPresent()
-                        || !policy.flaps().isOff())) {
-            all.add("No preempt_delay, auto_failback window or flap_damping postpones a failback.");
-        }
+    boolean moves = groups.stream().anyMatch(it -> it.effect() == Plan.Effect.MOVES);
+    switch (change) {
+      case Change.Kill(NodeName node) -> all.add(node + " loses power and stays down.");
+      case Change.Standby _ -> {}
+      case Change.Reload _ -> addReloadAssumptions(all, snapshot, policy, moves);
     }
-
-    private static boolean endsOnUnhealthyNode(Plan.Outcome outcome, Member member) {
-        return outcome.to().equals(Optional.of(member.name()))
-                && member.penalty().penaltyFor(outcome.group()) == HealthPenalty.UNHEALTHY;
+    if (isReload && steps.isEmpty()) {
+      // The remaining assumptions explain where a group goes, and none does.
+      return all;
     }
-
-    private static String joinFirstNames(List<GroupName> groups) {
-        String first =
-                groups.stream()
-                        .limit(NAMES_MAX)
-                        .map(GroupName::text)
-                        .collect(Collectors.joining(", "));
-        return groups.size() > NAMES_MAX
-                ? "%s and %d more".formatted(first, groups.size() - NAMES_MAX)
-                : first;
+    if (policy.tiebreaker().isConfigured() || !policy.pings().nodes().isEmpty()) {
+      all.add("The peers reach all ping nodes and tie-breakers.");
     }
+    if (snapshot.settings().stream().anyMatch(it -> it.on() && it.left().isPresent())) {
+      all.add("No maintenance, standby or disabled setting expires.");
+    }
+    if (snapshot.claims().stream().anyMatch(it -> !it.failedOn().isEmpty())) {
+      all.add("No recent start failure expires or is cleared.");
+    }
+    List<GroupName> kept =
+        snapshot.claims().stream()
+            .filter(it -> held.contains(it.bundle()))
+            .flatMap(it -> it.groups().stream())
+            .toList();
+    if (!kept.isEmpty()) {
+      all.add(
+          "A manual move or a delay continues to prevent a move of " + joinFirstNames(kept) + ".");
+    }
+    for (Member member : snapshot.members()) {
+      if (groups.stream().anyMatch(it -> endsOnUnhealthyNode(it, member))) {
+        all.add(member.name() + " can run its groups although it is unhealthy.");
+      }
+    }
+    return all;
+  }
+
+  private static void addReloadAssumptions(
+      List<String> all, ClusterSnapshot snapshot, Policy policy, boolean moves) {
+    if (moves || !policy.links().equals(snapshot.policy().links())) {
+      all.add("All live nodes reload at once, and their links and keys keep working.");
+    }
+    if (!policy.health().checks().equals(snapshot.policy().health().checks())) {
+      all.add("The new health checks pass.");
+    }
+    if (moves
+        && (policy.health().preemptDelay().isPositive()
+            || policy.health().failbackHours().isPresent()
+            || !policy.flaps().isOff())) {
+      all.add("No preempt_delay, auto_failback window or flap_damping postpones a failback.");
+    }
+  }
+
+  private static boolean endsOnUnhealthyNode(Plan.Outcome outcome, Member member) {
+    return outcome.to().equals(Optional.of(member.name()))
+        && member.penalty().penaltyFor(outcome.group()) == HealthPenalty.UNHEALTHY;
+  }
+
+  private static String joinFirstNames(List<GroupName> groups) {
+    String first =
+        groups.stream().limit(NAMES_MAX).map(GroupName::text).collect(Collectors.joining(", "));
+    return groups.size() > NAMES_MAX
+        ? "%s and %d more".formatted(first, groups.size() - NAMES_MAX)
+        : first;
+  }
 }

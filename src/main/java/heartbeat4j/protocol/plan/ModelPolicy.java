@@ -3,8 +3,6 @@ package heartbeat4j.protocol.plan;
 import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.message.HealthPenalty;
-import heartbeat4j.protocol.ownership.ClusterSnapshot;
-import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.FenceDevice;
 import heartbeat4j.protocol.model.policy.FenceRules;
@@ -12,7 +10,8 @@ import heartbeat4j.protocol.model.policy.HealthRules;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Event;
-
+import heartbeat4j.protocol.ownership.ClusterSnapshot;
+import heartbeat4j.protocol.ownership.ClusterSnapshot.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,105 +27,100 @@ import java.util.stream.Stream;
  * delayed nor confined to a window.
  */
 final class ModelPolicy {
-    static final LinkName LINK = new LinkName("model");
+  static final LinkName LINK = new LinkName("model");
 
-    /** While this check has begun to fail on all nodes, no group makes an optional move. */
-    private static final Check HOLD =
-            new Check(new CheckName("hold"), Check.STREAK_MAX, 1, OptionalInt.empty(), List.of());
+  /** While this check has begun to fail on all nodes, no group makes an optional move. */
+  private static final Check HOLD =
+      new Check(new CheckName("hold"), Check.STREAK_MAX, 1, OptionalInt.empty(), List.of());
 
-    static final Event.CheckFinished BEGIN_HOLD =
-            new Event.CheckFinished(HOLD.name(), /* good= */ false, "");
-    static final Event.CheckFinished END_HOLD =
-            new Event.CheckFinished(HOLD.name(), /* good= */ true, "");
+  static final Event.CheckFinished BEGIN_HOLD =
+      new Event.CheckFinished(HOLD.name(), /* good= */ false, "");
+  static final Event.CheckFinished END_HOLD =
+      new Event.CheckFinished(HOLD.name(), /* good= */ true, "");
 
-    private static final FenceDevice PEER_DEVICE =
-            new FenceDevice("peer", Duration.ofMinutes(1), Duration.ZERO);
+  private static final FenceDevice PEER_DEVICE =
+      new FenceDevice("peer", Duration.ofMinutes(1), Duration.ZERO);
 
-    private ModelPolicy() {}
+  private ModelPolicy() {}
 
-    /**
-     * Returns the member's policy.
-     *
-     * @param local the present or the new policy of the snapshot's node
-     */
-    static Policy of(ClusterSnapshot snapshot, Member member, Policy local) {
-        List<Check> checks = checksProducingPenalty(member.penalty());
-        checks.add(HOLD);
-        return new Policy(
-                member.name(),
-                local.nodes(),
-                List.of(LINK),
-                local.groups(),
-                local.timing(),
-                local.failback(),
-                local.limits(),
-                local.hopfudge(),
-                local.pings(),
-                local.quorum(),
-                new FenceRules(
-                        fenceDeviceOf(snapshot, member, local), local.fencing().stopFailure()),
-                local.lease(),
-                local.flaps(),
-                local.tiebreaker(),
-                new HealthRules(checks, List.of(), Duration.ZERO, Optional.empty()),
-                local.probesAddresses(),
-                local.moves());
+  /**
+   * Returns the member's policy.
+   *
+   * @param local the present or the new policy of the snapshot's node
+   */
+  static Policy of(ClusterSnapshot snapshot, Member member, Policy local) {
+    List<Check> checks = checksProducingPenalty(member.penalty());
+    checks.add(HOLD);
+    return new Policy(
+        member.name(),
+        local.nodes(),
+        List.of(LINK),
+        local.groups(),
+        local.timing(),
+        local.failback(),
+        local.limits(),
+        local.hopfudge(),
+        local.pings(),
+        local.quorum(),
+        new FenceRules(fenceDeviceOf(snapshot, member, local), local.fencing().stopFailure()),
+        local.lease(),
+        local.flaps(),
+        local.tiebreaker(),
+        new HealthRules(checks, List.of(), Duration.ZERO, Optional.empty()),
+        local.probesAddresses(),
+        local.moves());
+  }
+
+  /** A node that differs from the local one, as a witness may, also does so after a reload. */
+  private static Optional<FenceDevice> fenceDeviceOf(
+      ClusterSnapshot snapshot, Member member, Policy local) {
+    if (member.fenceDevice() == snapshot.policy().fenceDevice().isPresent()) {
+      return local.fenceDevice();
     }
+    return Optional.of(PEER_DEVICE).filter(_ -> member.fenceDevice());
+  }
 
-    /** A node that differs from the local one, as a witness may, also does so after a reload. */
-    private static Optional<FenceDevice> fenceDeviceOf(
-            ClusterSnapshot snapshot, Member member, Policy local) {
-        if (member.fenceDevice() == snapshot.policy().fenceDevice().isPresent()) {
-            return local.fenceDevice();
-        }
-        return Optional.of(PEER_DEVICE).filter(_ -> member.fenceDevice());
-    }
+  /** The results that give the member its penalty. */
+  static List<Event.CheckFinished> checkResults(Member member) {
+    return Stream.concat(
+            checksProducingPenalty(member.penalty()).stream()
+                .map(it -> new Event.CheckFinished(it.name(), /* good= */ false, "")),
+            Stream.of(END_HOLD))
+        .toList();
+  }
 
-    /** The results that give the member its penalty. */
-    static List<Event.CheckFinished> checkResults(Member member) {
-        return Stream.concat(
-                        checksProducingPenalty(member.penalty()).stream()
-                                .map(
-                                        it ->
-                                                new Event.CheckFinished(
-                                                        it.name(), /* good= */ false, "")),
-                        Stream.of(END_HOLD))
-                .toList();
-    }
+  private static List<Check> checksProducingPenalty(HealthPenalty penalty) {
+    SortedMap<Integer, List<GroupName>> byPoints = new TreeMap<>();
+    penalty
+        .named()
+        .forEach(
+            (group, points) -> byPoints.computeIfAbsent(points, _ -> new ArrayList<>()).add(group));
+    List<Check> checks = new ArrayList<>();
+    addPenaltyChecks(checks, 0, penalty.others(), List.of());
+    byPoints.forEach(
+        (points, groups) -> addPenaltyChecks(checks, penalty.others(), points, groups));
+    return checks;
+  }
 
-    private static List<Check> checksProducingPenalty(HealthPenalty penalty) {
-        SortedMap<Integer, List<GroupName>> byPoints = new TreeMap<>();
-        penalty.named()
-                .forEach(
-                        (group, points) ->
-                                byPoints.computeIfAbsent(points, _ -> new ArrayList<>())
-                                        .add(group));
-        List<Check> checks = new ArrayList<>();
-        addPenaltyChecks(checks, 0, penalty.others(), List.of());
-        byPoints.forEach(
-                (points, groups) -> addPenaltyChecks(checks, penalty.others(), points, groups));
-        return checks;
+  /** Adds checks that raise the penalty of these groups from one value to another. */
+  private static void addPenaltyChecks(
+      List<Check> checks, int from, int to, List<GroupName> groups) {
+    if (to == HealthPenalty.BARRED) {
+      CheckName name = new CheckName("required" + checks.size());
+      checks.add(new Check(name, 1, 1, OptionalInt.empty(), groups, /* required= */ true));
+      return;
     }
+    if (to == HealthPenalty.UNHEALTHY) {
+      checks.add(newPenaltyCheck(checks.size(), OptionalInt.empty(), groups));
+      return;
+    }
+    for (int left = to - from; left > 0; left -= Check.WEIGHT_MAX) {
+      OptionalInt weight = OptionalInt.of(Math.min(left, Check.WEIGHT_MAX));
+      checks.add(newPenaltyCheck(checks.size(), weight, groups));
+    }
+  }
 
-    /** Adds checks that raise the penalty of these groups from one value to another. */
-    private static void addPenaltyChecks(
-            List<Check> checks, int from, int to, List<GroupName> groups) {
-        if (to == HealthPenalty.BARRED) {
-            CheckName name = new CheckName("required" + checks.size());
-            checks.add(new Check(name, 1, 1, OptionalInt.empty(), groups, /* required= */ true));
-            return;
-        }
-        if (to == HealthPenalty.UNHEALTHY) {
-            checks.add(newPenaltyCheck(checks.size(), OptionalInt.empty(), groups));
-            return;
-        }
-        for (int left = to - from; left > 0; left -= Check.WEIGHT_MAX) {
-            OptionalInt weight = OptionalInt.of(Math.min(left, Check.WEIGHT_MAX));
-            checks.add(newPenaltyCheck(checks.size(), weight, groups));
-        }
-    }
-
-    private static Check newPenaltyCheck(int number, OptionalInt weight, List<GroupName> groups) {
-        return new Check(new CheckName("penalty" + number), 1, 1, weight, groups);
-    }
+  private static Check newPenaltyCheck(int number, OptionalInt weight, List<GroupName> groups) {
+    return new Check(new CheckName("penalty" + number), 1, 1, weight, groups);
+  }
 }

@@ -14,7 +14,6 @@ import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.StateChange;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,298 +29,295 @@ import java.util.stream.Stream;
 
 /** Tracks the results of this node's health checks and derives its health for each group. */
 public final class Checks {
-    /** How long the first result of a check is awaited, unless the check is required. */
-    private static final Duration FIRST_RESULT_TIMEOUT = Duration.ofMinutes(1);
+  /** How long the first result of a check is awaited, unless the check is required. */
+  private static final Duration FIRST_RESULT_TIMEOUT = Duration.ofMinutes(1);
 
-    private final ResourceTable resources;
-    private final Outbox outbox;
-    private final Map<CheckName, CheckState> states = new LinkedHashMap<>();
-    private List<Check> configuredChecks = List.of();
-    private List<Check> interfaceChecks = List.of();
-    private final Map<CheckName, Check> builtInChecks = new TreeMap<>();
-    private Colocation colocation = Colocation.NONE;
-    private List<GroupName> failedStarts = List.of();
+  private final ResourceTable resources;
+  private final Outbox outbox;
+  private final Map<CheckName, CheckState> states = new LinkedHashMap<>();
+  private List<Check> configuredChecks = List.of();
+  private List<Check> interfaceChecks = List.of();
+  private final Map<CheckName, Check> builtInChecks = new TreeMap<>();
+  private Colocation colocation = Colocation.NONE;
+  private List<GroupName> failedStarts = List.of();
 
-    /** The state of one check; before its first result it carries no penalty. */
-    private static final class CheckState {
-        Check check;
-        Optional<Boolean> passing = Optional.empty();
-        int streak;
-        String detail = "";
-        Moment at = Moment.NEVER;
-        Moment since;
+  /** The state of one check; before its first result it carries no penalty. */
+  private static final class CheckState {
+    Check check;
+    Optional<Boolean> passing = Optional.empty();
+    int streak;
+    String detail = "";
+    Moment at = Moment.NEVER;
+    Moment since;
 
-        CheckState(Check check, Moment since) {
-            this.check = check;
-            this.since = since;
-        }
-
-        boolean isFailing() {
-            return passing.equals(Optional.of(false));
-        }
-
-        boolean isFailingFor(GroupName group) {
-            return isFailing() && check.appliesTo(group);
-        }
+    CheckState(Check check, Moment since) {
+      this.check = check;
+      this.since = since;
     }
 
-    public Checks(Moment now, HealthRules rules, ResourceTable resources, Outbox outbox) {
-        this.resources = resources;
-        this.outbox = outbox;
-        setRules(now, rules);
+    boolean isFailing() {
+      return passing.equals(Optional.of(false));
     }
 
-    /** Applies a reload; a check that keeps its name keeps its state. */
-    public void setRules(Moment now, HealthRules rules) {
-        configuredChecks = rules.checks();
-        rebuildStates(now);
+    boolean isFailingFor(GroupName group) {
+      return isFailing() && check.appliesTo(group);
     }
+  }
 
-    /** Sets the implicit interface checks; a check of the same name in ha.cf overrides one. */
-    public void setInterfaceChecks(Moment now, Event.AddressInterfaces event) {
-        interfaceChecks = event.checks();
-        rebuildStates(now);
-    }
+  public Checks(Moment now, HealthRules rules, ResourceTable resources, Outbox outbox) {
+    this.resources = resources;
+    this.outbox = outbox;
+    setRules(now, rules);
+  }
 
-    /** Adds a failing built-in check, or removes one that has recovered. */
-    public void onBuiltInCheck(Moment now, Event.BuiltInCheck result) {
-        CheckName name = result.check().name();
-        builtInChecks.put(name, result.check());
-        rebuildStates(now);
-        recordResult(now, new Event.CheckFinished(name, result.good(), result.reason()));
-        if (result.good()) {
-            builtInChecks.remove(name);
-            rebuildStates(now);
-        }
-    }
+  /** Applies a reload; a check that keeps its name keeps its state. */
+  public void setRules(Moment now, HealthRules rules) {
+    configuredChecks = rules.checks();
+    rebuildStates(now);
+  }
 
-    private void rebuildStates(Moment now) {
-        Map<CheckName, CheckState> before = new TreeMap<>(states);
-        states.clear();
-        for (Check check :
-                Stream.of(configuredChecks, interfaceChecks, builtInChecks.values())
-                        .flatMap(Collection::stream)
-                        .toList()) {
-            if (!states.containsKey(check.name())) {
-                CheckState state = before.getOrDefault(check.name(), new CheckState(check, now));
-                state.check = check;
-                states.put(check.name(), state);
-            }
-        }
-    }
+  /** Sets the implicit interface checks; a check of the same name in ha.cf overrides one. */
+  public void setInterfaceChecks(Moment now, Event.AddressInterfaces event) {
+    interfaceChecks = event.checks();
+    rebuildStates(now);
+  }
 
-    /** Records a result. The first sets the state; later changes need fall or rise in a row. */
-    public void recordResult(Moment now, Event.CheckFinished result) {
-        CheckState state = states.get(result.name());
-        if (state == null) {
-            // A reload removed the check while it was running.
-            return;
-        }
-        state.detail = result.words();
-        state.at = now;
-        if (state.passing.equals(Optional.of(result.good()))) {
-            state.streak = 0;
-            return;
-        }
-        state.streak++;
-        int needed = result.good() ? state.check.rise() : state.check.fall();
-        boolean first = state.passing.isEmpty();
-        if (first || state.streak >= needed) {
-            logChange(state, result, first);
-            state.passing = Optional.of(result.good());
-            state.since = now;
-            state.streak = 0;
-        }
+  /** Adds a failing built-in check, or removes one that has recovered. */
+  public void onBuiltInCheck(Moment now, Event.BuiltInCheck result) {
+    CheckName name = result.check().name();
+    builtInChecks.put(name, result.check());
+    rebuildStates(now);
+    recordResult(now, new Event.CheckFinished(name, result.good(), result.reason()));
+    if (result.good()) {
+      builtInChecks.remove(name);
+      rebuildStates(now);
     }
+  }
 
-    private void logChange(CheckState state, Event.CheckFinished result, boolean first) {
-        if (first && result.good()) {
-            return;
-        }
-        outbox.recordStateChange(
-                new StateChange.CheckChanged(result.name(), result.good(), result.words()));
-        String times =
-                first
-                        ? "on its first run"
-                        : state.streak == 1 ? "" : state.streak + " times in a row";
-        outbox.logDecision(
-                result.good() ? INFO : WARN,
-                "Health check %s %s"
-                        .formatted(result.name(), result.good() ? "has recovered" : "is failing"),
-                result.words().isEmpty() || times.isEmpty()
-                        ? result.words() + times
-                        : result.words() + ", " + times);
+  private void rebuildStates(Moment now) {
+    Map<CheckName, CheckState> before = new TreeMap<>(states);
+    states.clear();
+    for (Check check :
+        Stream.of(configuredChecks, interfaceChecks, builtInChecks.values())
+            .flatMap(Collection::stream)
+            .toList()) {
+      if (!states.containsKey(check.name())) {
+        CheckState state = before.getOrDefault(check.name(), new CheckState(check, now));
+        state.check = check;
+        states.put(check.name(), state);
+      }
     }
+  }
 
-    /**
-     * Whether a check has no result yet, or has begun to fail. One node notices a cluster-wide
-     * fault slightly before the others, so no group is moved to a node that is still undecided.
-     */
-    public boolean isAnyUndecided(Moment now) {
-        for (CheckState state : states.values()) {
-            boolean due =
-                    state.passing.isEmpty()
-                            && (state.check.required()
-                                    || !now.hasReached(state.since.plus(FIRST_RESULT_TIMEOUT)));
-            if (due || (state.passing.equals(Optional.of(true)) && state.streak > 0)) {
-                return true;
-            }
-        }
-        return false;
+  /** Records a result. The first sets the state; later changes need fall or rise in a row. */
+  public void recordResult(Moment now, Event.CheckFinished result) {
+    CheckState state = states.get(result.name());
+    if (state == null) {
+      // A reload removed the check while it was running.
+      return;
     }
+    state.detail = result.words();
+    state.at = now;
+    if (state.passing.equals(Optional.of(result.good()))) {
+      state.streak = 0;
+      return;
+    }
+    state.streak++;
+    int needed = result.good() ? state.check.rise() : state.check.fall();
+    boolean first = state.passing.isEmpty();
+    if (first || state.streak >= needed) {
+      logChange(state, result, first);
+      state.passing = Optional.of(result.good());
+      state.since = now;
+      state.streak = 0;
+    }
+  }
 
-    /** Whether a required check of the group has no result yet. */
-    public boolean awaitsRequiredResult(GroupName group) {
-        for (CheckState state : states.values()) {
-            if (state.check.required() && state.passing.isEmpty() && state.check.appliesTo(group)) {
-                return true;
-            }
-        }
-        return false;
+  private void logChange(CheckState state, Event.CheckFinished result, boolean first) {
+    if (first && result.good()) {
+      return;
     }
+    outbox.recordStateChange(
+        new StateChange.CheckChanged(result.name(), result.good(), result.words()));
+    String times =
+        first ? "on its first run" : state.streak == 1 ? "" : state.streak + " times in a row";
+    outbox.logDecision(
+        result.good() ? INFO : WARN,
+        "Health check %s %s"
+            .formatted(result.name(), result.good() ? "has recovered" : "is failing"),
+        result.words().isEmpty() || times.isEmpty()
+            ? result.words() + times
+            : result.words() + ", " + times);
+  }
 
-    /** Whether the group must not start yet. One that already runs is still kept running. */
-    public boolean delaysStartOf(GroupName group) {
-        return awaitsRequiredResult(group) && !resources.hasStartedAllSinceAcquired(group);
+  /**
+   * Whether a check has no result yet, or has begun to fail. One node notices a cluster-wide fault
+   * slightly before the others, so no group is moved to a node that is still undecided.
+   */
+  public boolean isAnyUndecided(Moment now) {
+    for (CheckState state : states.values()) {
+      boolean due =
+          state.passing.isEmpty()
+              && (state.check.required()
+                  || !now.hasReached(state.since.plus(FIRST_RESULT_TIMEOUT)));
+      if (due || (state.passing.equals(Optional.of(true)) && state.streak > 0)) {
+        return true;
+      }
     }
+    return false;
+  }
 
-    public boolean isAnyFailing() {
-        for (CheckState state : states.values()) {
-            if (state.isFailing()) {
-                return true;
-            }
-        }
-        return false;
+  /** Whether a required check of the group has no result yet. */
+  public boolean awaitsRequiredResult(GroupName group) {
+    for (CheckState state : states.values()) {
+      if (state.check.required() && state.passing.isEmpty() && state.check.appliesTo(group)) {
+        return true;
+      }
     }
+    return false;
+  }
 
-    /** Whether the group has virtual IPs and the checks of all their interfaces fail. */
-    boolean areAllInterfacesDown(GroupName group) {
-        List<Check> groupChecks =
-                interfaceChecks.stream().filter(check -> check.appliesTo(group)).toList();
-        return !groupChecks.isEmpty()
-                && groupChecks.stream().allMatch(check -> states.get(check.name()).isFailing());
-    }
+  /** Whether the group must not start yet. One that already runs is still kept running. */
+  public boolean delaysStartOf(GroupName group) {
+    return awaitsRequiredResult(group) && !resources.hasStartedAllSinceAcquired(group);
+  }
 
-    /** Sets which groups fail over together. */
-    public void updateColocation(Policy policy) {
-        colocation = Colocation.of(policy);
+  public boolean isAnyFailing() {
+    for (CheckState state : states.values()) {
+      if (state.isFailing()) {
+        return true;
+      }
     }
+    return false;
+  }
 
-    /** Sets the groups that were recently left to other nodes because they did not start here. */
-    public void setFailedStarts(List<GroupName> groups) {
-        failedStarts = groups;
-    }
+  /** Whether the group has virtual IPs and the checks of all their interfaces fail. */
+  boolean areAllInterfacesDown(GroupName group) {
+    List<Check> groupChecks =
+        interfaceChecks.stream().filter(check -> check.appliesTo(group)).toList();
+    return !groupChecks.isEmpty()
+        && groupChecks.stream().allMatch(check -> states.get(check.name()).isFailing());
+  }
 
-    /** Maps the groups that leave this node together to the one whose failure is the cause. */
-    private Map<GroupName, GroupName> colocatedFailures(Set<GroupName> failedGroups) {
-        List<GroupName> failed = new ArrayList<>(failedGroups);
-        failed.addAll(failedStarts);
-        for (Check link : interfaceChecks) {
-            CheckState state = states.get(link.name());
-            // With a track_interface line the operator has chosen the groups and the weight.
-            if (state.isFailing() && !configuredChecks.contains(state.check)) {
-                failed.addAll(link.groups());
-            }
-        }
-        return colocation.failureCauseByGroup(failed);
-    }
+  /** Sets which groups fail over together. */
+  public void updateColocation(Policy policy) {
+    colocation = Colocation.of(policy);
+  }
 
-    /** This node's penalty from the checks and monitors that are failing now. */
-    public HealthPenalty penalty() {
-        Set<GroupName> unhealthy = new TreeSet<>(resources.monitorFailures().keySet());
-        unhealthy.addAll(colocatedFailures(unhealthy).keySet());
-        return penalty(unhealthy);
-    }
+  /** Sets the groups that were recently left to other nodes because they did not start here. */
+  public void setFailedStarts(List<GroupName> groups) {
+    failedStarts = groups;
+  }
 
-    /** The penalty without the failures that a group only shares with colocated groups. */
-    public HealthPenalty penaltyWithoutColocation() {
-        return penalty(resources.monitorFailures().keySet());
+  /** Maps the groups that leave this node together to the one whose failure is the cause. */
+  private Map<GroupName, GroupName> colocatedFailures(Set<GroupName> failedGroups) {
+    List<GroupName> failed = new ArrayList<>(failedGroups);
+    failed.addAll(failedStarts);
+    for (Check link : interfaceChecks) {
+      CheckState state = states.get(link.name());
+      // With a track_interface line the operator has chosen the groups and the weight.
+      if (state.isFailing() && !configuredChecks.contains(state.check)) {
+        failed.addAll(link.groups());
+      }
     }
+    return colocation.failureCauseByGroup(failed);
+  }
 
-    private HealthPenalty penalty(Set<GroupName> unhealthy) {
-        TreeSet<GroupName> affectedGroups = new TreeSet<>(unhealthy);
-        int defaultPenalty = 0;
-        for (CheckState state : states.values()) {
-            if (state.isFailing()) {
-                affectedGroups.addAll(state.check.groups());
-                defaultPenalty =
-                        state.check.groups().isEmpty()
-                                ? addWeight(defaultPenalty, state.check)
-                                : defaultPenalty;
-            }
-        }
-        if (defaultPenalty == 0 && affectedGroups.isEmpty()) {
-            return HealthPenalty.NONE;
-        }
-        TreeMap<GroupName, Integer> named = new TreeMap<>();
-        for (GroupName group : affectedGroups) {
-            int points =
-                    Math.max(
-                            unhealthy.contains(group) ? HealthPenalty.UNHEALTHY : 0,
-                            failingChecksPenalty(group));
-            if (points > defaultPenalty && named.size() < HealthPenalty.NAMED_MAX) {
-                named.put(group, points);
-            }
-        }
-        return new HealthPenalty(defaultPenalty, named);
-    }
+  /** This node's penalty from the checks and monitors that are failing now. */
+  public HealthPenalty penalty() {
+    Set<GroupName> unhealthy = new TreeSet<>(resources.monitorFailures().keySet());
+    unhealthy.addAll(colocatedFailures(unhealthy).keySet());
+    return penalty(unhealthy);
+  }
 
-    private int failingChecksPenalty(GroupName group) {
-        int points = 0;
-        for (CheckState state : states.values()) {
-            points = state.isFailingFor(group) ? addWeight(points, state.check) : points;
-        }
-        return points;
-    }
+  /** The penalty without the failures that a group only shares with colocated groups. */
+  public HealthPenalty penaltyWithoutColocation() {
+    return penalty(resources.monitorFailures().keySet());
+  }
 
-    private static int addWeight(int points, Check check) {
-        if (check.required()) {
-            return HealthPenalty.BARRED;
-        }
-        return check.weight().isEmpty()
-                ? Math.max(points, HealthPenalty.UNHEALTHY)
-                : HealthPenalty.addWeight(points, check.weight().getAsInt());
+  private HealthPenalty penalty(Set<GroupName> unhealthy) {
+    TreeSet<GroupName> affectedGroups = new TreeSet<>(unhealthy);
+    int defaultPenalty = 0;
+    for (CheckState state : states.values()) {
+      if (state.isFailing()) {
+        affectedGroups.addAll(state.check.groups());
+        defaultPenalty =
+            state.check.groups().isEmpty()
+                ? addWeight(defaultPenalty, state.check)
+                : defaultPenalty;
+      }
     }
+    if (defaultPenalty == 0 && affectedGroups.isEmpty()) {
+      return HealthPenalty.NONE;
+    }
+    TreeMap<GroupName, Integer> named = new TreeMap<>();
+    for (GroupName group : affectedGroups) {
+      int points =
+          Math.max(
+              unhealthy.contains(group) ? HealthPenalty.UNHEALTHY : 0, failingChecksPenalty(group));
+      if (points > defaultPenalty && named.size() < HealthPenalty.NAMED_MAX) {
+        named.put(group, points);
+      }
+    }
+    return new HealthPenalty(defaultPenalty, named);
+  }
 
-    /** For each group, why this node is currently unhealthy for it, as a clause. */
-    public Function<GroupName, Optional<String>> unhealthyReasons() {
-        HealthPenalty penalty = penaltyWithoutColocation();
-        return group ->
-                penalty.penaltyFor(group) == HealthPenalty.UNHEALTHY
-                        ? Optional.of(describeFailures(group))
-                        : Optional.empty();
+  private int failingChecksPenalty(GroupName group) {
+    int points = 0;
+    for (CheckState state : states.values()) {
+      points = state.isFailingFor(group) ? addWeight(points, state.check) : points;
     }
+    return points;
+  }
 
-    /** The failures that count against this node for a group, as a clause; empty if none. */
-    public String describeFailures(GroupName group) {
-        List<String> reasons = new ArrayList<>();
-        for (CheckState state : states.values()) {
-            if (state.isFailingFor(group)) {
-                String prefix = state.check.required() ? "required " : "";
-                reasons.add(prefix + "health check %s is failing".formatted(state.check.name()));
-            }
-        }
-        resources.monitorFailure(group).ifPresent(reasons::add);
-        if (reasons.isEmpty() && colocation.isColocated(group)) {
-            GroupName cause = colocatedFailures(resources.monitorFailures().keySet()).get(group);
-            if (cause != null) {
-                reasons.add("group %s has failed here".formatted(cause));
-            }
-        }
-        return String.join(", ", reasons);
+  private static int addWeight(int points, Check check) {
+    if (check.required()) {
+      return HealthPenalty.BARRED;
     }
+    return check.weight().isEmpty()
+        ? Math.max(points, HealthPenalty.UNHEALTHY)
+        : HealthPenalty.addWeight(points, check.weight().getAsInt());
+  }
 
-    public List<Status.CheckView> views(Moment now) {
-        return states.values().stream().map(state -> view(now, state)).toList();
-    }
+  /** For each group, why this node is currently unhealthy for it, as a clause. */
+  public Function<GroupName, Optional<String>> unhealthyReasons() {
+    HealthPenalty penalty = penaltyWithoutColocation();
+    return group ->
+        penalty.penaltyFor(group) == HealthPenalty.UNHEALTHY
+            ? Optional.of(describeFailures(group))
+            : Optional.empty();
+  }
 
-    private static Status.CheckView view(Moment now, CheckState state) {
-        return new Status.CheckView(
-                state.check,
-                state.passing,
-                state.passing.map(_ -> now.since(state.since)),
-                state.streak,
-                state.detail,
-                state.passing.map(_ -> now.since(state.at)));
+  /** The failures that count against this node for a group, as a clause; empty if none. */
+  public String describeFailures(GroupName group) {
+    List<String> reasons = new ArrayList<>();
+    for (CheckState state : states.values()) {
+      if (state.isFailingFor(group)) {
+        String prefix = state.check.required() ? "required " : "";
+        reasons.add(prefix + "health check %s is failing".formatted(state.check.name()));
+      }
     }
+    resources.monitorFailure(group).ifPresent(reasons::add);
+    if (reasons.isEmpty() && colocation.isColocated(group)) {
+      GroupName cause = colocatedFailures(resources.monitorFailures().keySet()).get(group);
+      if (cause != null) {
+        reasons.add("group %s has failed here".formatted(cause));
+      }
+    }
+    return String.join(", ", reasons);
+  }
+
+  public List<Status.CheckView> views(Moment now) {
+    return states.values().stream().map(state -> view(now, state)).toList();
+  }
+
+  private static Status.CheckView view(Moment now, CheckState state) {
+    return new Status.CheckView(
+        state.check,
+        state.passing,
+        state.passing.map(_ -> now.since(state.since)),
+        state.streak,
+        state.detail,
+        state.passing.map(_ -> now.since(state.at)));
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.protocol.resources;
 import heartbeat4j.protocol.model.Formats;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.policy.FlapLimit;
-
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,62 +13,61 @@ import java.util.Deque;
  * group is held until the penalty has decayed to one.
  */
 public final class FlapDamping {
-    private static final double REUSE_THRESHOLD = 1;
+  private static final double REUSE_THRESHOLD = 1;
 
-    private final Deque<Moment> moves = new ArrayDeque<>();
-    private double penalty;
-    private Moment penaltyAt = Moment.LONG_AGO;
-    private Moment suppressedUntil = Moment.LONG_AGO;
-    private int moveCount;
+  private final Deque<Moment> moves = new ArrayDeque<>();
+  private double penalty;
+  private Moment penaltyAt = Moment.LONG_AGO;
+  private Moment suppressedUntil = Moment.LONG_AGO;
+  private int moveCount;
 
-    /** Records a move of the group to or from this node, whatever its cause. */
-    public void recordMove(Moment now, FlapLimit limit) {
-        if (limit.isOff()) {
-            return;
-        }
-        moves.addLast(now);
-        moves.removeIf(move -> now.hasReached(move.plus(limit.period())));
-        if (moves.size() > FlapLimit.MOVES_MAX) {
-            moves.removeFirst();
-        }
-        penalty = Math.min(decayedPenalty(now, limit) + 1, FlapLimit.MOVES_MAX);
-        penaltyAt = now;
-        if (moves.size() >= limit.moves() || isSuppressed(now, limit)) {
-            moveCount = moves.size();
-            suppressedUntil = now.plus(suppressionDuration(limit));
-        }
+  /** Records a move of the group to or from this node, whatever its cause. */
+  public void recordMove(Moment now, FlapLimit limit) {
+    if (limit.isOff()) {
+      return;
     }
-
-    private double decayedPenalty(Moment now, FlapLimit limit) {
-        if (penalty == 0) {
-            return 0;
-        }
-        double halfLives = now.since(penaltyAt).toNanos() / (double) limit.halfLife().toNanos();
-        // StrictMath gives the same result on every machine and in every simulation run.
-        return penalty * StrictMath.pow(0.5, halfLives);
+    moves.addLast(now);
+    moves.removeIf(move -> now.hasReached(move.plus(limit.period())));
+    if (moves.size() > FlapLimit.MOVES_MAX) {
+      moves.removeFirst();
     }
-
-    private Duration suppressionDuration(FlapLimit limit) {
-        double halfLives =
-                StrictMath.log(Math.max(penalty / REUSE_THRESHOLD, 1)) / StrictMath.log(2);
-        return Duration.ofNanos((long) (limit.halfLife().toNanos() * halfLives));
+    penalty = Math.min(decayedPenalty(now, limit) + 1, FlapLimit.MOVES_MAX);
+    penaltyAt = now;
+    if (moves.size() >= limit.moves() || isSuppressed(now, limit)) {
+      moveCount = moves.size();
+      suppressedUntil = now.plus(suppressionDuration(limit));
     }
+  }
 
-    public boolean isSuppressed(Moment now, FlapLimit limit) {
-        return !limit.isOff() && !now.hasReached(suppressedUntil);
+  private double decayedPenalty(Moment now, FlapLimit limit) {
+    if (penalty == 0) {
+      return 0;
     }
+    double halfLives = now.since(penaltyAt).toNanos() / (double) limit.halfLife().toNanos();
+    // StrictMath gives the same result on every machine and in every simulation run.
+    return penalty * StrictMath.pow(0.5, halfLives);
+  }
 
-    public Moment wakeAt(Moment now, FlapLimit limit) {
-        return isSuppressed(now, limit) ? suppressedUntil : Moment.NEVER;
-    }
+  private Duration suppressionDuration(FlapLimit limit) {
+    double halfLives = StrictMath.log(Math.max(penalty / REUSE_THRESHOLD, 1)) / StrictMath.log(2);
+    return Duration.ofNanos((long) (limit.halfLife().toNanos() * halfLives));
+  }
 
-    /** The explanation for operators; empty while the group is not held. */
-    public String describeSuppression(Moment now, FlapLimit limit) {
-        if (!isSuppressed(now, limit)) {
-            return "";
-        }
-        long seconds = suppressedUntil.since(now).plusMillis(999).toSeconds();
-        return "flap damping holds it for another %d s, after %d moves in %s"
-                .formatted(seconds, moveCount, Formats.minutesOrSeconds(limit.period()));
+  public boolean isSuppressed(Moment now, FlapLimit limit) {
+    return !limit.isOff() && !now.hasReached(suppressedUntil);
+  }
+
+  public Moment wakeAt(Moment now, FlapLimit limit) {
+    return isSuppressed(now, limit) ? suppressedUntil : Moment.NEVER;
+  }
+
+  /** The explanation for operators; empty while the group is not held. */
+  public String describeSuppression(Moment now, FlapLimit limit) {
+    if (!isSuppressed(now, limit)) {
+      return "";
     }
+    long seconds = suppressedUntil.since(now).plusMillis(999).toSeconds();
+    return "flap damping holds it for another %d s, after %d moves in %s"
+        .formatted(seconds, moveCount, Formats.minutesOrSeconds(limit.period()));
+  }
 }

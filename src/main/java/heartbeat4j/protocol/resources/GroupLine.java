@@ -8,7 +8,6 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
-
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,411 +29,406 @@ import java.util.stream.Stream;
  * </pre>
  */
 final class GroupLine {
-    private final ResourceRecords records;
-    private final Outbox outbox;
-    private final Consumer<List<Resource>> listener;
-    private Group current;
-    private Group wanted;
-    private boolean changed;
+  private final ResourceRecords records;
+  private final Outbox outbox;
+  private final Consumer<List<Resource>> listener;
+  private Group current;
+  private Group wanted;
+  private boolean changed;
 
-    /** Members of {@link #current} whose start failed or was held back while the rest runs on. */
-    private final Set<Resource> unstarted = new LinkedHashSet<>();
+  /** Members of {@link #current} whose start failed or was held back while the rest runs on. */
+  private final Set<Resource> unstarted = new LinkedHashSet<>();
 
-    /** Members that a reload has added and that have not run yet, so nothing depends on them. */
-    private final Set<Resource> inserted = new LinkedHashSet<>();
+  /** Members that a reload has added and that have not run yet, so nothing depends on them. */
+  private final Set<Resource> inserted = new LinkedHashSet<>();
 
-    /** A member that stops, with those to its right, even if the wanted line names it. */
-    private Optional<Resource> departing = Optional.empty();
+  /** A member that stops, with those to its right, even if the wanted line names it. */
+  private Optional<Resource> departing = Optional.empty();
 
-    /** Running resources may have lost an address, and with it their routes. */
-    private boolean addressRemoved;
+  /** Running resources may have lost an address, and with it their routes. */
+  private boolean addressRemoved;
 
-    private Moment stopNotBefore = Moment.LONG_AGO;
-    private Moment startNotBefore = Moment.LONG_AGO;
+  private Moment stopNotBefore = Moment.LONG_AGO;
+  private Moment startNotBefore = Moment.LONG_AGO;
 
-    /**
-     * Creates the line of a group that has not changed.
-     *
-     * @param listener receives the members whenever those of the running group change
-     */
-    GroupLine(
-            Group line, ResourceRecords records, Outbox outbox, Consumer<List<Resource>> listener) {
-        this.current = line;
-        this.wanted = line;
-        this.records = records;
-        this.outbox = outbox;
-        this.listener = listener;
+  /**
+   * Creates the line of a group that has not changed.
+   *
+   * @param listener receives the members whenever those of the running group change
+   */
+  GroupLine(Group line, ResourceRecords records, Outbox outbox, Consumer<List<Resource>> listener) {
+    this.current = line;
+    this.wanted = line;
+    this.records = records;
+    this.outbox = outbox;
+    this.listener = listener;
+  }
+
+  /** The current line, for which the scripts are run. */
+  Group current() {
+    return current;
+  }
+
+  /** The line that haresources now specifies. */
+  Group wanted() {
+    return wanted;
+  }
+
+  /** Whether the resource may be active for this group. */
+  boolean uses(Resource resource) {
+    return records.of(resource).isUsedBy(current.name());
+  }
+
+  /** From now on only a successful stop or status proves that this resource is inactive. */
+  void assumeActive(Resource resource) {
+    records.of(resource).assumeActive(current.name());
+  }
+
+  /** See {@link ResourceRecords#withUnknownStatus}. */
+  List<Resource> resourcesWithUnknownStatus() {
+    return records.withUnknownStatus(current);
+  }
+
+  /** Those with an unknown status of which no start or status has ever shown that they run. */
+  List<Resource> unprovenResources() {
+    List<Resource> unknown = resourcesWithUnknownStatus();
+    return unknown.isEmpty()
+        ? unknown
+        : unknown.stream().filter(it -> !records.of(it).isStarted()).toList();
+  }
+
+  /** Writes the marker from which the next daemon learns what to stop, and in which order. */
+  void markHeld() {
+    outbox.add(new Action.GroupHeld(current));
+  }
+
+  /** None of the group's resources runs here any longer. */
+  void markReleased() {
+    outbox.add(new Action.GroupReleased(current.name()));
+    records.releaseAllExcept(current.name(), List.of());
+    replaceImmediately(wanted);
+  }
+
+  /** Sets the wanted line while resources of the current one may run here. */
+  void setWanted(Group line) {
+    recordWanted(line);
+    if (!current.order().equals(line.order())) {
+      // The group's nodes may change while it runs.
+      current = new Group(current.name(), line.order(), current.resources());
     }
+    updateChangedFlag();
+  }
 
-    /** The current line, for which the scripts are run. */
-    Group current() {
-        return current;
-    }
+  /** Applies the line immediately; none of the group's resources runs here. */
+  void replaceImmediately(Group line) {
+    recordWanted(line);
+    current = line;
+    unstarted.clear();
+    inserted.clear();
+    updateChangedFlag();
+  }
 
-    /** The line that haresources now specifies. */
-    Group wanted() {
-        return wanted;
-    }
+  void setDeparting(Optional<Resource> resource) {
+    departing = resource;
+  }
 
-    /** Whether the resource may be active for this group. */
-    boolean uses(Resource resource) {
-        return records.of(resource).isUsedBy(current.name());
+  private void recordWanted(Group line) {
+    if (!line.equals(wanted)) {
+      stopNotBefore = Moment.LONG_AGO;
+      startNotBefore = Moment.LONG_AGO;
     }
+    wanted = line;
+  }
 
-    /** From now on only a successful stop or status proves that this resource is inactive. */
-    void assumeActive(Resource resource) {
-        records.of(resource).assumeActive(current.name());
+  private void updateChangedFlag() {
+    List<Resource> currentResources = current.resources();
+    List<Resource> wantedResources = wanted.resources();
+    boolean same =
+        currentResources.equals(wantedResources)
+            || currentResources.size() == wantedResources.size();
+    for (int i = 0; same && i < currentResources.size(); i++) {
+      same = currentResources.get(i).isSameAs(wantedResources.get(i));
     }
+    changed = !same || !unstarted.isEmpty();
+  }
 
-    /** See {@link ResourceRecords#withUnknownStatus}. */
-    List<Resource> resourcesWithUnknownStatus() {
-        return records.withUnknownStatus(current);
-    }
+  static boolean contains(Group line, Resource resource) {
+    return line.resources().stream().anyMatch(resource::isSameAs);
+  }
 
-    /** Those with an unknown status of which no start or status has ever shown that they run. */
-    List<Resource> unprovenResources() {
-        List<Resource> unknown = resourcesWithUnknownStatus();
-        return unknown.isEmpty()
-                ? unknown
-                : unknown.stream().filter(it -> !records.of(it).isStarted()).toList();
-    }
+  /** Whether a stop or start is pending, not counting retries after a failure. */
+  boolean hasPendingChange() {
+    return changed
+        && ((stopNotBefore.equals(Moment.LONG_AGO) && !surplusIndexes().isEmpty())
+            || (startNotBefore.equals(Moment.LONG_AGO) && hasResourcesToAdd()));
+  }
 
-    /** Writes the marker from which the next daemon learns what to stop, and in which order. */
-    void markHeld() {
-        outbox.add(new Action.GroupHeld(current));
-    }
+  /** The indexes of the resources to stop now, right to left. */
+  List<Integer> indexesToStop(Moment now) {
+    return changed && now.hasReached(stopNotBefore) ? surplusIndexes() : List.of();
+  }
 
-    /** None of the group's resources runs here any longer. */
-    void markReleased() {
-        outbox.add(new Action.GroupReleased(current.name()));
-        records.releaseAllExcept(current.name(), List.of());
-        replaceImmediately(wanted);
-    }
+  void retryStopAt(Moment from) {
+    stopNotBefore = from;
+  }
 
-    /** Sets the wanted line while resources of the current one may run here. */
-    void setWanted(Group line) {
-        recordWanted(line);
-        if (!current.order().equals(line.order())) {
-            // The group's nodes may change while it runs.
-            current = new Group(current.name(), line.order(), current.resources());
-        }
-        updateChangedFlag();
-    }
+  void retryStartAt(Moment from) {
+    startNotBefore = from;
+  }
 
-    /** Applies the line immediately; none of the group's resources runs here. */
-    void replaceImmediately(Group line) {
-        recordWanted(line);
-        current = line;
-        unstarted.clear();
-        inserted.clear();
-        updateChangedFlag();
-    }
+  /** Makes the next {@link #beginAddition} check and start these members. */
+  void markUnstarted(List<Resource> resources) {
+    unstarted.addAll(resources);
+    updateChangedFlag();
+  }
 
-    void setDeparting(Optional<Resource> resource) {
-        departing = resource;
-    }
+  /** The members that have been started, now or before. */
+  List<Resource> startedResources(List<Resource> before) {
+    return unstarted.isEmpty()
+        ? current.resources()
+        : current.resources().stream()
+            .filter(it -> !unstarted.contains(it) || before.contains(it))
+            .toList();
+  }
 
-    private void recordWanted(Group line) {
-        if (!line.equals(wanted)) {
-            stopNotBefore = Moment.LONG_AGO;
-            startNotBefore = Moment.LONG_AGO;
-        }
-        wanted = line;
-    }
+  /** Whether the resource is a member that may not have been started. */
+  boolean isUnstarted(Resource resource) {
+    return unstarted.contains(resource);
+  }
 
-    private void updateChangedFlag() {
-        List<Resource> currentResources = current.resources();
-        List<Resource> wantedResources = wanted.resources();
-        boolean same =
-                currentResources.equals(wantedResources)
-                        || currentResources.size() == wantedResources.size();
-        for (int i = 0; same && i < currentResources.size(); i++) {
-            same = currentResources.get(i).isSameAs(wantedResources.get(i));
-        }
-        changed = !same || !unstarted.isEmpty();
-    }
+  /** The resource was started or found running. */
+  void markStarted(int index) {
+    inserted.remove(current.resources().get(index));
+  }
 
-    static boolean contains(Group line, Resource resource) {
-        return line.resources().stream().anyMatch(resource::isSameAs);
-    }
+  /** Whether the members to the right of this one must stop before it does. */
+  boolean isDependency(Resource member) {
+    return ResourceIdentity.isDependency(member) && !inserted.contains(member);
+  }
 
-    /** Whether a stop or start is pending, not counting retries after a failure. */
-    boolean hasPendingChange() {
-        return changed
-                && ((stopNotBefore.equals(Moment.LONG_AGO) && !surplusIndexes().isEmpty())
-                        || (startNotBefore.equals(Moment.LONG_AGO) && hasResourcesToAdd()));
-    }
+  /** When a failed change is to be retried. */
+  Moment wakeAt() {
+    return changed && hasResourcesToAdd()
+        ? Moment.earlier(nextStopAt(), startNotBefore)
+        : nextStopAt();
+  }
 
-    /** The indexes of the resources to stop now, right to left. */
-    List<Integer> indexesToStop(Moment now) {
-        return changed && now.hasReached(stopNotBefore) ? surplusIndexes() : List.of();
-    }
+  /** When {@link #indexesToStop} has something to return. */
+  Moment nextStopAt() {
+    return changed && !surplusIndexes().isEmpty() ? stopNotBefore : Moment.NEVER;
+  }
 
-    void retryStopAt(Moment from) {
-        stopNotBefore = from;
-    }
+  /** The indexes from the last resource down to the given one. */
+  List<Integer> indexesDownTo(int index) {
+    int last = current.resources().size() - 1;
+    return IntStream.rangeClosed(index, last).mapToObj(i -> last - (i - index)).toList();
+  }
 
-    void retryStartAt(Moment from) {
-        startNotBefore = from;
-    }
+  /** See {@link ResourceRecord#isWithdrawn}. */
+  void setAddressesWithdrawn(boolean withdrawn) {
+    current.resources().stream()
+        .filter(GroupLine::isAddress)
+        .forEach(it -> records.of(it).setWithdrawn(withdrawn));
+  }
 
-    /** Makes the next {@link #beginAddition} check and start these members. */
-    void markUnstarted(List<Resource> resources) {
-        unstarted.addAll(resources);
-        updateChangedFlag();
-    }
+  /** The indexes of the addresses, right to left. */
+  List<Integer> addressIndexes() {
+    return indexesDownTo(0).stream().filter(i -> isAddress(current.resources().get(i))).toList();
+  }
 
-    /** The members that have been started, now or before. */
-    List<Resource> startedResources(List<Resource> before) {
-        return unstarted.isEmpty()
-                ? current.resources()
-                : current.resources().stream()
-                        .filter(it -> !unstarted.contains(it) || before.contains(it))
-                        .toList();
-    }
+  /** The indexes of the resources that must stop before the wanted line applies, right to left. */
+  private List<Integer> surplusIndexes() {
+    int kept = keptLength();
+    return indexesDownTo(0).stream()
+        .filter(i -> i >= kept || !contains(wanted, current.resources().get(i)))
+        .toList();
+  }
 
-    /** Whether the resource is a member that may not have been started. */
-    boolean isUnstarted(Resource resource) {
-        return unstarted.contains(resource);
-    }
+  /** The number of members to the left of the first service or disk that has to stop. */
+  private int keptLength() {
+    return (int) current.resources().stream().takeWhile(it -> !stopsWithItsUsers(it)).count();
+  }
 
-    /** The resource was started or found running. */
-    void markStarted(int index) {
-        inserted.remove(current.resources().get(index));
-    }
+  private boolean stopsWithItsUsers(Resource member) {
+    return isDependency(member)
+        && (!contains(wanted, member)
+            || departing.equals(Optional.of(member))
+            || lacksStorage(member));
+  }
 
-    /** Whether the members to the right of this one must stop before it does. */
-    boolean isDependency(Resource member) {
-        return ResourceIdentity.isDependency(member) && !inserted.contains(member);
-    }
+  /** A file system that is mounted under a running service would hide that service's files. */
+  private boolean lacksStorage(Resource member) {
+    return wanted.resources().stream()
+        .takeWhile(it -> !it.isSameAs(member))
+        .filter(it -> !contains(current, it))
+        .anyMatch(it -> ResourceIdentity.of(it).kind() == ResourceIdentity.Kind.STORAGE);
+  }
 
-    /** When a failed change is to be retried. */
-    Moment wakeAt() {
-        return changed && hasResourcesToAdd()
-                ? Moment.earlier(nextStopAt(), startNotBefore)
-                : nextStopAt();
-    }
+  /** Nothing is added while a service or disk has yet to stop, or has failed to. */
+  private boolean hasResourcesToAdd() {
+    return !missingResources().isEmpty() && keptLength() == current.resources().size();
+  }
 
-    /** When {@link #indexesToStop} has something to return. */
-    Moment nextStopAt() {
-        return changed && !surplusIndexes().isEmpty() ? stopNotBefore : Moment.NEVER;
-    }
+  private List<Resource> missingResources() {
+    return Stream.concat(
+            wanted.resources().stream().filter(it -> !contains(current, it)),
+            unstarted.stream().filter(it -> contains(wanted, it)))
+        .toList();
+  }
 
-    /** The indexes from the last resource down to the given one. */
-    List<Integer> indexesDownTo(int index) {
-        int last = current.resources().size() - 1;
-        return IntStream.rangeClosed(index, last).mapToObj(i -> last - (i - index)).toList();
+  /**
+   * Adopts the wanted order and adds the missing resources, if that is due.
+   *
+   * @return the members to check and start. Nothing is added on top of a member that may never have
+   *     been started, so such members are included
+   */
+  List<Resource> beginAddition(Moment now) {
+    List<Resource> before = current.resources();
+    if (!changed || !now.hasReached(startNotBefore) || keptLength() < before.size()) {
+      return List.of();
     }
+    List<Resource> added = new ArrayList<>(missingResources());
+    added.stream().filter(it -> !contains(current, it)).forEach(inserted::add);
+    if (!added.isEmpty()) {
+      added.addAll(unprovenResources());
+    }
+    unstarted.removeAll(added);
+    List<Resource> next = new ArrayList<>();
+    for (Resource resource : wanted.resources()) {
+      next.add(before.stream().filter(resource::isSameAs).findFirst().orElse(resource));
+    }
+    // A resource that failed to stop stays in the line.
+    before.stream().filter(it -> !contains(wanted, it)).forEach(next::add);
+    if (next.equals(before)) {
+      updateChangedFlag();
+      return added;
+    }
+    setMembers(next, current.order());
+    if (!next.stream().filter(before::contains).toList().equals(before)) {
+      markHeld();
+    }
+    return added;
+  }
 
-    /** See {@link ResourceRecord#isWithdrawn}. */
-    void setAddressesWithdrawn(boolean withdrawn) {
-        current.resources().stream()
-                .filter(GroupLine::isAddress)
-                .forEach(it -> records.of(it).setWithdrawn(withdrawn));
-    }
+  private void setMembers(List<Resource> members, List<NodeName> order) {
+    current = new Group(current.name(), order, members);
+    updateChangedFlag();
+    listener.accept(current.resources());
+  }
 
-    /** The indexes of the addresses, right to left. */
-    List<Integer> addressIndexes() {
-        return indexesDownTo(0).stream()
-                .filter(i -> isAddress(current.resources().get(i)))
-                .toList();
+  /** The indexes of the added members, and of those that depend on a replaced address. */
+  List<Integer> indexesAffectedBy(List<Resource> added) {
+    List<Integer> indexes = new ArrayList<>();
+    boolean followsReplacedAddress = false;
+    for (int i = 0; i < current.resources().size(); i++) {
+      Resource member = current.resources().get(i);
+      if (added.contains(member) || (followsReplacedAddress && !isAddress(member))) {
+        indexes.add(i);
+        followsReplacedAddress |= addressRemoved && isAddress(member);
+      }
     }
+    return indexes;
+  }
 
-    /**
-     * The indexes of the resources that must stop before the wanted line applies, right to left.
-     */
-    private List<Integer> surplusIndexes() {
-        int kept = keptLength();
-        return indexesDownTo(0).stream()
-                .filter(i -> i >= kept || !contains(wanted, current.resources().get(i)))
-                .toList();
-    }
+  /** A start has checked every member that it had to. */
+  void onStartCompleted() {
+    addressRemoved = false;
+  }
 
-    /** The number of members to the left of the first service or disk that has to stop. */
-    private int keptLength() {
-        return (int) current.resources().stream().takeWhile(it -> !stopsWithItsUsers(it)).count();
-    }
+  private static boolean isAddress(Resource resource) {
+    return AddressArgument.of(resource).isPresent();
+  }
 
-    private boolean stopsWithItsUsers(Resource member) {
-        return isDependency(member)
-                && (!contains(wanted, member)
-                        || departing.equals(Optional.of(member))
-                        || lacksStorage(member));
-    }
+  /** Whether members may run on top of the one at that index. */
+  boolean hasUsers(int index) {
+    return isDependency(current.resources().get(index)) && !usersOf(index).isEmpty();
+  }
 
-    /** A file system that is mounted under a running service would hide that service's files. */
-    private boolean lacksStorage(Resource member) {
-        return wanted.resources().stream()
-                .takeWhile(it -> !it.isSameAs(member))
-                .filter(it -> !contains(current, it))
-                .anyMatch(it -> ResourceIdentity.of(it).kind() == ResourceIdentity.Kind.STORAGE);
-    }
+  private List<Resource> usersOf(int index) {
+    return current.resources().stream()
+        .skip(index + 1L)
+        .filter(it -> !inserted.contains(it))
+        .toList();
+  }
 
-    /** Nothing is added while a service or disk has yet to stop, or has failed to. */
-    private boolean hasResourcesToAdd() {
-        return !missingResources().isEmpty() && keptLength() == current.resources().size();
+  /**
+   * Prepares to undo an addition whose last start has failed. A service or disk that has started
+   * keeps running, and so does everything to its left.
+   *
+   * @param last the highest index of the failed batch
+   * @return the indexes to stop, right to left
+   */
+  List<Integer> abandonAddition(List<Resource> added, int last) {
+    List<Resource> members = current.resources();
+    int first = last;
+    while (first > 0 && !ResourceIdentity.isDependency(members.get(first - 1))) {
+      first--;
     }
+    markUnstarted(members.stream().skip(first).filter(added::contains).toList());
+    if (ResourceIdentity.isDependency(members.get(last))) {
+      // Its stop may harm these, so the next addition checks them.
+      markUnstarted(usersOf(last));
+    }
+    return indexesDownTo(first).stream()
+        .filter(i -> i <= last && added.contains(members.get(i)))
+        .toList();
+  }
 
-    private List<Resource> missingResources() {
-        return Stream.concat(
-                        wanted.resources().stream().filter(it -> !contains(current, it)),
-                        unstarted.stream().filter(it -> contains(wanted, it)))
-                .toList();
+  /**
+   * Removes resources that have stopped or moved to another group, and the additions that have
+   * never run. Returns false, and removes nothing, if no member would be left.
+   *
+   * @param stuck the resources that failed to stop
+   */
+  boolean removeResources(List<Resource> gone, List<Resource> stuck) {
+    List<Resource> rest = new ArrayList<>(current.resources());
+    rest.removeAll(gone);
+    rest.removeIf(it -> inserted.contains(it) && !stuck.contains(it) && !uses(it));
+    if (rest.isEmpty()) {
+      return false;
     }
+    addressRemoved |= gone.stream().anyMatch(GroupLine::isAddress);
+    unstarted.addAll(stuck);
+    unstarted.retainAll(rest);
+    inserted.retainAll(rest);
+    records.releaseAllExcept(current.name(), rest);
+    setMembers(rest, current.order());
+    markHeld();
+    return true;
+  }
 
-    /**
-     * Adopts the wanted order and adds the missing resources, if that is due.
-     *
-     * @return the members to check and start. Nothing is added on top of a member that may never
-     *     have been started, so such members are included
-     */
-    List<Resource> beginAddition(Moment now) {
-        List<Resource> before = current.resources();
-        if (!changed || !now.hasReached(startNotBefore) || keptLength() < before.size()) {
-            return List.of();
-        }
-        List<Resource> added = new ArrayList<>(missingResources());
-        added.stream().filter(it -> !contains(current, it)).forEach(inserted::add);
-        if (!added.isEmpty()) {
-            added.addAll(unprovenResources());
-        }
-        unstarted.removeAll(added);
-        List<Resource> next = new ArrayList<>();
-        for (Resource resource : wanted.resources()) {
-            next.add(before.stream().filter(resource::isSameAs).findFirst().orElse(resource));
-        }
-        // A resource that failed to stop stays in the line.
-        before.stream().filter(it -> !contains(wanted, it)).forEach(next::add);
-        if (next.equals(before)) {
-            updateChangedFlag();
-            return added;
-        }
-        setMembers(next, current.order());
-        if (!next.stream().filter(before::contains).toList().equals(before)) {
-            markHeld();
-        }
-        return added;
+  /**
+   * Adopts a running resource as a further member. It goes to the left of the members that depend
+   * on it, because the group may be stopped before it adopts its wanted line.
+   *
+   * @param follows selects the members that belong to its right
+   */
+  void adoptResource(Resource resource, Predicate<Resource> follows) {
+    List<Resource> all = new ArrayList<>(current.resources());
+    if (all.stream().noneMatch(resource::isSameAs)) {
+      all.add((int) all.stream().takeWhile(follows.negate()).count(), resource);
     }
+    inserted.removeIf(resource::isSameAs);
+    adopt(resource, all, current.order());
+  }
 
-    private void setMembers(List<Resource> members, List<NodeName> order) {
-        current = new Group(current.name(), order, members);
-        updateChangedFlag();
-        listener.accept(current.resources());
-    }
+  /** Selects the resources that the line has to the right of this one. */
+  static Predicate<Resource> toTheRightOf(Resource resource, List<Resource> line) {
+    List<Resource> right = line.stream().dropWhile(it -> !it.isSameAs(resource)).toList();
+    return member -> right.stream().anyMatch(member::isSameAs);
+  }
 
-    /** The indexes of the added members, and of those that depend on a replaced address. */
-    List<Integer> indexesAffectedBy(List<Resource> added) {
-        List<Integer> indexes = new ArrayList<>();
-        boolean followsReplacedAddress = false;
-        for (int i = 0; i < current.resources().size(); i++) {
-            Resource member = current.resources().get(i);
-            if (added.contains(member) || (followsReplacedAddress && !isAddress(member))) {
-                indexes.add(i);
-                followsReplacedAddress |= addressRemoved && isAddress(member);
-            }
-        }
-        return indexes;
-    }
+  /** Adopts a running resource from another line, with that line's nodes. */
+  void adoptAsOnlyResource(Resource resource, List<NodeName> order) {
+    adopt(resource, List.of(resource), order);
+  }
 
-    /** A start has checked every member that it had to. */
-    void onStartCompleted() {
-        addressRemoved = false;
-    }
-
-    private static boolean isAddress(Resource resource) {
-        return AddressArgument.of(resource).isPresent();
-    }
-
-    /** Whether members may run on top of the one at that index. */
-    boolean hasUsers(int index) {
-        return isDependency(current.resources().get(index)) && !usersOf(index).isEmpty();
-    }
-
-    private List<Resource> usersOf(int index) {
-        return current.resources().stream()
-                .skip(index + 1L)
-                .filter(it -> !inserted.contains(it))
-                .toList();
-    }
-
-    /**
-     * Prepares to undo an addition whose last start has failed. A service or disk that has started
-     * keeps running, and so does everything to its left.
-     *
-     * @param last the highest index of the failed batch
-     * @return the indexes to stop, right to left
-     */
-    List<Integer> abandonAddition(List<Resource> added, int last) {
-        List<Resource> members = current.resources();
-        int first = last;
-        while (first > 0 && !ResourceIdentity.isDependency(members.get(first - 1))) {
-            first--;
-        }
-        markUnstarted(members.stream().skip(first).filter(added::contains).toList());
-        if (ResourceIdentity.isDependency(members.get(last))) {
-            // Its stop may harm these, so the next addition checks them.
-            markUnstarted(usersOf(last));
-        }
-        return indexesDownTo(first).stream()
-                .filter(i -> i <= last && added.contains(members.get(i)))
-                .toList();
-    }
-
-    /**
-     * Removes resources that have stopped or moved to another group, and the additions that have
-     * never run. Returns false, and removes nothing, if no member would be left.
-     *
-     * @param stuck the resources that failed to stop
-     */
-    boolean removeResources(List<Resource> gone, List<Resource> stuck) {
-        List<Resource> rest = new ArrayList<>(current.resources());
-        rest.removeAll(gone);
-        rest.removeIf(it -> inserted.contains(it) && !stuck.contains(it) && !uses(it));
-        if (rest.isEmpty()) {
-            return false;
-        }
-        addressRemoved |= gone.stream().anyMatch(GroupLine::isAddress);
-        unstarted.addAll(stuck);
-        unstarted.retainAll(rest);
-        inserted.retainAll(rest);
-        records.releaseAllExcept(current.name(), rest);
-        setMembers(rest, current.order());
-        markHeld();
-        return true;
-    }
-
-    /**
-     * Adopts a running resource as a further member. It goes to the left of the members that depend
-     * on it, because the group may be stopped before it adopts its wanted line.
-     *
-     * @param follows selects the members that belong to its right
-     */
-    void adoptResource(Resource resource, Predicate<Resource> follows) {
-        List<Resource> all = new ArrayList<>(current.resources());
-        if (all.stream().noneMatch(resource::isSameAs)) {
-            all.add((int) all.stream().takeWhile(follows.negate()).count(), resource);
-        }
-        inserted.removeIf(resource::isSameAs);
-        adopt(resource, all, current.order());
-    }
-
-    /** Selects the resources that the line has to the right of this one. */
-    static Predicate<Resource> toTheRightOf(Resource resource, List<Resource> line) {
-        List<Resource> right = line.stream().dropWhile(it -> !it.isSameAs(resource)).toList();
-        return member -> right.stream().anyMatch(member::isSameAs);
-    }
-
-    /** Adopts a running resource from another line, with that line's nodes. */
-    void adoptAsOnlyResource(Resource resource, List<NodeName> order) {
-        adopt(resource, List.of(resource), order);
-    }
-
-    private void adopt(Resource resource, List<Resource> members, List<NodeName> order) {
-        // Changing the first address of a line renames the group. The old address is stopped with
-        // the old group, so the resources that move here may have lost it.
-        addressRemoved = true;
-        assumeActive(resource);
-        setMembers(members, order);
-        markHeld();
-    }
+  private void adopt(Resource resource, List<Resource> members, List<NodeName> order) {
+    // Changing the first address of a line renames the group. The old address is stopped with
+    // the old group, so the resources that move here may have lost it.
+    addressRemoved = true;
+    assumeActive(resource);
+    setMembers(members, order);
+    markHeld();
+  }
 }

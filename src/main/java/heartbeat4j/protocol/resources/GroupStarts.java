@@ -5,7 +5,6 @@ import static heartbeat4j.protocol.model.Notice.Level.ERROR;
 import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
 import heartbeat4j.protocol.model.Moment;
-import heartbeat4j.protocol.resources.GroupScripts.Work;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
@@ -14,7 +13,7 @@ import heartbeat4j.protocol.model.resource.StatusText;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.step.Outbox;
-
+import heartbeat4j.protocol.resources.GroupScripts.Work;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -27,267 +26,267 @@ import java.util.OptionalInt;
  * running one is skipped. Adjacent built-in addresses are checked and started as one batch.
  */
 final class GroupStarts {
-    private final GroupLine line;
-    private final GroupRunState runState;
-    private final GroupScripts scripts;
-    private final GroupStops stops;
-    private final ResourceMonitors monitors;
-    private final Outbox outbox;
+  private final GroupLine line;
+  private final GroupRunState runState;
+  private final GroupScripts scripts;
+  private final GroupStops stops;
+  private final ResourceMonitors monitors;
+  private final Outbox outbox;
 
-    /** The members that this start adds to the running group; empty if it covers the whole line. */
-    private List<Resource> added = List.of();
+  /** The members that this start adds to the running group; empty if it covers the whole line. */
+  private List<Resource> added = List.of();
 
-    /** The indexes that this start checks, left to right. */
-    private List<Integer> scope = List.of();
+  /** The indexes that this start checks, left to right. */
+  private List<Integer> scope = List.of();
 
-    private Optional<Group> markedLine = Optional.empty();
+  private Optional<Group> markedLine = Optional.empty();
 
-    /** The first resource that was skipped as unknown without proof that it was ever started. */
-    private OptionalInt firstUnproven = OptionalInt.empty();
+  /** The first resource that was skipped as unknown without proof that it was ever started. */
+  private OptionalInt firstUnproven = OptionalInt.empty();
 
-    private boolean skipUnproven;
+  private boolean skipUnproven;
 
-    /** The group may have been running when this start began. */
-    private boolean wasRunning;
+  /** The group may have been running when this start began. */
+  private boolean wasRunning;
 
-    /** Part of the line is held back, because a node with another haresources may run it. */
-    private boolean truncated;
+  /** Part of the line is held back, because a node with another haresources may run it. */
+  private boolean truncated;
 
-    /** The whole line has run since the group was acquired; anything more came from a reload. */
-    private boolean established = true;
+  /** The whole line has run since the group was acquired; anything more came from a reload. */
+  private boolean established = true;
 
-    GroupStarts(
-            GroupLine line,
-            GroupRunState runState,
-            GroupScripts scripts,
-            GroupStops stops,
-            ResourceMonitors monitors,
-            Outbox outbox) {
-        this.line = line;
-        this.runState = runState;
-        this.scripts = scripts;
-        this.stops = stops;
-        this.monitors = monitors;
-        this.outbox = outbox;
+  GroupStarts(
+      GroupLine line,
+      GroupRunState runState,
+      GroupScripts scripts,
+      GroupStops stops,
+      ResourceMonitors monitors,
+      Outbox outbox) {
+    this.line = line;
+    this.runState = runState;
+    this.scripts = scripts;
+    this.stops = stops;
+    this.monitors = monitors;
+    this.outbox = outbox;
+  }
+
+  boolean isLineTruncated() {
+    return truncated;
+  }
+
+  void setLineTruncated(boolean heldBack) {
+    truncated = heldBack;
+  }
+
+  /** Has the whole line checked and started again, because one of its resources has gone. */
+  void scheduleRestore(String kind, String name, String cause) {
+    if (stops.isRemovingResources()
+        || runState.is(GroupState.STARTING)
+        || runState.is(GroupState.RUNNING)) {
+      runState.setResourceLost(true);
+      runState.setReason(
+          "its %s %s was lost: %s".formatted(kind.toLowerCase(Locale.ROOT), name, cause));
+      outbox.logDecision(WARN, "%s %s was lost".formatted(kind, name), cause);
     }
+  }
 
-    boolean isLineTruncated() {
-        return truncated;
-    }
+  /** Starts the stopped group, because this node has become its owner. */
+  void acquire() {
+    begin(List.of(), GroupRunState.OWNED, "");
+  }
 
-    void setLineTruncated(boolean heldBack) {
-        truncated = heldBack;
-    }
+  /**
+   * Begins any other start.
+   *
+   * @param addition the members to add to the running group; empty for the whole line
+   */
+  void begin(List<Resource> addition, String reason) {
+    begin(addition, reason, reason);
+  }
 
-    /** Has the whole line checked and started again, because one of its resources has gone. */
-    void scheduleRestore(String kind, String name, String cause) {
-        if (stops.isRemovingResources()
-                || runState.is(GroupState.STARTING)
-                || runState.is(GroupState.RUNNING)) {
-            runState.setResourceLost(true);
-            runState.setReason(
-                    "its %s %s was lost: %s".formatted(kind.toLowerCase(Locale.ROOT), name, cause));
-            outbox.logDecision(WARN, "%s %s was lost".formatted(kind, name), cause);
-        }
-    }
+  private void begin(List<Resource> addition, String reason, String loggedCause) {
+    runState.logTransition("Acquiring resource group: ", loggedCause);
+    wasRunning = runState.mayBeRunning();
+    established &= wasRunning;
+    markedLine = Optional.empty();
+    firstUnproven = OptionalInt.empty();
+    skipUnproven = true;
+    line.setAddressesWithdrawn(false);
+    monitors.setResources(line.current().resources());
+    monitors.suspend();
+    runState.transitionTo(GroupState.STARTING, reason);
+    select(addition);
+    checkStatusFrom(0);
+  }
 
-    /** Starts the stopped group, because this node has become its owner. */
-    void acquire() {
-        begin(List.of(), GroupRunState.OWNED, "");
-    }
+  private void select(List<Resource> addition) {
+    added = addition;
+    scope = added.isEmpty() ? line.indexesDownTo(0).reversed() : line.indexesAffectedBy(added);
+  }
 
-    /**
-     * Begins any other start.
-     *
-     * @param addition the members to add to the running group; empty for the whole line
-     */
-    void begin(List<Resource> addition, String reason) {
-        begin(addition, reason, reason);
+  /** Checks the status of the next batch; ends the start if there is none. */
+  private void checkStatusFrom(int first) {
+    List<Integer> indexes = scope.stream().filter(it -> it >= first).toList();
+    if (indexes.isEmpty()) {
+      finish();
+    } else {
+      int batchSize = scripts.nextBatchSize(line.current(), indexes);
+      scripts.run(line.current(), Work.CHECK, indexes.subList(0, batchSize));
     }
+  }
 
-    private void begin(List<Resource> addition, String reason, String loggedCause) {
-        runState.logTransition("Acquiring resource group: ", loggedCause);
-        wasRunning = runState.mayBeRunning();
-        established &= wasRunning;
-        markedLine = Optional.empty();
-        firstUnproven = OptionalInt.empty();
-        skipUnproven = true;
-        line.setAddressesWithdrawn(false);
-        monitors.setResources(line.current().resources());
-        monitors.suspend();
-        runState.transitionTo(GroupState.STARTING, reason);
-        select(addition);
-        checkStatusFrom(0);
+  /** Handles the results of a batch of status calls. */
+  void onStatusChecked() {
+    if (tryStopIfReleased()) {
+      return;
     }
+    List<Integer> missing = new ArrayList<>();
+    for (int index : scripts.lastBatchResults().keySet()) {
+      boolean running =
+          StatusText.reportsRunning(scripts.lastBatchResults().get(index))
+              || (isUnaffectedByAddition(index)
+                  && scripts.lastStatusAt(index) == ResourceStatus.RUNNING);
+      if (!running && !trySkipUnknownResource(index)) {
+        missing.add(index);
+      }
+    }
+    if (missing.isEmpty() || runState.hasLostResource()) {
+      continueWithNextBatch();
+    } else if (runState.target() != TargetState.WANTED) {
+      holdBack();
+    } else if (skipUnproven
+        && firstUnproven.isPresent()
+        && scripts.lastStatusAt(missing.getFirst()) != ResourceStatus.RUNNING) {
+      // Nothing is started on top of a resource that may never have been started.
+      skipUnproven = false;
+      checkStatusFrom(Math.min(firstUnproven.getAsInt(), missing.getFirst()));
+    } else {
+      markGroupHeld();
+      scripts.run(line.current(), Work.START, missing);
+    }
+  }
 
-    private void select(List<Resource> addition) {
-        added = addition;
-        scope = added.isEmpty() ? line.indexesDownTo(0).reversed() : line.indexesAffectedBy(added);
+  private boolean tryStopIfReleased() {
+    if (!runState.isWanted()) {
+      stops.stopGroup(GroupState.STOPPED, "it was released while it was starting");
     }
+    return !runState.isWanted();
+  }
 
-    /** Checks the status of the next batch; ends the start if there is none. */
-    private void checkStatusFrom(int first) {
-        List<Integer> indexes = scope.stream().filter(it -> it >= first).toList();
-        if (indexes.isEmpty()) {
-            finish();
-        } else {
-            int batchSize = scripts.nextBatchSize(line.current(), indexes);
-            scripts.run(line.current(), Work.CHECK, indexes.subList(0, batchSize));
-        }
-    }
+  /** Resources are being added to the running group, and this is not one of them. */
+  private boolean isUnaffectedByAddition(int index) {
+    return !added.isEmpty() && !added.contains(resourceAt(index));
+  }
 
-    /** Handles the results of a batch of status calls. */
-    void onStatusChecked() {
-        if (tryStopIfReleased()) {
-            return;
-        }
-        List<Integer> missing = new ArrayList<>();
-        for (int index : scripts.lastBatchResults().keySet()) {
-            boolean running =
-                    StatusText.reportsRunning(scripts.lastBatchResults().get(index))
-                            || (isUnaffectedByAddition(index)
-                                    && scripts.lastStatusAt(index) == ResourceStatus.RUNNING);
-            if (!running && !trySkipUnknownResource(index)) {
-                missing.add(index);
-            }
-        }
-        if (missing.isEmpty() || runState.hasLostResource()) {
-            continueWithNextBatch();
-        } else if (runState.target() != TargetState.WANTED) {
-            holdBack();
-        } else if (skipUnproven
-                && firstUnproven.isPresent()
-                && scripts.lastStatusAt(missing.getFirst()) != ResourceStatus.RUNNING) {
-            // Nothing is started on top of a resource that may never have been started.
-            skipUnproven = false;
-            checkStatusFrom(Math.min(firstUnproven.getAsInt(), missing.getFirst()));
-        } else {
-            markGroupHeld();
-            scripts.run(line.current(), Work.START, missing);
-        }
-    }
+  private Resource resourceAt(int index) {
+    return line.current().resources().get(index);
+  }
 
-    private boolean tryStopIfReleased() {
-        if (!runState.isWanted()) {
-            stops.stopGroup(GroupState.STOPPED, "it was released while it was starting");
-        }
-        return !runState.isWanted();
+  /**
+   * Whether to skip the start of a resource whose status is unknown. The fault behind that status
+   * would probably fail the start too, which would stop a working group.
+   */
+  private boolean trySkipUnknownResource(int index) {
+    if (!line.unprovenResources().contains(resourceAt(index))) {
+      return line.resourcesWithUnknownStatus().contains(resourceAt(index));
     }
+    firstUnproven = OptionalInt.of(firstUnproven.orElse(index));
+    return skipUnproven;
+  }
 
-    /** Resources are being added to the running group, and this is not one of them. */
-    private boolean isUnaffectedByAddition(int index) {
-        return !added.isEmpty() && !added.contains(resourceAt(index));
+  private void markGroupHeld() {
+    if (!markedLine.equals(Optional.of(line.current()))) {
+      markedLine = Optional.of(line.current());
+      line.markHeld();
     }
+  }
 
-    private Resource resourceAt(int index) {
-        return line.current().resources().get(index);
+  /** Handles the results of a batch of starts. */
+  void onStartsFinished(Moment now) {
+    Map<Integer, ScriptResult> results = scripts.lastBatchResults();
+    results.keySet().forEach(index -> monitors.onResourceStarted(now, resourceAt(index)));
+    Optional<Integer> failed =
+        results.keySet().stream().filter(it -> !results.get(it).succeeded()).findFirst();
+    if (failed.isPresent()) {
+      Resource resource = resourceAt(failed.get());
+      ScriptResult result = results.get(failed.get());
+      String reason = result.describeForLog(Verb.START);
+      outbox.log(ERROR, reason + " from " + resource.script() + " start");
+      if (!isUnaffectedByAddition(failed.get())) {
+        outbox.logDecision(
+            CRIT, "Giving up resources due to failure of " + resource.text(), reason);
+        rollBack(now, result.describeFailure(Verb.START, resource));
+        return;
+      }
+      // If an unchanged resource that depends on a replaced address fails to start, it is
+      // retried later, and the group keeps its new address.
+      line.markUnstarted(List.of(resource));
+      line.retryStartAt(now.plus(GroupRunner.RETRY));
     }
+    if (!tryStopIfReleased()) {
+      continueWithNextBatch();
+    }
+  }
 
-    /**
-     * Whether to skip the start of a resource whose status is unknown. The fault behind that status
-     * would probably fail the start too, which would stop a working group.
-     */
-    private boolean trySkipUnknownResource(int index) {
-        if (!line.unprovenResources().contains(resourceAt(index))) {
-            return line.resourcesWithUnknownStatus().contains(resourceAt(index));
-        }
-        firstUnproven = OptionalInt.of(firstUnproven.orElse(index));
-        return skipUnproven;
+  /** An error in a changed line must not stop running resources: only the addition is undone. */
+  private void rollBack(Moment now, String reason) {
+    if (added.isEmpty() || !established) {
+      stops.stopGroup(GroupState.FAILED, reason);
+      return;
     }
+    runState.setAllResourcesStarted(true);
+    line.retryStartAt(now.plus(GroupRunner.RETRY));
+    int last = scripts.lastBatchResults().lastKey();
+    if (line.hasUsers(last)) {
+      // It ran before this addition, and cannot stop under the resources to its right.
+      line.markUnstarted(added);
+      runState.transitionTo(GroupState.RUNNING, reason);
+    } else {
+      stops.stopAndRemove(line.abandonAddition(added, last), reason);
+    }
+  }
 
-    private void markGroupHeld() {
-        if (!markedLine.equals(Optional.of(line.current()))) {
-            markedLine = Optional.of(line.current());
-            line.markHeld();
-        }
+  /** Continues after a batch that was started or found running; after a loss, from the left. */
+  private void continueWithNextBatch() {
+    scripts.lastBatchResults().keySet().forEach(line::markStarted);
+    if (runState.hasLostResource()) {
+      runState.setResourceLost(false);
+      select(List.of());
+      checkStatusFrom(0);
+    } else {
+      checkStatusFrom(scripts.lastBatchResults().lastKey() + 1);
     }
+  }
 
-    /** Handles the results of a batch of starts. */
-    void onStartsFinished(Moment now) {
-        Map<Integer, ScriptResult> results = scripts.lastBatchResults();
-        results.keySet().forEach(index -> monitors.onResourceStarted(now, resourceAt(index)));
-        Optional<Integer> failed =
-                results.keySet().stream().filter(it -> !results.get(it).succeeded()).findFirst();
-        if (failed.isPresent()) {
-            Resource resource = resourceAt(failed.get());
-            ScriptResult result = results.get(failed.get());
-            String reason = result.describeForLog(Verb.START);
-            outbox.log(ERROR, reason + " from " + resource.script() + " start");
-            if (!isUnaffectedByAddition(failed.get())) {
-                outbox.logDecision(
-                        CRIT, "Giving up resources due to failure of " + resource.text(), reason);
-                rollBack(now, result.describeFailure(Verb.START, resource));
-                return;
-            }
-            // If an unchanged resource that depends on a replaced address fails to start, it is
-            // retried later, and the group keeps its new address.
-            line.markUnstarted(List.of(resource));
-            line.retryStartAt(now.plus(GroupRunner.RETRY));
-        }
-        if (!tryStopIfReleased()) {
-            continueWithNextBatch();
-        }
+  /** The next resource is not running and must not be started now. */
+  private void holdBack() {
+    line.markUnstarted(added);
+    runState.setAllResourcesStarted(!added.isEmpty());
+    boolean unmanaged = runState.target() == TargetState.UNMANAGED;
+    // A status may be wrong, so it does not prove that a started resource stopped.
+    if (wasRunning || line.current().resources().stream().anyMatch(line::uses)) {
+      runState.transitionTo(
+          GroupState.RUNNING,
+          (unmanaged ? "it is in maintenance" : "another node may run it")
+              + "; no further resource is started here");
+    } else {
+      // In the past tense, because this reason stays until the next start.
+      runState.transitionTo(
+          GroupState.STOPPED,
+          "its start was cancelled "
+              + (unmanaged ? "for maintenance" : "while another node could run it"));
     }
+  }
 
-    /** An error in a changed line must not stop running resources: only the addition is undone. */
-    private void rollBack(Moment now, String reason) {
-        if (added.isEmpty() || !established) {
-            stops.stopGroup(GroupState.FAILED, reason);
-            return;
-        }
-        runState.setAllResourcesStarted(true);
-        line.retryStartAt(now.plus(GroupRunner.RETRY));
-        int last = scripts.lastBatchResults().lastKey();
-        if (line.hasUsers(last)) {
-            // It ran before this addition, and cannot stop under the resources to its right.
-            line.markUnstarted(added);
-            runState.transitionTo(GroupState.RUNNING, reason);
-        } else {
-            stops.stopAndRemove(line.abandonAddition(added, last), reason);
-        }
-    }
-
-    /** Continues after a batch that was started or found running; after a loss, from the left. */
-    private void continueWithNextBatch() {
-        scripts.lastBatchResults().keySet().forEach(line::markStarted);
-        if (runState.hasLostResource()) {
-            runState.setResourceLost(false);
-            select(List.of());
-            checkStatusFrom(0);
-        } else {
-            checkStatusFrom(scripts.lastBatchResults().lastKey() + 1);
-        }
-    }
-
-    /** The next resource is not running and must not be started now. */
-    private void holdBack() {
-        line.markUnstarted(added);
-        runState.setAllResourcesStarted(!added.isEmpty());
-        boolean unmanaged = runState.target() == TargetState.UNMANAGED;
-        // A status may be wrong, so it does not prove that a started resource stopped.
-        if (wasRunning || line.current().resources().stream().anyMatch(line::uses)) {
-            runState.transitionTo(
-                    GroupState.RUNNING,
-                    (unmanaged ? "it is in maintenance" : "another node may run it")
-                            + "; no further resource is started here");
-        } else {
-            // In the past tense, because this reason stays until the next start.
-            runState.transitionTo(
-                    GroupState.STOPPED,
-                    "its start was cancelled "
-                            + (unmanaged ? "for maintenance" : "while another node could run it"));
-        }
-    }
-
-    private void finish() {
-        line.onStartCompleted();
-        markGroupHeld();
-        established |= !truncated && !line.hasPendingChange();
-        runState.setAllResourcesStarted(true);
-        runState.transitionTo(
-                GroupState.RUNNING,
-                runState.target() == TargetState.WANTED
-                        ? GroupRunState.OWNED
-                        : "all its resources have started");
-    }
+  private void finish() {
+    line.onStartCompleted();
+    markGroupHeld();
+    established |= !truncated && !line.hasPendingChange();
+    runState.setAllResourcesStarted(true);
+    runState.transitionTo(
+        GroupState.RUNNING,
+        runState.target() == TargetState.WANTED
+            ? GroupRunState.OWNED
+            : "all its resources have started");
+  }
 }

@@ -7,7 +7,6 @@ import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.Status.GroupState;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,87 +15,87 @@ import java.util.function.Supplier;
 
 /** Determines what really runs on this node, for each line of haresources. */
 public final class LocalServices {
-    private final Map<GroupName, GroupRunner> runners;
-    private final Regrouping regrouping;
-    private final StrayChecks strayChecks;
-    private final ResourceRecords records;
-    private final Supplier<JobId> jobIds;
+  private final Map<GroupName, GroupRunner> runners;
+  private final Regrouping regrouping;
+  private final StrayChecks strayChecks;
+  private final ResourceRecords records;
+  private final Supplier<JobId> jobIds;
 
-    LocalServices(
-            Map<GroupName, GroupRunner> runners,
-            Regrouping regrouping,
-            StrayChecks strayChecks,
-            ResourceRecords records,
-            Supplier<JobId> jobIds) {
-        this.runners = runners;
-        this.regrouping = regrouping;
-        this.strayChecks = strayChecks;
-        this.records = records;
-        this.jobIds = jobIds;
-    }
+  LocalServices(
+      Map<GroupName, GroupRunner> runners,
+      Regrouping regrouping,
+      StrayChecks strayChecks,
+      ResourceRecords records,
+      Supplier<JobId> jobIds) {
+    this.runners = runners;
+    this.regrouping = regrouping;
+    this.strayChecks = strayChecks;
+    this.records = records;
+    this.jobIds = jobIds;
+  }
 
-    /**
-     * A stopped group is {@code READY} unless one of its resources is stray or has failed to start
-     * here.
-     */
-    public GroupCondition groupCondition(Moment now, Group line) {
-        List<Resource> wanted = regrouping.enabledResources(line);
-        GroupCondition condition = inspect(line.name()).condition(now, wanted);
-        if (!condition.isActive() && strayChecks.hasFoundAny(line.resources())) {
-            return GroupCondition.STRAY;
-        }
-        if (condition == GroupCondition.READY && records.hasAnyStartFailed(wanted)) {
-            return GroupCondition.FAILED;
-        }
-        if (condition == GroupCondition.PARTIAL && records.hasAnyStartFailed(wanted)) {
-            return GroupCondition.PARTLY_FAILED;
-        }
-        return condition;
+  /**
+   * A stopped group is {@code READY} unless one of its resources is stray or has failed to start
+   * here.
+   */
+  public GroupCondition groupCondition(Moment now, Group line) {
+    List<Resource> wanted = regrouping.enabledResources(line);
+    GroupCondition condition = inspect(line.name()).condition(now, wanted);
+    if (!condition.isActive() && strayChecks.hasFoundAny(line.resources())) {
+      return GroupCondition.STRAY;
     }
+    if (condition == GroupCondition.READY && records.hasAnyStartFailed(wanted)) {
+      return GroupCondition.FAILED;
+    }
+    if (condition == GroupCondition.PARTIAL && records.hasAnyStartFailed(wanted)) {
+      return GroupCondition.PARTLY_FAILED;
+    }
+    return condition;
+  }
 
-    /** The script for which a start or a stop of the group is waiting. */
-    public Optional<RunningScript> runningTransitionScript(GroupName group) {
-        return inspect(group).runningTransitionScript();
-    }
+  /** The script for which a start or a stop of the group is waiting. */
+  public Optional<RunningScript> runningTransitionScript(GroupName group) {
+    return inspect(group).runningTransitionScript();
+  }
 
-    /** A line is not stopped while one of its resources is active in its former group. */
-    private GroupInspection inspect(GroupName group) {
-        GroupRunner own = runners.get(group);
-        return (own.mayBeRunning() ? own : regrouping.formerRunnerOf(group).orElse(own)).inspect();
-    }
+  /** A line is not stopped while one of its resources is active in its former group. */
+  private GroupInspection inspect(GroupName group) {
+    GroupRunner own = runners.get(group);
+    return (own.mayBeRunning() ? own : regrouping.formerRunnerOf(group).orElse(own)).inspect();
+  }
 
-    /** The restarts by the group's monitors that have neither expired nor been cleared. */
-    public Map<Resource, Integer> failureCounts(GroupName group) {
-        return runners.get(group).monitors().failureCounts();
-    }
+  /** The restarts by the group's monitors that have neither expired nor been cleared. */
+  public Map<Resource, Integer> failureCounts(GroupName group) {
+    return runners.get(group).monitors().failureCounts();
+  }
 
-    /** Whether the status of a resource in a running group could not be determined. */
-    public boolean hasUnknownResourceStatus() {
-        for (GroupRunner runner : runners.values()) {
-            if (runner.state() == GroupState.RUNNING && runner.inspect().hasUnknownStatus()) {
-                return true;
-            }
-        }
-        return false;
+  /** Whether the status of a resource in a running group could not be determined. */
+  public boolean hasUnknownResourceStatus() {
+    for (GroupRunner runner : runners.values()) {
+      if (runner.state() == GroupState.RUNNING && runner.inspect().hasUnknownStatus()) {
+        return true;
+      }
     }
+    return false;
+  }
 
-    /** Whether running resources have yet to be regrouped or stopped to match haresources. */
-    public boolean isReloadIncomplete() {
-        return regrouping.isInProgress() || regrouping.holdsDisabledResource();
-    }
+  /** Whether running resources have yet to be regrouped or stopped to match haresources. */
+  public boolean isReloadIncomplete() {
+    return regrouping.isInProgress() || regrouping.holdsDisabledResource();
+  }
 
-    /** Launches at most one check for a stray resource; see {@link StrayChecks}. */
-    public void launchDueStrayCheck(Moment now, Set<GroupName> unmanaged) {
-        strayChecks.launchDue(
-                now, group -> !unmanaged.contains(group) && isEligibleForStrayCheck(group), jobIds);
-    }
+  /** Launches at most one check for a stray resource; see {@link StrayChecks}. */
+  public void launchDueStrayCheck(Moment now, Set<GroupName> unmanaged) {
+    strayChecks.launchDue(
+        now, group -> !unmanaged.contains(group) && isEligibleForStrayCheck(group), jobIds);
+  }
 
-    /** After a reload, a resource of the line may still be running in its former group. */
-    private boolean isEligibleForStrayCheck(GroupName group) {
-        GroupRunner runner = runners.get(group);
-        return runner.state() == GroupState.STOPPED
-                && !runner.isWanted()
-                && !runner.isScriptRunning()
-                && !regrouping.isInProgress();
-    }
+  /** After a reload, a resource of the line may still be running in its former group. */
+  private boolean isEligibleForStrayCheck(GroupName group) {
+    GroupRunner runner = runners.get(group);
+    return runner.state() == GroupState.STOPPED
+        && !runner.isWanted()
+        && !runner.isScriptRunning()
+        && !regrouping.isInProgress();
+  }
 }

@@ -5,7 +5,6 @@ import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Formats;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.ScriptText;
-import heartbeat4j.protocol.resources.GroupScripts.Work;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Monitor;
@@ -14,7 +13,7 @@ import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.Status;
-
+import heartbeat4j.protocol.resources.GroupScripts.Work;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,380 +35,370 @@ import java.util.OptionalInt;
  * They never cause a restart, because a service may need the whole first interval to come up.
  */
 final class MonitoredService {
-    /** Restarts and failures are forgotten after this long without a failure. */
-    static final Duration FAILURE_EXPIRY = HealthReport.FAILED_START_TIMEOUT;
+  /** Restarts and failures are forgotten after this long without a failure. */
+  static final Duration FAILURE_EXPIRY = HealthReport.FAILED_START_TIMEOUT;
 
-    /** The longest wait for a confirmation check; a service that exits at once is gone by then. */
-    private static final Duration CONFIRMATION_DELAY_MAX = Duration.ofSeconds(2);
+  /** The longest wait for a confirmation check; a service that exits at once is gone by then. */
+  private static final Duration CONFIRMATION_DELAY_MAX = Duration.ofSeconds(2);
 
-    /** The maximum length of the status output that is shown. */
-    private static final int DETAIL_MAX = 120;
+  /** The maximum length of the status output that is shown. */
+  private static final int DETAIL_MAX = 120;
 
-    private static final int NAME_MAX = 64;
+  private static final int NAME_MAX = 64;
 
-    /**
-     * The result of a whole check.
-     *
-     * @param symptom continues a sentence about the resource if the check has failed
-     */
-    record Outcome(ResourceStatus status, String symptom, String detail) {}
+  /**
+   * The result of a whole check.
+   *
+   * @param symptom continues a sentence about the resource if the check has failed
+   */
+  record Outcome(ResourceStatus status, String symptom, String detail) {}
 
-    private final int index;
-    private final Resource resource;
-    private final Monitor monitor;
-    private final Monitor.Method method;
-    private Moment nextCheckAt = Moment.NEVER;
+  private final int index;
+  private final Resource resource;
+  private final Monitor monitor;
+  private final Monitor.Method method;
+  private Moment nextCheckAt = Moment.NEVER;
 
-    /** When the next confirmation check is due; never after a success or a regular check. */
-    private Moment confirmationAt = Moment.NEVER;
+  /** When the next confirmation check is due; never after a success or a regular check. */
+  private Moment confirmationAt = Moment.NEVER;
 
-    private boolean healthy = true;
-    private int streak;
-    private boolean down;
-    private int restarts;
+  private boolean healthy = true;
+  private int streak;
+  private boolean down;
+  private int restarts;
 
-    /** The restarts since the last successful check. */
-    private int unsuccessfulRestarts;
+  /** The restarts since the last successful check. */
+  private int unsuccessfulRestarts;
 
-    private Moment retryAt = Moment.NEVER;
-    private Moment failedAt = Moment.LONG_AGO;
-    private Optional<Moment> checkedAt = Optional.empty();
-    private Moment changedAt = Moment.NEVER;
-    private String detail = "";
-    private String failure = "";
+  private Moment retryAt = Moment.NEVER;
+  private Moment failedAt = Moment.LONG_AGO;
+  private Optional<Moment> checkedAt = Optional.empty();
+  private Moment changedAt = Moment.NEVER;
+  private String detail = "";
+  private String failure = "";
 
-    /** Its last check failed within the grace period. */
-    private boolean starting;
+  /** Its last check failed within the grace period. */
+  private boolean starting;
 
-    /** Set by a status call that has not failed; cleared by the application check after it. */
-    private boolean applicationCheckDue;
+  /** Set by a status call that has not failed; cleared by the application check after it. */
+  private boolean applicationCheckDue;
 
-    /** The result of the last check, if it came from the URL or command. */
-    private Optional<Outcome> applicationOutcome = Optional.empty();
+  /** The result of the last check, if it came from the URL or command. */
+  private Optional<Outcome> applicationOutcome = Optional.empty();
 
-    /**
-     * Creates a monitor without results.
-     *
-     * @param index the resource's index in the group
-     */
-    MonitoredService(int index, Resource resource, Monitor monitor) {
-        this.index = index;
-        this.resource = resource;
-        this.monitor = monitor;
-        this.method = monitor.methodFor(resource);
+  /**
+   * Creates a monitor without results.
+   *
+   * @param index the resource's index in the group
+   */
+  MonitoredService(int index, Resource resource, Monitor monitor) {
+    this.index = index;
+    this.resource = resource;
+    this.monitor = monitor;
+    this.method = monitor.methodFor(resource);
+  }
+
+  int index() {
+    return index;
+  }
+
+  Resource resource() {
+    return resource;
+  }
+
+  Monitor.Method method() {
+    return method;
+  }
+
+  boolean checksApplication() {
+    return method != Monitor.Method.STATUS;
+  }
+
+  Duration gracePeriod() {
+    return monitor.grace();
+  }
+
+  boolean isFailingInGracePeriod() {
+    return starting;
+  }
+
+  Duration timeout() {
+    return monitor.timeout();
+  }
+
+  /** Whether resource and rule are the same, so that a reload may keep this state. */
+  boolean isEquivalentTo(MonitoredService other) {
+    return index == other.index && resource.equals(other.resource) && monitor.equals(other.monitor);
+  }
+
+  // ---- input ----
+
+  /** Schedules the first regular check one interval from now, unless one is scheduled. */
+  void scheduleFirstCheck(Moment now) {
+    if (nextCheckAt.equals(Moment.NEVER)) {
+      nextCheckAt = now.plus(monitor.interval());
+      scheduleConfirmation(now);
     }
+  }
 
-    int index() {
-        return index;
+  private void scheduleConfirmation(Moment now) {
+    Duration halfInterval = Durations.divide(monitor.interval(), 2);
+    confirmationAt = now.plus(Durations.shorter(halfInterval, CONFIRMATION_DELAY_MAX));
+  }
+
+  /** A check that is due and cannot run leaves the service unconfirmed until it has run. */
+  void recordMissedCheck(Moment now) {
+    if (now.hasReached(nextCheckAt)) {
+      confirmationAt = Moment.earlier(confirmationAt, nextCheckAt);
     }
+  }
 
-    Resource resource() {
-        return resource;
+  /** When the next status call is due; never, until one is scheduled. */
+  Moment nextCheckAt() {
+    return Moment.earlier(nextCheckAt, confirmationAt);
+  }
+
+  /** Whether the next or running status call is a confirmation check. */
+  boolean isConfirming() {
+    return confirmationAt.compareTo(nextCheckAt) < 0;
+  }
+
+  /** Whether no check has shown yet how its start went, or a check was missed. */
+  boolean awaitsConfirmation() {
+    return !confirmationAt.equals(Moment.NEVER);
+  }
+
+  /** The step of the check that runs next, or is running. */
+  Work nextWork() {
+    return applicationCheckDue ? Work.APPLICATION_CHECK : Work.MONITOR;
+  }
+
+  /** Takes the result of {@link #nextWork}; empty if the check has another step. */
+  Optional<Outcome> completeStep(ScriptResult result) {
+    if (applicationCheckDue) {
+      applicationCheckDue = false;
+      applicationOutcome = Optional.of(toApplicationOutcome(result));
+      return applicationOutcome;
     }
-
-    Monitor.Method method() {
-        return method;
+    ResourceStatus status = ResourceStatus.of(resource, result);
+    boolean failed = status == ResourceStatus.STOPPED || status == ResourceStatus.FAILED;
+    if (checksApplication() && !failed) {
+      applicationCheckDue = true;
+      return Optional.empty();
     }
+    applicationOutcome = Optional.empty();
+    String symptom = result.timedOut() ? "does not respond" : "is not running";
+    return Optional.of(new Outcome(status, symptom, describeResult(result)));
+  }
 
-    boolean checksApplication() {
-        return method != Monitor.Method.STATUS;
+  /** The runner of an application check describes every result in the error line. */
+  private Outcome toApplicationOutcome(ScriptResult result) {
+    return new Outcome(
+        ResourceStatus.ofApplicationCheck(result),
+        "fails its %s check".formatted(method.word()),
+        ScriptText.truncate(result.errorLine(), DETAIL_MAX));
+  }
+
+  void recordConfirmationResult(Moment now, Outcome result) {
+    if (result.status() == ResourceStatus.RUNNING) {
+      confirmationAt = Moment.NEVER;
+      unsuccessfulRestarts = 0;
+    } else {
+      scheduleConfirmation(now);
     }
+  }
 
-    Duration gracePeriod() {
-        return monitor.grace();
+  /**
+   * Counts the result of a check.
+   *
+   * @param inGrace a failure does not count
+   */
+  void recordCheckResult(Moment now, Outcome result, boolean inGrace) {
+    ResourceStatus status = result.status();
+    nextCheckAt = now.plus(monitor.interval());
+    confirmationAt = Moment.NEVER;
+    changedAt = Moment.earlier(changedAt, now);
+    checkedAt = Optional.of(now);
+    detail = result.detail();
+    starting &= inGrace;
+    if (status == ResourceStatus.UNKNOWN) {
+      // Counts towards neither fall nor rise, and triggers no restart.
+      down = false;
+      return;
     }
-
-    boolean isFailingInGracePeriod() {
-        return starting;
+    boolean runs = status == ResourceStatus.RUNNING;
+    starting = inGrace && !runs;
+    if (starting) {
+      detail = "in its start grace period: " + detail;
+      // A long start must not pass for the quiet time after which restarts are forgotten.
+      failedAt = now;
+      return;
     }
-
-    Duration timeout() {
-        return monitor.timeout();
+    down = !runs;
+    streak = runs == healthy ? 0 : streak + 1;
+    if (streak >= (healthy ? monitor.fall() : monitor.rise())) {
+      toggleHealth(now, result.symptom());
     }
-
-    /** Whether resource and rule are the same, so that a reload may keep this state. */
-    boolean isEquivalentTo(MonitoredService other) {
-        return index == other.index
-                && resource.equals(other.resource)
-                && monitor.equals(other.monitor);
+    unsuccessfulRestarts = runs ? 0 : unsuccessfulRestarts;
+    if (!runs) {
+      failedAt = now;
+    } else if (now.hasReached(failedAt.plus(FAILURE_EXPIRY))) {
+      restarts = 0;
     }
+  }
 
-    // ---- input ----
-
-    /** Schedules the first regular check one interval from now, unless one is scheduled. */
-    void scheduleFirstCheck(Moment now) {
-        if (nextCheckAt.equals(Moment.NEVER)) {
-            nextCheckAt = now.plus(monitor.interval());
-            scheduleConfirmation(now);
-        }
+  private void toggleHealth(Moment now, String symptom) {
+    healthy = !healthy;
+    changedAt = now;
+    if (!healthy) {
+      String repetitions = streak > 1 ? ", %d times in a row".formatted(streak) : "";
+      failure = "%s %s: %s%s".formatted(resource, symptom, detail, repetitions);
+      retryAt = now.plus(GroupRunner.RETRY);
     }
+    streak = 0;
+  }
 
-    private void scheduleConfirmation(Moment now) {
-        Duration halfInterval = Durations.divide(monitor.interval(), 2);
-        confirmationAt = now.plus(Durations.shorter(halfInterval, CONFIRMATION_DELAY_MAX));
+  private String describeResult(ScriptResult result) {
+    if (result.wasNotRun()) {
+      return result.describeForLog(Verb.STATUS);
     }
-
-    /** A check that is due and cannot run leaves the service unconfirmed until it has run. */
-    void recordMissedCheck(Moment now) {
-        if (now.hasReached(nextCheckAt)) {
-            confirmationAt = Moment.earlier(confirmationAt, nextCheckAt);
-        }
+    if (result.timedOut()) {
+      return "its status call timed out after " + Formats.seconds(monitor.timeout());
     }
-
-    /** When the next status call is due; never, until one is scheduled. */
-    Moment nextCheckAt() {
-        return Moment.earlier(nextCheckAt, confirmationAt);
+    String line = result.outputLine().isEmpty() ? result.errorLine() : result.outputLine();
+    String shown = ScriptText.truncate(line, DETAIL_MAX);
+    if (result.exitCode() == 0) {
+      return shown;
     }
+    String code = "exit code " + result.exitCode();
+    return shown.isEmpty() ? code : "%s (%s)".formatted(shown, code);
+  }
 
-    /** Whether the next or running status call is a confirmation check. */
-    boolean isConfirming() {
-        return confirmationAt.compareTo(nextCheckAt) < 0;
+  /** Whether a restart is due. */
+  boolean needsRestart(Moment now) {
+    return !healthy && down && (!areRestartsExhausted() || now.hasReached(retryAt));
+  }
+
+  private boolean areRestartsExhausted() {
+    return restarts >= monitor.restarts();
+  }
+
+  /** Counts a restart; returns its reason, with the restart count or the next attempt. */
+  String recordRestart(Moment now) {
+    String attempt;
+    boolean exhausted = areRestartsExhausted();
+    restarts++;
+    unsuccessfulRestarts++;
+    if (exhausted) {
+      retryAt = now.plus(GroupRunner.RETRY);
+      attempt = "next attempt in " + Formats.minutesOrSeconds(GroupRunner.RETRY);
+    } else {
+      healthy = true;
+      changedAt = now;
+      attempt = "restart %d of %d".formatted(restarts, monitor.restarts());
     }
+    suspendMonitoring();
+    return "%s; %s".formatted(failure, attempt);
+  }
 
-    /** Whether no check has shown yet how its start went, or a check was missed. */
-    boolean awaitsConfirmation() {
-        return !confirmationAt.equals(Moment.NEVER);
+  /** Suspends monitoring while the cluster itself starts or stops the resource. */
+  void suspendMonitoring() {
+    healthy |= !areRestartsExhausted();
+    nextCheckAt = Moment.NEVER;
+    confirmationAt = Moment.NEVER;
+    applicationCheckDue = false;
+    applicationOutcome = Optional.empty();
+    starting = false;
+    streak = 0;
+    down = false;
+  }
+
+  /**
+   * Expires old failures and restart counts.
+   *
+   * @param mayRunHere the group may be running on this node
+   */
+  void expireFailures(Moment now, boolean mayRunHere) {
+    if (mayRunHere) {
+      failedAt = isUnhealthy() ? now : failedAt;
+      return;
     }
-
-    /** The step of the check that runs next, or is running. */
-    Work nextWork() {
-        return applicationCheckDue ? Work.APPLICATION_CHECK : Work.MONITOR;
+    suspendMonitoring();
+    if (!isUnhealthy() || now.hasReached(failedAt.plus(FAILURE_EXPIRY))) {
+      healthy = true;
     }
-
-    /** Takes the result of {@link #nextWork}; empty if the check has another step. */
-    Optional<Outcome> completeStep(ScriptResult result) {
-        if (applicationCheckDue) {
-            applicationCheckDue = false;
-            applicationOutcome = Optional.of(toApplicationOutcome(result));
-            return applicationOutcome;
-        }
-        ResourceStatus status = ResourceStatus.of(resource, result);
-        boolean failed = status == ResourceStatus.STOPPED || status == ResourceStatus.FAILED;
-        if (checksApplication() && !failed) {
-            applicationCheckDue = true;
-            return Optional.empty();
-        }
-        applicationOutcome = Optional.empty();
-        String symptom = result.timedOut() ? "does not respond" : "is not running";
-        return Optional.of(new Outcome(status, symptom, describeResult(result)));
+    if (now.hasReached(failedAt.plus(FAILURE_EXPIRY))) {
+      restarts = 0;
+      unsuccessfulRestarts = 0;
     }
+  }
 
-    /** The runner of an application check describes every result in the error line. */
-    private Outcome toApplicationOutcome(ScriptResult result) {
-        return new Outcome(
-                ResourceStatus.ofApplicationCheck(result),
-                "fails its %s check".formatted(method.word()),
-                ScriptText.truncate(result.errorLine(), DETAIL_MAX));
+  /** Clears the recorded failures on an operator's command. */
+  void clearFailures() {
+    healthy = true;
+    streak = 0;
+    down = false;
+    restarts = 0;
+    unsuccessfulRestarts = 0;
+  }
+
+  // ---- derived state ----
+
+  /** Whether the resource has failed with no restart left, so that the group should move. */
+  boolean isUnhealthy() {
+    return !healthy && areRestartsExhausted();
+  }
+
+  /** Whether its last check has failed, or a restart has already failed to repair it. */
+  boolean hasUnresolvedFailure() {
+    return down || unsuccessfulRestarts > 1;
+  }
+
+  /** Whether its URL or command could not be run. */
+  boolean isApplicationStatusUnknown() {
+    return applicationOutcome.filter(it -> it.status() == ResourceStatus.UNKNOWN).isPresent();
+  }
+
+  /** The resource's state if its URL or command has not passed, which {@code status} misses. */
+  Optional<String> applicationProblem() {
+    return applicationOutcome
+        .filter(it -> it.status() != ResourceStatus.RUNNING)
+        .map(it -> "%s, %s check: %s".formatted(it.status().text(), method.word(), it.detail()));
+  }
+
+  int failureCount() {
+    return restarts;
+  }
+
+  /** The last failure, as a clause. */
+  String lastFailureReason() {
+    return failure;
+  }
+
+  /**
+   * The next timer deadline.
+   *
+   * @param monitored the group runs here and is being monitored
+   */
+  Moment wakeAt(boolean monitored) {
+    if (monitored) {
+      return !healthy && down ? Moment.earlier(nextCheckAt(), retryAt) : nextCheckAt();
     }
+    return isUnhealthy() ? failedAt.plus(FAILURE_EXPIRY) : Moment.NEVER;
+  }
 
-    void recordConfirmationResult(Moment now, Outcome result) {
-        if (result.status() == ResourceStatus.RUNNING) {
-            confirmationAt = Moment.NEVER;
-            unsuccessfulRestarts = 0;
-        } else {
-            scheduleConfirmation(now);
-        }
-    }
-
-    /**
-     * Counts the result of a check.
-     *
-     * @param inGrace a failure does not count
-     */
-    void recordCheckResult(Moment now, Outcome result, boolean inGrace) {
-        ResourceStatus status = result.status();
-        nextCheckAt = now.plus(monitor.interval());
-        confirmationAt = Moment.NEVER;
-        changedAt = Moment.earlier(changedAt, now);
-        checkedAt = Optional.of(now);
-        detail = result.detail();
-        starting &= inGrace;
-        if (status == ResourceStatus.UNKNOWN) {
-            // Counts towards neither fall nor rise, and triggers no restart.
-            down = false;
-            return;
-        }
-        boolean runs = status == ResourceStatus.RUNNING;
-        starting = inGrace && !runs;
-        if (starting) {
-            detail = "in its start grace period: " + detail;
-            // A long start must not pass for the quiet time after which restarts are forgotten.
-            failedAt = now;
-            return;
-        }
-        down = !runs;
-        streak = runs == healthy ? 0 : streak + 1;
-        if (streak >= (healthy ? monitor.fall() : monitor.rise())) {
-            toggleHealth(now, result.symptom());
-        }
-        unsuccessfulRestarts = runs ? 0 : unsuccessfulRestarts;
-        if (!runs) {
-            failedAt = now;
-        } else if (now.hasReached(failedAt.plus(FAILURE_EXPIRY))) {
-            restarts = 0;
-        }
-    }
-
-    private void toggleHealth(Moment now, String symptom) {
-        healthy = !healthy;
-        changedAt = now;
-        if (!healthy) {
-            String repetitions = streak > 1 ? ", %d times in a row".formatted(streak) : "";
-            failure = "%s %s: %s%s".formatted(resource, symptom, detail, repetitions);
-            retryAt = now.plus(GroupRunner.RETRY);
-        }
-        streak = 0;
-    }
-
-    private String describeResult(ScriptResult result) {
-        if (result.wasNotRun()) {
-            return result.describeForLog(Verb.STATUS);
-        }
-        if (result.timedOut()) {
-            return "its status call timed out after " + Formats.seconds(monitor.timeout());
-        }
-        String line = result.outputLine().isEmpty() ? result.errorLine() : result.outputLine();
-        String shown = ScriptText.truncate(line, DETAIL_MAX);
-        if (result.exitCode() == 0) {
-            return shown;
-        }
-        String code = "exit code " + result.exitCode();
-        return shown.isEmpty() ? code : "%s (%s)".formatted(shown, code);
-    }
-
-    /** Whether a restart is due. */
-    boolean needsRestart(Moment now) {
-        return !healthy && down && (!areRestartsExhausted() || now.hasReached(retryAt));
-    }
-
-    private boolean areRestartsExhausted() {
-        return restarts >= monitor.restarts();
-    }
-
-    /** Counts a restart; returns its reason, with the restart count or the next attempt. */
-    String recordRestart(Moment now) {
-        String attempt;
-        boolean exhausted = areRestartsExhausted();
-        restarts++;
-        unsuccessfulRestarts++;
-        if (exhausted) {
-            retryAt = now.plus(GroupRunner.RETRY);
-            attempt = "next attempt in " + Formats.minutesOrSeconds(GroupRunner.RETRY);
-        } else {
-            healthy = true;
-            changedAt = now;
-            attempt = "restart %d of %d".formatted(restarts, monitor.restarts());
-        }
-        suspendMonitoring();
-        return "%s; %s".formatted(failure, attempt);
-    }
-
-    /** Suspends monitoring while the cluster itself starts or stops the resource. */
-    void suspendMonitoring() {
-        healthy |= !areRestartsExhausted();
-        nextCheckAt = Moment.NEVER;
-        confirmationAt = Moment.NEVER;
-        applicationCheckDue = false;
-        applicationOutcome = Optional.empty();
-        starting = false;
-        streak = 0;
-        down = false;
-    }
-
-    /**
-     * Expires old failures and restart counts.
-     *
-     * @param mayRunHere the group may be running on this node
-     */
-    void expireFailures(Moment now, boolean mayRunHere) {
-        if (mayRunHere) {
-            failedAt = isUnhealthy() ? now : failedAt;
-            return;
-        }
-        suspendMonitoring();
-        if (!isUnhealthy() || now.hasReached(failedAt.plus(FAILURE_EXPIRY))) {
-            healthy = true;
-        }
-        if (now.hasReached(failedAt.plus(FAILURE_EXPIRY))) {
-            restarts = 0;
-            unsuccessfulRestarts = 0;
-        }
-    }
-
-    /** Clears the recorded failures on an operator's command. */
-    void clearFailures() {
-        healthy = true;
-        streak = 0;
-        down = false;
-        restarts = 0;
-        unsuccessfulRestarts = 0;
-    }
-
-    // ---- derived state ----
-
-    /** Whether the resource has failed with no restart left, so that the group should move. */
-    boolean isUnhealthy() {
-        return !healthy && areRestartsExhausted();
-    }
-
-    /** Whether its last check has failed, or a restart has already failed to repair it. */
-    boolean hasUnresolvedFailure() {
-        return down || unsuccessfulRestarts > 1;
-    }
-
-    /** Whether its URL or command could not be run. */
-    boolean isApplicationStatusUnknown() {
-        return applicationOutcome.filter(it -> it.status() == ResourceStatus.UNKNOWN).isPresent();
-    }
-
-    /** The resource's state if its URL or command has not passed, which {@code status} misses. */
-    Optional<String> applicationProblem() {
-        return applicationOutcome
-                .filter(it -> it.status() != ResourceStatus.RUNNING)
-                .map(
-                        it ->
-                                "%s, %s check: %s"
-                                        .formatted(it.status().text(), method.word(), it.detail()));
-    }
-
-    int failureCount() {
-        return restarts;
-    }
-
-    /** The last failure, as a clause. */
-    String lastFailureReason() {
-        return failure;
-    }
-
-    /**
-     * The next timer deadline.
-     *
-     * @param monitored the group runs here and is being monitored
-     */
-    Moment wakeAt(boolean monitored) {
-        if (monitored) {
-            return !healthy && down ? Moment.earlier(nextCheckAt(), retryAt) : nextCheckAt();
-        }
-        return isUnhealthy() ? failedAt.plus(FAILURE_EXPIRY) : Moment.NEVER;
-    }
-
-    Status.CheckView view(Moment now) {
-        String text = resource.text();
-        CheckName name =
-                new CheckName(text.length() > NAME_MAX ? text.substring(0, NAME_MAX) : text);
-        Check check =
-                new Check(
-                        name,
-                        monitor.fall(),
-                        monitor.rise(),
-                        OptionalInt.empty(),
-                        List.of(monitor.group()));
-        return new Status.CheckView(
-                check,
-                checkedAt.filter(_ -> !(starting && healthy)).map(_ -> healthy),
-                checkedAt.map(_ -> now.since(changedAt)),
-                streak,
-                detail,
-                checkedAt.map(now::since));
-    }
+  Status.CheckView view(Moment now) {
+    String text = resource.text();
+    CheckName name = new CheckName(text.length() > NAME_MAX ? text.substring(0, NAME_MAX) : text);
+    Check check =
+        new Check(
+            name, monitor.fall(), monitor.rise(), OptionalInt.empty(), List.of(monitor.group()));
+    return new Status.CheckView(
+        check,
+        checkedAt.filter(_ -> !(starting && healthy)).map(_ -> healthy),
+        checkedAt.map(_ -> now.since(changedAt)),
+        streak,
+        detail,
+        checkedAt.map(now::since));
+  }
 }

@@ -7,11 +7,11 @@ package heartbeat4j.protocol.resources;
  * @param notifies the role MASTER is notified again too
  */
 public record Reclaim(String reason, boolean notifies) {
-    public static Reclaim ofAll(String reason) {
-        return new Reclaim(reason, /* notifies= */ true);
-    }
+  public static Reclaim ofAll(String reason) {
+    return new Reclaim(reason, /* notifies= */ true);
+  }
 
-    public static Reclaim ofAddresses(String reason) {
-        return new Reclaim(reason, /* notifies= */ false);
-    }
+  public static Reclaim ofAddresses(String reason) {
+    return new Reclaim(reason, /* notifies= */ false);
+  }
 }

@@ -7,8 +7,6 @@ import static heartbeat4j.protocol.model.Notice.Level.WARN;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Formats;
 import heartbeat4j.protocol.model.Moment;
-import heartbeat4j.protocol.resources.GroupScripts.Work;
-import heartbeat4j.protocol.resources.MonitoredService.Outcome;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -18,7 +16,8 @@ import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.StateChange;
-
+import heartbeat4j.protocol.resources.GroupScripts.Work;
+import heartbeat4j.protocol.resources.MonitoredService.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,256 +28,251 @@ import java.util.Optional;
 
 /** The monitored resources of one group: which to check next, and which to restart. */
 final class ResourceMonitors {
-    private final GroupName group;
-    private final Outbox outbox;
-    private List<Monitor> rules = List.of();
-    private List<MonitoredService> services = List.of();
+  private final GroupName group;
+  private final Outbox outbox;
+  private List<Monitor> rules = List.of();
+  private List<MonitoredService> services = List.of();
 
-    /**
-     * The start time of each resource that has passed no check since. Kept here, so that a grace
-     * period survives a reload that changes its rule.
-     */
-    private final Map<Resource, Moment> startedAt = new LinkedHashMap<>();
+  /**
+   * The start time of each resource that has passed no check since. Kept here, so that a grace
+   * period survives a reload that changes its rule.
+   */
+  private final Map<Resource, Moment> startedAt = new LinkedHashMap<>();
 
-    private boolean unhealthy;
-    private boolean cleared;
+  private boolean unhealthy;
+  private boolean cleared;
 
-    ResourceMonitors(GroupName group, Outbox outbox) {
-        this.group = group;
-        this.outbox = outbox;
+  ResourceMonitors(GroupName group, Outbox outbox) {
+    this.group = group;
+    this.outbox = outbox;
+  }
+
+  /** Sets the monitors; one whose rule is unchanged keeps its history. */
+  void setRules(List<Resource> resources, List<Monitor> monitors) {
+    rules = monitors;
+    setResources(resources);
+  }
+
+  /** Applies the rules to the changed members of the group. */
+  void setResources(List<Resource> resources) {
+    List<MonitoredService> next = new ArrayList<>();
+    for (int i = 0; i < resources.size(); i++) {
+      Optional<Monitor> monitor = Monitor.ruleFor(group, resources.get(i), rules);
+      if (monitor.isPresent()) {
+        var service = new MonitoredService(i, resources.get(i), monitor.get());
+        next.add(services.stream().filter(service::isEquivalentTo).findFirst().orElse(service));
+      }
     }
+    services = List.copyOf(next);
+    startedAt.keySet().retainAll(resources);
+    unhealthy = unhealthyReason().isPresent();
+  }
 
-    /** Sets the monitors; one whose rule is unchanged keeps its history. */
-    void setRules(List<Resource> resources, List<Monitor> monitors) {
-        rules = monitors;
-        setResources(resources);
-    }
+  /** Schedules a check of each resource that has none scheduled. */
+  void scheduleFirstChecks(Moment now) {
+    services.forEach(service -> service.scheduleFirstCheck(now));
+  }
 
-    /** Applies the rules to the changed members of the group. */
-    void setResources(List<Resource> resources) {
-        List<MonitoredService> next = new ArrayList<>();
-        for (int i = 0; i < resources.size(); i++) {
-            Optional<Monitor> monitor = Monitor.ruleFor(group, resources.get(i), rules);
-            if (monitor.isPresent()) {
-                var service = new MonitoredService(i, resources.get(i), monitor.get());
-                next.add(
-                        services.stream()
-                                .filter(service::isEquivalentTo)
-                                .findFirst()
-                                .orElse(service));
-            }
-        }
-        services = List.copyOf(next);
-        startedAt.keySet().retainAll(resources);
-        unhealthy = unhealthyReason().isPresent();
-    }
+  /** Called while the group is on hold, when no check runs. */
+  void recordMissedChecks(Moment now) {
+    services.forEach(service -> service.recordMissedCheck(now));
+  }
 
-    /** Schedules a check of each resource that has none scheduled. */
-    void scheduleFirstChecks(Moment now) {
-        services.forEach(service -> service.scheduleFirstCheck(now));
-    }
+  /** The resource whose check is most overdue; the leftmost on a tie. */
+  Optional<MonitoredService> mostOverdueService(Moment now) {
+    return services.stream()
+        .filter(service -> now.hasReached(service.nextCheckAt()))
+        .min(Comparator.comparing(MonitoredService::nextCheckAt));
+  }
 
-    /** Called while the group is on hold, when no check runs. */
-    void recordMissedChecks(Moment now) {
-        services.forEach(service -> service.recordMissedCheck(now));
-    }
+  boolean isMonitored(int index) {
+    return services.stream().anyMatch(service -> service.index() == index);
+  }
 
-    /** The resource whose check is most overdue; the leftmost on a tie. */
-    Optional<MonitoredService> mostOverdueService(Moment now) {
-        return services.stream()
-                .filter(service -> now.hasReached(service.nextCheckAt()))
-                .min(Comparator.comparing(MonitoredService::nextCheckAt));
-    }
+  Optional<MonitoredService> serviceOf(Resource resource) {
+    return services.stream().filter(it -> it.resource().equals(resource)).findFirst();
+  }
 
-    boolean isMonitored(int index) {
-        return services.stream().anyMatch(service -> service.index() == index);
-    }
+  boolean hasUnknownApplicationStatus() {
+    return services.stream().anyMatch(MonitoredService::isApplicationStatusUnknown);
+  }
 
-    Optional<MonitoredService> serviceOf(Resource resource) {
-        return services.stream().filter(it -> it.resource().equals(resource)).findFirst();
-    }
+  /**
+   * The start script of that resource has ended, which begins its grace period. It also begins that
+   * of each application check, because an application may need any resource of its group.
+   */
+  void onResourceStarted(Moment now, Resource resource) {
+    startedAt.put(resource, now);
+    services.stream()
+        .filter(MonitoredService::checksApplication)
+        .forEach(it -> startedAt.put(it.resource(), now));
+  }
 
-    boolean hasUnknownApplicationStatus() {
-        return services.stream().anyMatch(MonitoredService::isApplicationStatusUnknown);
+  /** Records the result of a status call or of an application check. */
+  void recordResult(Moment now, Work work, int index, ScriptResult result) {
+    for (MonitoredService service : services) {
+      // A reload may have removed or changed the monitor meanwhile.
+      if (service.index() == index && service.nextWork() == work) {
+        service.completeStep(result).ifPresent(it -> recordCheckResult(now, service, it));
+      }
     }
+    logHealthChange("its monitored resources pass their checks");
+  }
 
-    /**
-     * The start script of that resource has ended, which begins its grace period. It also begins
-     * that of each application check, because an application may need any resource of its group.
-     */
-    void onResourceStarted(Moment now, Resource resource) {
-        startedAt.put(resource, now);
-        services.stream()
-                .filter(MonitoredService::checksApplication)
-                .forEach(it -> startedAt.put(it.resource(), now));
+  private void recordCheckResult(Moment now, MonitoredService service, Outcome result) {
+    if (service.isConfirming()) {
+      service.recordConfirmationResult(now, result);
+      return;
     }
+    Resource resource = service.resource();
+    boolean wasStarting = service.isFailingInGracePeriod();
+    Moment start = startedAt.get(resource);
+    service.recordCheckResult(
+        now, result, start != null && !now.hasReached(start.plus(service.gracePeriod())));
+    boolean runs = result.status() == ResourceStatus.RUNNING;
+    if (runs) {
+      startedAt.remove(resource);
+    }
+    if (wasStarting == service.isFailingInGracePeriod()) {
+      return;
+    }
+    String period = "its start grace period of " + Formats.minutesOrSeconds(service.gracePeriod());
+    if (service.isFailingInGracePeriod()) {
+      outbox.logDecision(
+          INFO,
+          "Waiting for %s to pass a check".formatted(resource),
+          "failures do not count in " + period);
+    } else if (runs) {
+      outbox.logDecision(INFO, "%s is ready".formatted(resource), "it has passed a check");
+    } else {
+      outbox.logDecision(
+          WARN,
+          "Failed checks of %s count from now on".formatted(resource),
+          "it has passed none in " + period);
+    }
+  }
 
-    /** Records the result of a status call or of an application check. */
-    void recordResult(Moment now, Work work, int index, ScriptResult result) {
-        for (MonitoredService service : services) {
-            // A reload may have removed or changed the monitor meanwhile.
-            if (service.index() == index && service.nextWork() == work) {
-                service.completeStep(result).ifPresent(it -> recordCheckResult(now, service, it));
-            }
-        }
-        logHealthChange("its monitored resources pass their checks");
-    }
+  /** The leftmost resource to restart; all resources to its right depend on it. */
+  Optional<MonitoredService> firstNeedingRestart(Moment now) {
+    return services.stream().filter(service -> service.needsRestart(now)).findFirst();
+  }
 
-    private void recordCheckResult(Moment now, MonitoredService service, Outcome result) {
-        if (service.isConfirming()) {
-            service.recordConfirmationResult(now, result);
-            return;
-        }
-        Resource resource = service.resource();
-        boolean wasStarting = service.isFailingInGracePeriod();
-        Moment start = startedAt.get(resource);
-        service.recordCheckResult(
-                now, result, start != null && !now.hasReached(start.plus(service.gracePeriod())));
-        boolean runs = result.status() == ResourceStatus.RUNNING;
-        if (runs) {
-            startedAt.remove(resource);
-        }
-        if (wasStarting == service.isFailingInGracePeriod()) {
-            return;
-        }
-        String period =
-                "its start grace period of " + Formats.minutesOrSeconds(service.gracePeriod());
-        if (service.isFailingInGracePeriod()) {
-            outbox.logDecision(
-                    INFO,
-                    "Waiting for %s to pass a check".formatted(resource),
-                    "failures do not count in " + period);
-        } else if (runs) {
-            outbox.logDecision(INFO, "%s is ready".formatted(resource), "it has passed a check");
-        } else {
-            outbox.logDecision(
-                    WARN,
-                    "Failed checks of %s count from now on".formatted(resource),
-                    "it has passed none in " + period);
-        }
-    }
+  /** Suspends monitoring while the whole group is checked and started. */
+  void suspend() {
+    cleared = false;
+    services.forEach(MonitoredService::suspendMonitoring);
+  }
 
-    /** The leftmost resource to restart; all resources to its right depend on it. */
-    Optional<MonitoredService> firstNeedingRestart(Moment now) {
-        return services.stream().filter(service -> service.needsRestart(now)).findFirst();
+  /**
+   * Called after every event.
+   *
+   * @param mayRunHere the group may be running on this node
+   */
+  void expireFailures(Moment now, boolean mayRunHere) {
+    if (!mayRunHere) {
+      startedAt.clear();
     }
+    services.forEach(service -> service.expireFailures(now, mayRunHere));
+    logHealthChange("its last failure on this node has expired");
+  }
 
-    /** Suspends monitoring while the whole group is checked and started. */
-    void suspend() {
-        cleared = false;
-        services.forEach(MonitoredService::suspendMonitoring);
+  private void logHealthChange(String recoveryReason) {
+    Optional<String> reason = unhealthyReason();
+    if (reason.isPresent() != unhealthy) {
+      unhealthy = reason.isPresent();
+      outbox.logDecision(
+          unhealthy ? ERROR : INFO,
+          "This node is %s for group %s"
+              .formatted(unhealthy ? "unhealthy" : "healthy again", group),
+          reason.orElse(recoveryReason));
+      outbox.recordStateChange(
+          new StateChange.GroupHealth(group, !unhealthy, reason.orElse(recoveryReason)));
     }
+  }
 
-    /**
-     * Called after every event.
-     *
-     * @param mayRunHere the group may be running on this node
-     */
-    void expireFailures(Moment now, boolean mayRunHere) {
-        if (!mayRunHere) {
-            startedAt.clear();
-        }
-        services.forEach(service -> service.expireFailures(now, mayRunHere));
-        logHealthChange("its last failure on this node has expired");
-    }
+  /** Clears the recorded failures on an operator's command. */
+  void clearFailures() {
+    services.forEach(MonitoredService::clearFailures);
+    unhealthy = false;
+    cleared = true;
+    outbox.logDecision(
+        INFO,
+        "Cleared the failures of group %s on this node".formatted(group),
+        "an operator ran ha clear");
+  }
 
-    private void logHealthChange(String recoveryReason) {
-        Optional<String> reason = unhealthyReason();
-        if (reason.isPresent() != unhealthy) {
-            unhealthy = reason.isPresent();
-            outbox.logDecision(
-                    unhealthy ? ERROR : INFO,
-                    "This node is %s for group %s"
-                            .formatted(unhealthy ? "unhealthy" : "healthy again", group),
-                    reason.orElse(recoveryReason));
-            outbox.recordStateChange(
-                    new StateChange.GroupHealth(group, !unhealthy, reason.orElse(recoveryReason)));
-        }
-    }
+  /** Whether the failures were cleared since the last start. */
+  boolean wereFailuresCleared() {
+    return cleared;
+  }
 
-    /** Clears the recorded failures on an operator's command. */
-    void clearFailures() {
-        services.forEach(MonitoredService::clearFailures);
-        unhealthy = false;
-        cleared = true;
-        outbox.logDecision(
-                INFO,
-                "Cleared the failures of group %s on this node".formatted(group),
-                "an operator ran ha clear");
+  /** Why this node is unhealthy for the group, as a clause; empty if it is healthy. */
+  Optional<String> unhealthyReason() {
+    // Called several times per group and step.
+    for (MonitoredService service : services) {
+      if (service.isUnhealthy()) {
+        return Optional.of(service.lastFailureReason());
+      }
     }
+    return Optional.empty();
+  }
 
-    /** Whether the failures were cleared since the last start. */
-    boolean wereFailuresCleared() {
-        return cleared;
+  /**
+   * The next timer deadline.
+   *
+   * @param monitored the group runs here and is being monitored
+   */
+  Moment wakeAt(boolean monitored) {
+    Moment wake = Moment.NEVER;
+    for (MonitoredService service : services) {
+      wake = Moment.earlier(wake, service.wakeAt(monitored));
     }
+    return wake;
+  }
 
-    /** Why this node is unhealthy for the group, as a clause; empty if it is healthy. */
-    Optional<String> unhealthyReason() {
-        // Called several times per group and step.
-        for (MonitoredService service : services) {
-            if (service.isUnhealthy()) {
-                return Optional.of(service.lastFailureReason());
-            }
-        }
-        return Optional.empty();
+  /** What the checks say about a group whose resources have all been started. */
+  GroupCondition groupCondition() {
+    if (unhealthyReason().isPresent()) {
+      return GroupCondition.PARTLY_FAILED;
     }
+    GroupCondition condition = GroupCondition.RUNNING;
+    for (MonitoredService service : services) {
+      if (service.hasUnresolvedFailure()) {
+        return GroupCondition.UNCONFIRMED;
+      }
+      if (service.isFailingInGracePeriod()) {
+        condition = GroupCondition.IN_GRACE;
+      }
+    }
+    return condition;
+  }
 
-    /**
-     * The next timer deadline.
-     *
-     * @param monitored the group runs here and is being monitored
-     */
-    Moment wakeAt(boolean monitored) {
-        Moment wake = Moment.NEVER;
-        for (MonitoredService service : services) {
-            wake = Moment.earlier(wake, service.wakeAt(monitored));
-        }
-        return wake;
-    }
+  /** See {@link MonitoredService#awaitsConfirmation}. */
+  boolean awaitsConfirmation() {
+    return services.stream().anyMatch(MonitoredService::awaitsConfirmation);
+  }
 
-    /** What the checks say about a group whose resources have all been started. */
-    GroupCondition groupCondition() {
-        if (unhealthyReason().isPresent()) {
-            return GroupCondition.PARTLY_FAILED;
-        }
-        GroupCondition condition = GroupCondition.RUNNING;
-        for (MonitoredService service : services) {
-            if (service.hasUnresolvedFailure()) {
-                return GroupCondition.UNCONFIRMED;
-            }
-            if (service.isFailingInGracePeriod()) {
-                condition = GroupCondition.IN_GRACE;
-            }
-        }
-        return condition;
+  /** The longest grace period of the resources up to that index. */
+  Duration longestGraceUpTo(int index) {
+    Duration longest = Duration.ZERO;
+    for (MonitoredService service : services) {
+      if (service.index() <= index && !service.hasUnresolvedFailure()) {
+        longest = Durations.longer(longest, service.gracePeriod());
+      }
     }
+    return longest;
+  }
 
-    /** See {@link MonitoredService#awaitsConfirmation}. */
-    boolean awaitsConfirmation() {
-        return services.stream().anyMatch(MonitoredService::awaitsConfirmation);
-    }
+  /** The restarts of each resource that have neither expired nor been cleared. */
+  Map<Resource, Integer> failureCounts() {
+    Map<Resource, Integer> counts = new LinkedHashMap<>();
+    services.stream()
+        .filter(it -> it.failureCount() > 0)
+        .forEach(it -> counts.put(it.resource(), it.failureCount()));
+    return counts;
+  }
 
-    /** The longest grace period of the resources up to that index. */
-    Duration longestGraceUpTo(int index) {
-        Duration longest = Duration.ZERO;
-        for (MonitoredService service : services) {
-            if (service.index() <= index && !service.hasUnresolvedFailure()) {
-                longest = Durations.longer(longest, service.gracePeriod());
-            }
-        }
-        return longest;
-    }
-
-    /** The restarts of each resource that have neither expired nor been cleared. */
-    Map<Resource, Integer> failureCounts() {
-        Map<Resource, Integer> counts = new LinkedHashMap<>();
-        services.stream()
-                .filter(it -> it.failureCount() > 0)
-                .forEach(it -> counts.put(it.resource(), it.failureCount()));
-        return counts;
-    }
-
-    List<Status.CheckView> views(Moment now) {
-        return services.stream().map(service -> service.view(now)).toList();
-    }
+  List<Status.CheckView> views(Moment now) {
+    return services.stream().map(service -> service.view(now)).toList();
+  }
 }

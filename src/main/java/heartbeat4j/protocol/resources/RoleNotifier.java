@@ -7,7 +7,6 @@ import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.Role;
-
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,143 +22,138 @@ import java.util.function.Function;
  * {@link Reclaim} repeats the role MASTER.
  */
 public final class RoleNotifier {
-    private final ResourceTable resources;
-    private final Checks checks;
-    private final Outbox outbox;
-    private final Map<GroupName, Role> notified = new LinkedHashMap<>();
+  private final ResourceTable resources;
+  private final Checks checks;
+  private final Outbox outbox;
+  private final Map<GroupName, Role> notified = new LinkedHashMap<>();
 
-    /** The groups that this process has been allowed to own, or has found running. */
-    private final Set<GroupName> involved = new LinkedHashSet<>();
+  /** The groups that this process has been allowed to own, or has found running. */
+  private final Set<GroupName> involved = new LinkedHashSet<>();
 
-    /** The groups that the present configuration allows this node to own. */
-    private final Set<GroupName> ownable = new LinkedHashSet<>();
+  /** The groups that the present configuration allows this node to own. */
+  private final Set<GroupName> ownable = new LinkedHashSet<>();
 
-    private Policy policy;
+  private Policy policy;
 
-    /** Creates a notifier that has reported no role yet. */
-    public RoleNotifier(Policy policy, ResourceTable resources, Checks checks, Outbox outbox) {
-        this.resources = resources;
-        this.checks = checks;
-        this.outbox = outbox;
-        setPolicy(policy);
+  /** Creates a notifier that has reported no role yet. */
+  public RoleNotifier(Policy policy, ResourceTable resources, Checks checks, Outbox outbox) {
+    this.resources = resources;
+    this.checks = checks;
+    this.outbox = outbox;
+    setPolicy(policy);
+  }
+
+  /** Continues from the previous generation of this process, so that every role is ended. */
+  public void continueFrom(RoleNotifier previous) {
+    notified.putAll(previous.notified);
+    involved.addAll(previous.involved);
+  }
+
+  public Map<GroupName, Role> notifiedRoles() {
+    return new TreeMap<>(notified);
+  }
+
+  /**
+   * Ensures that the previous daemon's roles end with STOP, even for a group that has been removed
+   * or that this node may no longer own.
+   */
+  public void inheritRoles(Map<GroupName, Role> previous) {
+    Map<GroupName, Role> open = new TreeMap<>(previous);
+    open.values().removeIf(Role.STOP::equals);
+    involved.addAll(open.keySet());
+    // A configured group gets an initial notification, even if its role is unchanged.
+    policy.groups().forEach(group -> open.remove(group.name()));
+    notified.putAll(open);
+  }
+
+  public void setPolicy(Policy changed) {
+    policy = changed;
+    ownable.clear();
+    changed.groups().stream()
+        .filter(group -> changed.allowedOwners(group).contains(changed.self()))
+        .forEach(group -> ownable.add(group.name()));
+  }
+
+  /**
+   * Reports the roles that have changed.
+   *
+   * @param exiting the daemon is about to exit
+   */
+  public void notifyChanges(boolean exiting) {
+    Function<GroupName, Optional<String>> unhealthyReasons = checks.unhealthyReasons();
+    for (Group group : policy.groups()) {
+      if (ownable.contains(group.name()) || resources.mayHoldResourcesOf(group.name())) {
+        involved.add(group.name());
+      }
+      if (involved.contains(group.name())) {
+        resources
+            .findRunner(group.name())
+            .ifPresent(runner -> updateRole(runner, unhealthyReasons, exiting));
+      }
     }
-
-    /** Continues from the previous generation of this process, so that every role is ended. */
-    public void continueFrom(RoleNotifier previous) {
-        notified.putAll(previous.notified);
-        involved.addAll(previous.involved);
+    for (GroupName group : List.copyOf(notified.keySet())) {
+      if (resources.findRunner(group).isEmpty()) {
+        notifyRole(group, Role.STOP, "it was removed from haresources");
+        notified.remove(group);
+        involved.remove(group);
+      }
     }
+  }
 
-    public Map<GroupName, Role> notifiedRoles() {
-        return new TreeMap<>(notified);
+  /** Reports STOP for every group, because the daemon exits without an orderly shutdown. */
+  public void notifyExit() {
+    List.copyOf(notified.keySet())
+        .forEach(group -> notifyRole(group, Role.STOP, "the daemon is exiting"));
+  }
+
+  private void updateRole(
+      GroupRunner group, Function<GroupName, Optional<String>> unhealthyReasons, boolean exiting) {
+    GroupName name = group.group().name();
+    if (exiting && resources.isReleased(name)) {
+      notifyRole(name, Role.STOP, "the daemon is shutting down");
+      return;
     }
-
-    /**
-     * Ensures that the previous daemon's roles end with STOP, even for a group that has been
-     * removed or that this node may no longer own.
-     */
-    public void inheritRoles(Map<GroupName, Role> previous) {
-        Map<GroupName, Role> open = new TreeMap<>(previous);
-        open.values().removeIf(Role.STOP::equals);
-        involved.addAll(open.keySet());
-        // A configured group gets an initial notification, even if its role is unchanged.
-        policy.groups().forEach(group -> open.remove(group.name()));
-        notified.putAll(open);
+    if (!ownable.contains(name) && group.state() == GroupState.STOPPED) {
+      // A later daemon would not end the role, because it has none for this group.
+      notifyRole(name, Role.STOP, "this node is not an allowed owner");
+      return;
     }
-
-    public void setPolicy(Policy changed) {
-        policy = changed;
-        ownable.clear();
-        changed.groups().stream()
-                .filter(group -> changed.allowedOwners(group).contains(changed.self()))
-                .forEach(group -> ownable.add(group.name()));
-    }
-
-    /**
-     * Reports the roles that have changed.
-     *
-     * @param exiting the daemon is about to exit
-     */
-    public void notifyChanges(boolean exiting) {
-        Function<GroupName, Optional<String>> unhealthyReasons = checks.unhealthyReasons();
-        for (Group group : policy.groups()) {
-            if (ownable.contains(group.name()) || resources.mayHoldResourcesOf(group.name())) {
-                involved.add(group.name());
-            }
-            if (involved.contains(group.name())) {
-                resources
-                        .findRunner(group.name())
-                        .ifPresent(runner -> updateRole(runner, unhealthyReasons, exiting));
-            }
+    switch (group.state()) {
+      case RUNNING -> {
+        if (group.isFullyStarted()) {
+          notifyMaster(group);
         }
-        for (GroupName group : List.copyOf(notified.keySet())) {
-            if (resources.findRunner(group).isEmpty()) {
-                notifyRole(group, Role.STOP, "it was removed from haresources");
-                notified.remove(group);
-                involved.remove(group);
-            }
+      }
+      case STOPPED -> {
+        if (checks.awaitsRequiredResult(name) && notified.get(name) != Role.MASTER) {
+          // The first result decides between BACKUP and FAULT.
+          return;
         }
+        Optional<String> reason = unhealthyReasons.apply(name);
+        notifyRole(
+            name, reason.isPresent() ? Role.FAULT : Role.BACKUP, reason.orElse(group.reason()));
+      }
+      case FAILED, BLOCKED -> notifyRole(name, Role.FAULT, group.reason());
+      case UNKNOWN, STARTING, STOPPING -> {}
     }
+  }
 
-    /** Reports STOP for every group, because the daemon exits without an orderly shutdown. */
-    public void notifyExit() {
-        List.copyOf(notified.keySet())
-                .forEach(group -> notifyRole(group, Role.STOP, "the daemon is exiting"));
+  private void notifyMaster(GroupRunner group) {
+    GroupName name = group.group().name();
+    Optional<String> repeatReason = group.reclaims().takeNotificationReason();
+    if (repeatReason.isPresent() && notified.get(name) == Role.MASTER) {
+      outbox.addBeforeExitOrRejoin(
+          new Action.NotifyRole(name, Role.MASTER, Optional.of(Role.MASTER), repeatReason.get()));
+    } else {
+      notifyRole(name, Role.MASTER, group.reason());
     }
+  }
 
-    private void updateRole(
-            GroupRunner group,
-            Function<GroupName, Optional<String>> unhealthyReasons,
-            boolean exiting) {
-        GroupName name = group.group().name();
-        if (exiting && resources.isReleased(name)) {
-            notifyRole(name, Role.STOP, "the daemon is shutting down");
-            return;
-        }
-        if (!ownable.contains(name) && group.state() == GroupState.STOPPED) {
-            // A later daemon would not end the role, because it has none for this group.
-            notifyRole(name, Role.STOP, "this node is not an allowed owner");
-            return;
-        }
-        switch (group.state()) {
-            case RUNNING -> {
-                if (group.isFullyStarted()) {
-                    notifyMaster(group);
-                }
-            }
-            case STOPPED -> {
-                if (checks.awaitsRequiredResult(name) && notified.get(name) != Role.MASTER) {
-                    // The first result decides between BACKUP and FAULT.
-                    return;
-                }
-                Optional<String> reason = unhealthyReasons.apply(name);
-                notifyRole(
-                        name,
-                        reason.isPresent() ? Role.FAULT : Role.BACKUP,
-                        reason.orElse(group.reason()));
-            }
-            case FAILED, BLOCKED -> notifyRole(name, Role.FAULT, group.reason());
-            case UNKNOWN, STARTING, STOPPING -> {}
-        }
+  private void notifyRole(GroupName group, Role role, String reason) {
+    Role before = notified.put(group, role);
+    if (before != role) {
+      outbox.addBeforeExitOrRejoin(
+          new Action.NotifyRole(group, role, Optional.ofNullable(before), reason));
     }
-
-    private void notifyMaster(GroupRunner group) {
-        GroupName name = group.group().name();
-        Optional<String> repeatReason = group.reclaims().takeNotificationReason();
-        if (repeatReason.isPresent() && notified.get(name) == Role.MASTER) {
-            outbox.addBeforeExitOrRejoin(
-                    new Action.NotifyRole(
-                            name, Role.MASTER, Optional.of(Role.MASTER), repeatReason.get()));
-        } else {
-            notifyRole(name, Role.MASTER, group.reason());
-        }
-    }
-
-    private void notifyRole(GroupName group, Role role, String reason) {
-        Role before = notified.put(group, role);
-        if (before != role) {
-            outbox.addBeforeExitOrRejoin(
-                    new Action.NotifyRole(group, role, Optional.ofNullable(before), reason));
-        }
-    }
+  }
 }

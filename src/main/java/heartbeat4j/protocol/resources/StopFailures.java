@@ -11,7 +11,6 @@ import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
-
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -23,89 +22,87 @@ import java.util.TreeSet;
  * in any case: no peer takes it over until it has stopped or this machine is off.
  */
 public final class StopFailures {
-    private final ResourceTable resources;
-    private final Collection<Peer> peers;
-    private final Outbox outbox;
-    private Policy policy;
-    private final SortedSet<GroupName> blocked = new TreeSet<>();
-    private final SortedSet<GroupName> stuck = new TreeSet<>();
+  private final ResourceTable resources;
+  private final Collection<Peer> peers;
+  private final Outbox outbox;
+  private Policy policy;
+  private final SortedSet<GroupName> blocked = new TreeSet<>();
+  private final SortedSet<GroupName> stuck = new TreeSet<>();
 
-    public StopFailures(
-            Policy policy, ResourceTable resources, Collection<Peer> peers, Outbox outbox) {
-        this.policy = policy;
-        this.resources = resources;
-        this.peers = peers;
-        this.outbox = outbox;
+  public StopFailures(
+      Policy policy, ResourceTable resources, Collection<Peer> peers, Outbox outbox) {
+    this.policy = policy;
+    this.resources = resources;
+    this.peers = peers;
+    this.outbox = outbox;
+  }
+
+  public void setPolicy(Policy changed) {
+    policy = changed;
+  }
+
+  /** Acts on each group that has become blocked since the last call. */
+  public void evaluate() {
+    List<GroupName> found = resources.groupsInState(GroupState.BLOCKED);
+    blocked.retainAll(found);
+    stuck.removeIf(resources::isReleased);
+    stuck.addAll(found);
+    for (GroupName group : found) {
+      if (blocked.add(group)) {
+        onStopFailed(group);
+      }
     }
+  }
 
-    public void setPolicy(Policy changed) {
-        policy = changed;
+  private void onStopFailed(GroupName group) {
+    switch (configuredAction()) {
+      case BLOCK -> {}
+      case REBOOT -> {
+        outbox.logDecision(
+            CRIT,
+            "Resource STOP failure. Reboot required!",
+            "group %s failed to stop, and on_stop_failure is reboot".formatted(group));
+        outbox.log(CRIT, "Killing heartbeat ungracefully!");
+        outbox.add(new Action.Reboot("group %s failed to stop".formatted(group)));
+      }
+      case FENCE_ME ->
+          outbox.logDecision(
+              ERROR,
+              "This node requests to be fenced",
+              "group %s failed to stop, and on_stop_failure is fence-me; %s"
+                  .formatted(group, describeFencer()));
     }
+  }
 
-    /** Acts on each group that has become blocked since the last call. */
-    public void evaluate() {
-        List<GroupName> found = resources.groupsInState(GroupState.BLOCKED);
-        blocked.retainAll(found);
-        stuck.removeIf(resources::isReleased);
-        stuck.addAll(found);
-        for (GroupName group : found) {
-            if (blocked.add(group)) {
-                onStopFailed(group);
-            }
-        }
+  private StopFailure configuredAction() {
+    return policy.fencing().stopFailure();
+  }
+
+  /** Advertised in each heartbeat until the groups that failed to stop are released. */
+  public boolean requestsOwnFencing() {
+    return configuredAction() == StopFailure.FENCE_ME && !stuck.isEmpty();
+  }
+
+  private String describeFencer() {
+    Optional<Peer> fencer =
+        peers.stream()
+            .filter(peer -> peer.isAlive() && peer.fencingState().hasDevice())
+            .findFirst();
+    return fencer
+        .map(peer -> "%s can fence it".formatted(peer.name()))
+        .orElse("no live peer has a fence device, so the group stays blocked");
+  }
+
+  /** Adds the stop failure's consequence to a group's reason. */
+  public Status.GroupView withFailureActionInReason(Status.GroupView view) {
+    if (!stuck.contains(view.name())) {
+      return view;
     }
-
-    private void onStopFailed(GroupName group) {
+    return view.withReason(
         switch (configuredAction()) {
-            case BLOCK -> {}
-            case REBOOT -> {
-                outbox.logDecision(
-                        CRIT,
-                        "Resource STOP failure. Reboot required!",
-                        "group %s failed to stop, and on_stop_failure is reboot".formatted(group));
-                outbox.log(CRIT, "Killing heartbeat ungracefully!");
-                outbox.add(new Action.Reboot("group %s failed to stop".formatted(group)));
-            }
-            case FENCE_ME ->
-                    outbox.logDecision(
-                            ERROR,
-                            "This node requests to be fenced",
-                            "group %s failed to stop, and on_stop_failure is fence-me; %s"
-                                    .formatted(group, describeFencer()));
-        }
-    }
-
-    private StopFailure configuredAction() {
-        return policy.fencing().stopFailure();
-    }
-
-    /** Advertised in each heartbeat until the groups that failed to stop are released. */
-    public boolean requestsOwnFencing() {
-        return configuredAction() == StopFailure.FENCE_ME && !stuck.isEmpty();
-    }
-
-    private String describeFencer() {
-        Optional<Peer> fencer =
-                peers.stream()
-                        .filter(peer -> peer.isAlive() && peer.fencingState().hasDevice())
-                        .findFirst();
-        return fencer.map(peer -> "%s can fence it".formatted(peer.name()))
-                .orElse("no live peer has a fence device, so the group stays blocked");
-    }
-
-    /** Adds the stop failure's consequence to a group's reason. */
-    public Status.GroupView withFailureActionInReason(Status.GroupView view) {
-        if (!stuck.contains(view.name())) {
-            return view;
-        }
-        return view.withReason(
-                switch (configuredAction()) {
-                    case BLOCK -> view.reason();
-                    case REBOOT -> view.reason() + "; a reboot of this machine was initiated";
-                    case FENCE_ME ->
-                            view.reason()
-                                    + "; this node requests to be fenced: "
-                                    + describeFencer();
-                });
-    }
+          case BLOCK -> view.reason();
+          case REBOOT -> view.reason() + "; a reboot of this machine was initiated";
+          case FENCE_ME -> view.reason() + "; this node requests to be fenced: " + describeFencer();
+        });
+  }
 }

@@ -16,7 +16,6 @@ import heartbeat4j.protocol.model.resource.StatusText;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,234 +35,232 @@ import java.util.function.Supplier;
  * its group needs a script.
  */
 final class StrayChecks {
-    /** The shortest time between two checks of a resource that was found stopped. */
-    private static final Duration INTERVAL_MIN = Duration.ofSeconds(30);
+  /** The shortest time between two checks of a resource that was found stopped. */
+  private static final Duration INTERVAL_MIN = Duration.ofSeconds(30);
 
-    /** A hanging script may be unkillable, so frequent calls would accumulate processes. */
-    private static final Duration INTERVAL_AFTER_TIMEOUT = Duration.ofMinutes(10);
+  /** A hanging script may be unkillable, so frequent calls would accumulate processes. */
+  private static final Duration INTERVAL_AFTER_TIMEOUT = Duration.ofMinutes(10);
 
-    /** The interval of a service without a monitor. */
-    private static final Duration UNMONITORED_INTERVAL = Duration.ofSeconds(5);
+  /** The interval of a service without a monitor. */
+  private static final Duration UNMONITORED_INTERVAL = Duration.ofSeconds(5);
 
-    /**
-     * A service without a monitor is left alone once this many checks have found no copy. They span
-     * about five minutes, because the host may start the service late in its boot.
-     */
-    private static final int UNMONITORED_CHECKS = 10;
+  /**
+   * A service without a monitor is left alone once this many checks have found no copy. They span
+   * about five minutes, because the host may start the service late in its boot.
+   */
+  private static final int UNMONITORED_CHECKS = 10;
 
-    private static final class Target {
-        final GroupName group;
-        final Resource resource;
-        final Optional<Monitor> monitor;
-        final Duration timeout;
+  private static final class Target {
+    final GroupName group;
+    final Resource resource;
+    final Optional<Monitor> monitor;
+    final Duration timeout;
 
-        /** Never while the group is not eligible for checks. */
-        Moment due = Moment.NEVER;
+    /** Never while the group is not eligible for checks. */
+    Moment due = Moment.NEVER;
 
-        int checksWithoutCopy;
+    int checksWithoutCopy;
 
-        Target(GroupName group, Resource resource, Optional<Monitor> monitor, Duration timeout) {
-            this.group = group;
-            this.resource = resource;
-            this.monitor = monitor;
-            this.timeout = timeout;
-        }
-
-        Duration interval() {
-            return monitor.map(Monitor::interval).orElse(UNMONITORED_INTERVAL);
-        }
-
-        boolean needsMoreChecks() {
-            return monitor.isPresent() || checksWithoutCopy < UNMONITORED_CHECKS;
-        }
+    Target(GroupName group, Resource resource, Optional<Monitor> monitor, Duration timeout) {
+      this.group = group;
+      this.resource = resource;
+      this.monitor = monitor;
+      this.timeout = timeout;
     }
 
-    private final Outbox outbox;
-    private final Consumer<Action.RunScript> calls;
-    private final Map<Resource, Target> targets = new LinkedHashMap<>();
-
-    /** Some scripts always exit with 0; the status of these resources is known to tell more. */
-    private final Set<Resource> canReportStopped = new LinkedHashSet<>();
-
-    private final Set<Resource> strays = new LinkedHashSet<>();
-
-    /** The calls that wait for the end of an aborted check. */
-    private final List<Action.RunScript> deferred = new ArrayList<>();
-
-    private Optional<Action.RunScript> running = Optional.empty();
-
-    /** Passes the calls of the groups on to {@code calls}. */
-    StrayChecks(Outbox outbox, Consumer<Action.RunScript> calls) {
-        this.outbox = outbox;
-        this.calls = calls;
+    Duration interval() {
+      return monitor.map(Monitor::interval).orElse(UNMONITORED_INTERVAL);
     }
 
-    void setPolicy(Policy policy) {
-        targets.clear();
-        if (!policy.quorum().witnesses().contains(policy.self())) {
-            addTargets(policy);
+    boolean needsMoreChecks() {
+      return monitor.isPresent() || checksWithoutCopy < UNMONITORED_CHECKS;
+    }
+  }
+
+  private final Outbox outbox;
+  private final Consumer<Action.RunScript> calls;
+  private final Map<Resource, Target> targets = new LinkedHashMap<>();
+
+  /** Some scripts always exit with 0; the status of these resources is known to tell more. */
+  private final Set<Resource> canReportStopped = new LinkedHashSet<>();
+
+  private final Set<Resource> strays = new LinkedHashSet<>();
+
+  /** The calls that wait for the end of an aborted check. */
+  private final List<Action.RunScript> deferred = new ArrayList<>();
+
+  private Optional<Action.RunScript> running = Optional.empty();
+
+  /** Passes the calls of the groups on to {@code calls}. */
+  StrayChecks(Outbox outbox, Consumer<Action.RunScript> calls) {
+    this.outbox = outbox;
+    this.calls = calls;
+  }
+
+  void setPolicy(Policy policy) {
+    targets.clear();
+    if (!policy.quorum().witnesses().contains(policy.self())) {
+      addTargets(policy);
+    }
+    canReportStopped.retainAll(targets.keySet());
+    strays.retainAll(targets.keySet());
+  }
+
+  private void addTargets(Policy policy) {
+    List<Group> lines = policy.groups();
+    Map<ResourceIdentity, Integer> uses = new LinkedHashMap<>();
+    for (Group line : lines) {
+      line.resources().forEach(it -> uses.merge(ResourceIdentity.of(it), 1, Integer::sum));
+    }
+    for (Group line : lines) {
+      for (Resource resource : line.resources()) {
+        ResourceIdentity identity = ResourceIdentity.of(resource);
+        if (uses.get(identity) == 1 && identity.kind() != ResourceIdentity.Kind.STATELESS) {
+          addTarget(policy, line, resource);
         }
-        canReportStopped.retainAll(targets.keySet());
-        strays.retainAll(targets.keySet());
+      }
     }
+  }
 
-    private void addTargets(Policy policy) {
-        List<Group> lines = policy.groups();
-        Map<ResourceIdentity, Integer> uses = new LinkedHashMap<>();
-        for (Group line : lines) {
-            line.resources().forEach(it -> uses.merge(ResourceIdentity.of(it), 1, Integer::sum));
-        }
-        for (Group line : lines) {
-            for (Resource resource : line.resources()) {
-                ResourceIdentity identity = ResourceIdentity.of(resource);
-                if (uses.get(identity) == 1 && identity.kind() != ResourceIdentity.Kind.STATELESS) {
-                    addTarget(policy, line, resource);
-                }
-            }
-        }
+  private void addTarget(Policy policy, Group line, Resource resource) {
+    Optional<Monitor> monitor = Monitor.ruleFor(line.name(), resource, policy.health().monitors());
+    // A node that never runs the group may use the same service for something else.
+    if (monitor.isPresent()
+        || (ResourceIdentity.isService(resource)
+            && policy.allowedOwners(line).contains(policy.self()))) {
+      Duration timeout = monitor.map(Monitor::timeout).orElse(policy.limits().status());
+      targets.put(resource, new Target(line.name(), resource, monitor, timeout));
     }
+  }
 
-    private void addTarget(Policy policy, Group line, Resource resource) {
-        Optional<Monitor> monitor =
-                Monitor.ruleFor(line.name(), resource, policy.health().monitors());
-        // A node that never runs the group may use the same service for something else.
-        if (monitor.isPresent()
-                || (ResourceIdentity.isService(resource)
-                        && policy.allowedOwners(line).contains(policy.self()))) {
-            Duration timeout = monitor.map(Monitor::timeout).orElse(policy.limits().status());
-            targets.put(resource, new Target(line.name(), resource, monitor, timeout));
-        }
-    }
+  /** The result of the previous generation's check may still arrive. */
+  void continueFrom(StrayChecks previous) {
+    running = previous.running;
+    canReportStopped.addAll(previous.canReportStopped);
+    strays.addAll(previous.strays);
+    strays.retainAll(targets.keySet());
+  }
 
-    /** The result of the previous generation's check may still arrive. */
-    void continueFrom(StrayChecks previous) {
-        running = previous.running;
-        canReportStopped.addAll(previous.canReportStopped);
-        strays.addAll(previous.strays);
-        strays.retainAll(targets.keySet());
+  /**
+   * Launches the check that is most overdue.
+   *
+   * @param eligible whether no resource of that group should be running here
+   */
+  void launchDue(Moment now, Predicate<GroupName> eligible, Supplier<JobId> jobIds) {
+    Optional<Target> next = Optional.empty();
+    for (Target target : targets.values()) {
+      if (!target.needsMoreChecks() || !eligible.test(target.group)) {
+        target.due = Moment.NEVER;
+        strays.remove(target.resource);
+      } else if (target.due.equals(Moment.NEVER)) {
+        target.due = now.plus(target.interval());
+      } else if (now.hasReached(target.due)
+          && (next.isEmpty() || target.due.compareTo(next.get().due) < 0)) {
+        next = Optional.of(target);
+      }
     }
+    if (running.isEmpty() && next.isPresent()) {
+      running =
+          Optional.of(
+              new Action.RunScript(
+                  jobIds.get(),
+                  next.get().group,
+                  next.get().resource,
+                  Verb.STATUS,
+                  next.get().timeout,
+                  Action.RunScript.Purpose.STRAY_CHECK));
+      outbox.add(running.get());
+    }
+  }
 
-    /**
-     * Launches the check that is most overdue.
-     *
-     * @param eligible whether no resource of that group should be running here
-     */
-    void launchDue(Moment now, Predicate<GroupName> eligible, Supplier<JobId> jobIds) {
-        Optional<Target> next = Optional.empty();
-        for (Target target : targets.values()) {
-            if (!target.needsMoreChecks() || !eligible.test(target.group)) {
-                target.due = Moment.NEVER;
-                strays.remove(target.resource);
-            } else if (target.due.equals(Moment.NEVER)) {
-                target.due = now.plus(target.interval());
-            } else if (now.hasReached(target.due)
-                    && (next.isEmpty() || target.due.compareTo(next.get().due) < 0)) {
-                next = Optional.of(target);
-            }
-        }
-        if (running.isEmpty() && next.isPresent()) {
-            running =
-                    Optional.of(
-                            new Action.RunScript(
-                                    jobIds.get(),
-                                    next.get().group,
-                                    next.get().resource,
-                                    Verb.STATUS,
-                                    next.get().timeout,
-                                    Action.RunScript.Purpose.STRAY_CHECK));
-            outbox.add(running.get());
-        }
+  /** Runs a call of a group, after any check that it would overlap with has been aborted. */
+  void runAfterAbortingOverlap(Action.RunScript call) {
+    boolean overlaps =
+        running.isPresent()
+            && (running.get().group().equals(call.group())
+                || running.get().resource().isSameAs(call.resource()));
+    if (!overlaps) {
+      calls.accept(call);
+      return;
     }
+    if (deferred.isEmpty()) {
+      outbox.add(new Action.AbortScript(running.get().job()));
+    }
+    deferred.add(call);
+  }
 
-    /** Runs a call of a group, after any check that it would overlap with has been aborted. */
-    void runAfterAbortingOverlap(Action.RunScript call) {
-        boolean overlaps =
-                running.isPresent()
-                        && (running.get().group().equals(call.group())
-                                || running.get().resource().isSameAs(call.resource()));
-        if (!overlaps) {
-            calls.accept(call);
-            return;
-        }
-        if (deferred.isEmpty()) {
-            outbox.add(new Action.AbortScript(running.get().job()));
-        }
-        deferred.add(call);
+  /**
+   * Learns from every status call whether the script can report a stopped resource, as systemd
+   * always can.
+   */
+  void recordIfSeenStopped(Action.RunScript call, ScriptResult result) {
+    if (call.verb() == Verb.STATUS
+        && targets.containsKey(call.resource())
+        && (ResourceStatus.of(call.resource(), result) == ResourceStatus.STOPPED
+            || result.output().contains(StatusText.CONFIRMED_BY_SYSTEMD))) {
+      canReportStopped.add(call.resource());
     }
+  }
 
-    /**
-     * Learns from every status call whether the script can report a stopped resource, as systemd
-     * always can.
-     */
-    void recordIfSeenStopped(Action.RunScript call, ScriptResult result) {
-        if (call.verb() == Verb.STATUS
-                && targets.containsKey(call.resource())
-                && (ResourceStatus.of(call.resource(), result) == ResourceStatus.STOPPED
-                        || result.output().contains(StatusText.CONFIRMED_BY_SYSTEMD))) {
-            canReportStopped.add(call.resource());
-        }
-    }
+  boolean isRunning(JobId job) {
+    return running.isPresent() && running.get().job().equals(job);
+  }
 
-    boolean isRunning(JobId job) {
-        return running.isPresent() && running.get().job().equals(job);
+  /** Handles the result of the running check. */
+  void onCheckFinished(Moment now, ScriptResult result) {
+    Action.RunScript check = running.orElseThrow();
+    running = Optional.empty();
+    Target target = targets.get(check.resource());
+    if (deferred.isEmpty() && target != null && !target.due.equals(Moment.NEVER)) {
+      recordIfSeenStopped(check, result);
+      recordCheckResult(now, target, result);
+      if (result.timedOut() && !strays.contains(check.resource())) {
+        target.due = Moment.later(target.due, now.plus(INTERVAL_AFTER_TIMEOUT));
+      }
     }
+    deferred.forEach(calls);
+    deferred.clear();
+  }
 
-    /** Handles the result of the running check. */
-    void onCheckFinished(Moment now, ScriptResult result) {
-        Action.RunScript check = running.orElseThrow();
-        running = Optional.empty();
-        Target target = targets.get(check.resource());
-        if (deferred.isEmpty() && target != null && !target.due.equals(Moment.NEVER)) {
-            recordIfSeenStopped(check, result);
-            recordCheckResult(now, target, result);
-            if (result.timedOut() && !strays.contains(check.resource())) {
-                target.due = Moment.later(target.due, now.plus(INTERVAL_AFTER_TIMEOUT));
-            }
-        }
-        deferred.forEach(calls);
-        deferred.clear();
+  /** A failed status proves nothing: the script's files may be on a disk that is not mounted. */
+  private void recordCheckResult(Moment now, Target target, ScriptResult result) {
+    Resource resource = target.resource;
+    ResourceStatus status = ResourceStatus.of(resource, result);
+    boolean stray = status == ResourceStatus.RUNNING && provesCopy(target, result);
+    if (stray && strays.add(resource)) {
+      outbox.logDecision(
+          Notice.Level.CRIT,
+          "%s is running on this node outside the cluster's control".formatted(resource),
+          "group %s is not started here; stop the resource manually".formatted(target.group));
+    } else if (status == ResourceStatus.STOPPED && strays.remove(resource)) {
+      outbox.logDecision(
+          Notice.Level.INFO,
+          "%s no longer runs on this node".formatted(resource),
+          "its status reports it stopped");
     }
+    if (!strays.contains(resource) && target.monitor.isEmpty()) {
+      target.checksWithoutCopy++;
+    }
+    Duration interval = target.interval();
+    target.due = now.plus(stray ? interval : Durations.longer(interval, INTERVAL_MIN));
+  }
 
-    /** A failed status proves nothing: the script's files may be on a disk that is not mounted. */
-    private void recordCheckResult(Moment now, Target target, ScriptResult result) {
-        Resource resource = target.resource;
-        ResourceStatus status = ResourceStatus.of(resource, result);
-        boolean stray = status == ResourceStatus.RUNNING && provesCopy(target, result);
-        if (stray && strays.add(resource)) {
-            outbox.logDecision(
-                    Notice.Level.CRIT,
-                    "%s is running on this node outside the cluster's control".formatted(resource),
-                    "group %s is not started here; stop the resource manually"
-                            .formatted(target.group));
-        } else if (status == ResourceStatus.STOPPED && strays.remove(resource)) {
-            outbox.logDecision(
-                    Notice.Level.INFO,
-                    "%s no longer runs on this node".formatted(resource),
-                    "its status reports it stopped");
-        }
-        if (!strays.contains(resource) && target.monitor.isEmpty()) {
-            target.checksWithoutCopy++;
-        }
-        Duration interval = target.interval();
-        target.due = now.plus(stray ? interval : Durations.longer(interval, INTERVAL_MIN));
-    }
+  /**
+   * An exit code of 0 alone proves nothing unless the script is known to have a real status action,
+   * as it must if a monitor names it.
+   */
+  private boolean provesCopy(Target target, ScriptResult result) {
+    return StatusText.reportsRunning(result)
+        || canReportStopped.contains(target.resource)
+        || target.monitor.filter(it -> it.names(target.resource)).isPresent();
+  }
 
-    /**
-     * An exit code of 0 alone proves nothing unless the script is known to have a real status
-     * action, as it must if a monitor names it.
-     */
-    private boolean provesCopy(Target target, ScriptResult result) {
-        return StatusText.reportsRunning(result)
-                || canReportStopped.contains(target.resource)
-                || target.monitor.filter(it -> it.names(target.resource)).isPresent();
-    }
+  boolean hasFoundAny(List<Resource> resources) {
+    return !strays.isEmpty() && resources.stream().anyMatch(strays::contains);
+  }
 
-    boolean hasFoundAny(List<Resource> resources) {
-        return !strays.isEmpty() && resources.stream().anyMatch(strays::contains);
-    }
-
-    /** An operator states that the resources do not run; the next check may find them again. */
-    void clearStrays(List<Resource> resources) {
-        resources.forEach(strays::remove);
-    }
+  /** An operator states that the resources do not run; the next check may find them again. */
+  void clearStrays(List<Resource> resources) {
+    resources.forEach(strays::remove);
+  }
 }

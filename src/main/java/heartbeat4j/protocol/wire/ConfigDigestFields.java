@@ -2,7 +2,6 @@ package heartbeat4j.protocol.wire;
 
 import heartbeat4j.protocol.model.message.ConfigDigest;
 import heartbeat4j.protocol.model.message.ConfigDigest.Held;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -25,90 +24,91 @@ import java.util.regex.Pattern;
  * </pre>
  */
 final class ConfigDigestFields {
-    /** Well above the number of digest kinds; a longer list is malformed. */
-    private static final int KINDS_MAX = 50;
+  /** Well above the number of digest kinds; a longer list is malformed. */
+  private static final int KINDS_MAX = 50;
 
-    private static final Pattern KIND = Pattern.compile("[a-z_]{1,30}=[A-Za-z0-9_-]{1,20}");
-    private static final Pattern CHECKSUM = Pattern.compile("[A-Za-z0-9_-]{1,20}|\\*");
-    private static final Function<String, Optional<ConfigDigest>> FILES_PARSER =
-            ConfigDigestFields::parseDigest;
-    private static final Function<String, Optional<SortedSet<String>>> SUMS_PARSER =
-            ConfigDigestFields::parseChecksums;
+  private static final Pattern KIND = Pattern.compile("[a-z_]{1,30}=[A-Za-z0-9_-]{1,20}");
+  private static final Pattern CHECKSUM = Pattern.compile("[A-Za-z0-9_-]{1,20}|\\*");
+  private static final Function<String, Optional<ConfigDigest>> FILES_PARSER =
+      ConfigDigestFields::parseDigest;
+  private static final Function<String, Optional<SortedSet<String>>> SUMS_PARSER =
+      ConfigDigestFields::parseChecksums;
 
-    private ConfigDigestFields() {}
+  private ConfigDigestFields() {}
 
-    static void write(ConfigDigest digest, List<Field> fields) {
-        if (!digest.sums().isEmpty()) {
-            StringJoiner text = new StringJoiner(" ");
-            digest.sums().forEach((kind, sum) -> text.add(kind + "=" + sum));
-            fields.add(Field.text("h4j_files", text.toString()));
-        }
-        digest.held()
-                .ifPresent(
-                        held -> {
-                            fields.add(Field.text("h4j_runs", String.join(" ", held.runs())));
-                            fields.add(Field.text("h4j_wants", String.join(" ", held.wants())));
-                            fields.add(Field.text("h4j_lines", String.join(" ", held.lines())));
-                        });
+  static void write(ConfigDigest digest, List<Field> fields) {
+    if (!digest.sums().isEmpty()) {
+      StringJoiner text = new StringJoiner(" ");
+      digest.sums().forEach((kind, sum) -> text.add(kind + "=" + sum));
+      fields.add(Field.text("h4j_files", text.toString()));
     }
+    digest
+        .held()
+        .ifPresent(
+            held -> {
+              fields.add(Field.text("h4j_runs", String.join(" ", held.runs())));
+              fields.add(Field.text("h4j_wants", String.join(" ", held.wants())));
+              fields.add(Field.text("h4j_lines", String.join(" ", held.lines())));
+            });
+  }
 
-    static ConfigDigest read(FieldMap map) {
-        if (!map.has("h4j_files")) {
-            return ConfigDigest.NONE;
-        }
-        ConfigDigest digest =
-                parseRequiredField(map, "h4j_files", FILES_PARSER).orElse(ConfigDigest.NONE);
-        if (!digest.sums().containsKey(ConfigDigest.GROUPS)) {
-            map.recordError("h4j_files does not name " + ConfigDigest.GROUPS);
-            return ConfigDigest.NONE;
-        }
-        return map.has("h4j_runs")
-                ? new ConfigDigest(digest.sums(), Optional.of(readResourceChecksums(map)))
-                : digest;
+  static ConfigDigest read(FieldMap map) {
+    if (!map.has("h4j_files")) {
+      return ConfigDigest.NONE;
     }
+    ConfigDigest digest =
+        parseRequiredField(map, "h4j_files", FILES_PARSER).orElse(ConfigDigest.NONE);
+    if (!digest.sums().containsKey(ConfigDigest.GROUPS)) {
+      map.recordError("h4j_files does not name " + ConfigDigest.GROUPS);
+      return ConfigDigest.NONE;
+    }
+    return map.has("h4j_runs")
+        ? new ConfigDigest(digest.sums(), Optional.of(readResourceChecksums(map)))
+        : digest;
+  }
 
-    private static Optional<ConfigDigest> parseDigest(String text) {
-        return splitTokens(text, KIND, KINDS_MAX).map(ConfigDigestFields::toDigest);
-    }
+  private static Optional<ConfigDigest> parseDigest(String text) {
+    return splitTokens(text, KIND, KINDS_MAX).map(ConfigDigestFields::toDigest);
+  }
 
-    private static ConfigDigest toDigest(List<String> tokens) {
-        SortedMap<String, String> sums = new TreeMap<>();
-        for (String token : tokens) {
-            String[] parts = token.split("=", 2);
-            sums.put(parts[0], parts[1]);
-        }
-        return new ConfigDigest(sums, Optional.empty());
+  private static ConfigDigest toDigest(List<String> tokens) {
+    SortedMap<String, String> sums = new TreeMap<>();
+    for (String token : tokens) {
+      String[] parts = token.split("=", 2);
+      sums.put(parts[0], parts[1]);
     }
+    return new ConfigDigest(sums, Optional.empty());
+  }
 
-    private static Held readResourceChecksums(FieldMap map) {
-        return new Held(
-                readChecksums(map, "h4j_runs"),
-                readChecksums(map, "h4j_wants"),
-                readChecksums(map, "h4j_lines"));
-    }
+  private static Held readResourceChecksums(FieldMap map) {
+    return new Held(
+        readChecksums(map, "h4j_runs"),
+        readChecksums(map, "h4j_wants"),
+        readChecksums(map, "h4j_lines"));
+  }
 
-    private static SortedSet<String> readChecksums(FieldMap map, String name) {
-        return parseRequiredField(map, name, SUMS_PARSER).orElseGet(TreeSet::new);
-    }
+  private static SortedSet<String> readChecksums(FieldMap map, String name) {
+    return parseRequiredField(map, name, SUMS_PARSER).orElseGet(TreeSet::new);
+  }
 
-    private static Optional<SortedSet<String>> parseChecksums(String text) {
-        return splitTokens(text, CHECKSUM, Held.SUMS_MAX)
-                .map(sums -> Collections.unmodifiableSortedSet(new TreeSet<>(sums)));
-    }
+  private static Optional<SortedSet<String>> parseChecksums(String text) {
+    return splitTokens(text, CHECKSUM, Held.SUMS_MAX)
+        .map(sums -> Collections.unmodifiableSortedSet(new TreeSet<>(sums)));
+  }
 
-    private static <T> Optional<T> parseRequiredField(
-            FieldMap map, String name, Function<String, Optional<T>> parser) {
-        Optional<T> value = map.parseCached(parser, map.requiredText(name));
-        if (value.isEmpty()) {
-            map.recordError(name + " is malformed");
-        }
-        return value;
+  private static <T> Optional<T> parseRequiredField(
+      FieldMap map, String name, Function<String, Optional<T>> parser) {
+    Optional<T> value = map.parseCached(parser, map.requiredText(name));
+    if (value.isEmpty()) {
+      map.recordError(name + " is malformed");
     }
+    return value;
+  }
 
-    private static Optional<List<String>> splitTokens(String text, Pattern token, int tokensMax) {
-        List<String> tokens = text.isEmpty() ? List.of() : List.of(text.split(" ", -1));
-        boolean valid =
-                tokens.size() <= tokensMax && tokens.stream().allMatch(token.asMatchPredicate());
-        return valid ? Optional.of(tokens) : Optional.empty();
-    }
+  private static Optional<List<String>> splitTokens(String text, Pattern token, int tokensMax) {
+    List<String> tokens = text.isEmpty() ? List.of() : List.of(text.split(" ", -1));
+    boolean valid =
+        tokens.size() <= tokensMax && tokens.stream().allMatch(token.asMatchPredicate());
+    return valid ? Optional.of(tokens) : Optional.empty();
+  }
 }

@@ -11,18 +11,15 @@ import static heartbeat4j.protocol.model.Invariants.check;
  * @param compressAll {@code traditional_compression on}: compress what exceeds the threshold
  */
 public record EncodingOptions(
-        boolean innerSignature,
-        Compression compression,
-        int compressionBytes,
-        boolean compressAll) {
-    public static final EncodingOptions DEFAULT =
-            new EncodingOptions(true, Compression.ZLIB, 2048, false);
+    boolean innerSignature, Compression compression, int compressionBytes, boolean compressAll) {
+  public static final EncodingOptions DEFAULT =
+      new EncodingOptions(true, Compression.ZLIB, 2048, false);
 
-    public EncodingOptions {
-        check(compressionBytes >= 0, "compression threshold %d", compressionBytes);
-    }
+  public EncodingOptions {
+    check(compressionBytes >= 0, "compression threshold %d", compressionBytes);
+  }
 
-    boolean shouldCompress(int bytes) {
-        return bytes >= Limits.UNCOMPRESSED_BYTES_MAX || (compressAll && bytes > compressionBytes);
-    }
+  boolean shouldCompress(int bytes) {
+    return bytes >= Limits.UNCOMPRESSED_BYTES_MAX || (compressAll && bytes > compressionBytes);
+  }
 }

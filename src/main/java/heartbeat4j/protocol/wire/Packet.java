@@ -10,11 +10,11 @@ import java.util.Optional;
  * @param compression the algorithm, if the whole message was compressed
  */
 public record Packet(Encoding encoding, List<Field> fields, Optional<Compression> compression) {
-    public Packet {
-        fields = List.copyOf(fields);
-    }
+  public Packet {
+    fields = List.copyOf(fields);
+  }
 
-    Packet(Encoding encoding, List<Field> fields) {
-        this(encoding, fields, Optional.empty());
-    }
+  Packet(Encoding encoding, List<Field> fields) {
+    this(encoding, fields, Optional.empty());
+  }
 }

@@ -2,7 +2,6 @@ package heartbeat4j.protocol.wire;
 
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Message;
-
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -18,82 +17,80 @@ import java.util.TreeMap;
  * and over different links. The result passes the replay filter like any other message.
  */
 public final class Reassembler {
-    /** More than a cluster has nodes; beyond it the sender seen first is forgotten. */
-    private static final int SENDERS_MAX = 128;
+  /** More than a cluster has nodes; beyond it the sender seen first is forgotten. */
+  private static final int SENDERS_MAX = 128;
 
-    /** Heartbeats buffered for one sender; beyond it the one begun first is dropped. */
-    static final int BUFFERS_MAX = 4;
+  /** Heartbeats buffered for one sender; beyond it the one begun first is dropped. */
+  static final int BUFFERS_MAX = 4;
 
-    private static final Comparator<Segment.Id> SEND_ORDER =
-            Comparator.comparingLong(Segment.Id::generation)
-                    .thenComparingLong(Segment.Id::sequence);
+  private static final Comparator<Segment.Id> SEND_ORDER =
+      Comparator.comparingLong(Segment.Id::generation).thenComparingLong(Segment.Id::sequence);
 
-    private final SequencedMap<NodeName, Map<Segment.Id, Buffer>> senders = new LinkedHashMap<>();
-    private final ParsedTexts parseCache = new ParsedTexts();
+  private final SequencedMap<NodeName, Map<Segment.Id, Buffer>> senders = new LinkedHashMap<>();
+  private final ParsedTexts parseCache = new ParsedTexts();
 
-    /**
-     * Returns the message in a packet body. For a segment that is the heartbeat which it completes,
-     * or else the segment itself, which is addressed to no node.
-     */
-    public Decoded<Message> decode(byte[] body) {
-        return PacketCodec.decode(body).flatMap(packet -> decode(packet.fields()));
+  /**
+   * Returns the message in a packet body. For a segment that is the heartbeat which it completes,
+   * or else the segment itself, which is addressed to no node.
+   */
+  public Decoded<Message> decode(byte[] body) {
+    return PacketCodec.decode(body).flatMap(packet -> decode(packet.fields()));
+  }
+
+  private Decoded<Message> decode(List<Field> fields) {
+    Decoded<Message> decoded = MessageCodec.decode(fields, parseCache);
+    if (decoded instanceof Decoded.Accepted<Message>(Message message)
+        && Segment.TYPE.equals(message.body())) {
+      return Segment.read(fields).flatMap(it -> getOrCreateBuffer(it.id()).add(it).orElse(decoded));
+    }
+    return decoded;
+  }
+
+  private Buffer getOrCreateBuffer(Segment.Id id) {
+    Map<Segment.Id, Buffer> buffers =
+        senders.computeIfAbsent(id.source(), _ -> new LinkedHashMap<>());
+    if (senders.size() > SENDERS_MAX) {
+      senders.pollFirstEntry();
+    }
+    Buffer buffer = buffers.computeIfAbsent(id, _ -> new Buffer());
+    if (buffers.size() > BUFFERS_MAX) {
+      // Replayed and retransmitted segments must not displace the current heartbeat.
+      Segment.Id newest = Collections.max(buffers.keySet(), SEND_ORDER);
+      buffers.keySet().stream()
+          .filter(each -> !each.equals(newest))
+          .findFirst()
+          .ifPresent(buffers::remove);
+    }
+    return buffer;
+  }
+
+  /** The segments of one heartbeat, and then the heartbeat. */
+  private final class Buffer {
+    private final SortedMap<Integer, Octets> parts = new TreeMap<>();
+    private Optional<Decoded<Message>> complete = Optional.empty();
+
+    Optional<Decoded<Message>> add(Segment segment) {
+      int count = segment.id().count();
+      if (complete.isPresent()) {
+        // Return the heartbeat again for each further copy of its last segment, because a
+        // duplicate shows that the link on which it arrived works.
+        return segment.index() == count - 1 ? complete : Optional.empty();
+      }
+      parts.put(segment.index(), segment.data());
+      if (parts.size() == count) {
+        complete = Optional.of(joinAndDecode());
+        parts.clear();
+      }
+      return complete;
     }
 
-    private Decoded<Message> decode(List<Field> fields) {
-        Decoded<Message> decoded = MessageCodec.decode(fields, parseCache);
-        if (decoded instanceof Decoded.Accepted<Message>(Message message)
-                && Segment.TYPE.equals(message.body())) {
-            return Segment.read(fields)
-                    .flatMap(it -> getOrCreateBuffer(it.id()).add(it).orElse(decoded));
-        }
-        return decoded;
+    private Decoded<Message> joinAndDecode() {
+      ByteBuilder joined = new ByteBuilder(parts.size() * Segment.PAYLOAD_BYTES_MAX);
+      parts.values().forEach(part -> joined.add(part.bytes()));
+      return Compression.ZLIB
+          .inflate(joined.toByteArray())
+          .flatMap(PacketCodec::decode)
+          .flatMap(packet -> MessageCodec.decode(packet.fields(), parseCache));
     }
-
-    private Buffer getOrCreateBuffer(Segment.Id id) {
-        Map<Segment.Id, Buffer> buffers =
-                senders.computeIfAbsent(id.source(), _ -> new LinkedHashMap<>());
-        if (senders.size() > SENDERS_MAX) {
-            senders.pollFirstEntry();
-        }
-        Buffer buffer = buffers.computeIfAbsent(id, _ -> new Buffer());
-        if (buffers.size() > BUFFERS_MAX) {
-            // Replayed and retransmitted segments must not displace the current heartbeat.
-            Segment.Id newest = Collections.max(buffers.keySet(), SEND_ORDER);
-            buffers.keySet().stream()
-                    .filter(each -> !each.equals(newest))
-                    .findFirst()
-                    .ifPresent(buffers::remove);
-        }
-        return buffer;
-    }
-
-    /** The segments of one heartbeat, and then the heartbeat. */
-    private final class Buffer {
-        private final SortedMap<Integer, Octets> parts = new TreeMap<>();
-        private Optional<Decoded<Message>> complete = Optional.empty();
-
-        Optional<Decoded<Message>> add(Segment segment) {
-            int count = segment.id().count();
-            if (complete.isPresent()) {
-                // Return the heartbeat again for each further copy of its last segment, because a
-                // duplicate shows that the link on which it arrived works.
-                return segment.index() == count - 1 ? complete : Optional.empty();
-            }
-            parts.put(segment.index(), segment.data());
-            if (parts.size() == count) {
-                complete = Optional.of(joinAndDecode());
-                parts.clear();
-            }
-            return complete;
-        }
-
-        private Decoded<Message> joinAndDecode() {
-            ByteBuilder joined = new ByteBuilder(parts.size() * Segment.PAYLOAD_BYTES_MAX);
-            parts.values().forEach(part -> joined.add(part.bytes()));
-            return Compression.ZLIB
-                    .inflate(joined.toByteArray())
-                    .flatMap(PacketCodec::decode)
-                    .flatMap(packet -> MessageCodec.decode(packet.fields(), parseCache));
-        }
-    }
+  }
 }

@@ -1,69 +1,64 @@
 package heartbeat4j.tools.admin;
 
-import heartbeat4j.tools.admin.WaitGoals.Goal;
-import heartbeat4j.tools.common.ExitCode;
-import heartbeat4j.tools.common.OperatorRequest;
-import heartbeat4j.tools.common.RequestSender;
 import heartbeat4j.daemon.control.ControlClient;
 import heartbeat4j.daemon.control.DaemonEndpoint;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.protocol.model.status.StatusDocument;
-
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-
+import heartbeat4j.tools.admin.WaitGoals.Goal;
+import heartbeat4j.tools.common.ExitCode;
+import heartbeat4j.tools.common.OperatorRequest;
+import heartbeat4j.tools.common.RequestSender;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 
 /** {@code --wait} and {@code --timeout}, for the commands that start, stop or move groups. */
 final class WaitOptions {
-    @Option(names = "--wait", description = "Show each step, and exit with the result.")
-    private boolean wait;
+  @Option(names = "--wait", description = "Show each step, and exit with the result.")
+  private boolean wait;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "TIME",
-            description = "Stop waiting after this time (default: 15m). Implies --wait.")
-    private String timeout = "";
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      description = "Stop waiting after this time (default: 15m). Implies --wait.")
+  private String timeout = "";
 
-    /**
-     * Sends the request to the local daemon, and waits if the options require it.
-     *
-     * @param onAccepted runs after the request is accepted and before the wait; returns an exit
-     *     code
-     */
-    int sendAndWaitIfRequested(
-            CommandSpec spec,
-            OperatorRequest request,
-            Function<StatusDocument, Goal> goal,
-            BiFunction<ProgressReporter, PrintWriter, ExitCode> onAccepted) {
-        PrintWriter out = spec.commandLine().getOut();
-        PrintWriter err = spec.commandLine().getErr();
-        DaemonEndpoint daemon =
-                ControlClient.endpointAt(RuntimePaths.of(System.getenv()).controlSocket());
-        OptionalLong seconds =
-                timeout.isEmpty()
-                        ? OptionalLong.of(ProgressReporter.TIMEOUT.toSeconds())
-                        : OperatorRequest.parseSeconds(timeout);
-        OperatorRequest checked =
-                seconds.isEmpty() ? OperatorRequest.invalidDuration(timeout) : request;
-        ProgressReporter progress =
-                new ProgressReporter(daemon, out::println, reason -> err.println("ha: " + reason));
-        Supplier<ExitCode> command =
-                () -> {
-                    ExitCode code = RequestSender.send(checked, daemon, out, err);
-                    return code == ExitCode.OK ? onAccepted.apply(progress, err) : code;
-                };
-        boolean shouldWait =
-                (wait || !timeout.isEmpty()) && checked instanceof OperatorRequest.Valid;
-        return (shouldWait
-                        ? progress.runAndAwaitGoal(
-                                command, goal, Duration.ofSeconds(seconds.getAsLong()))
-                        : command.get())
-                .number();
-    }
+  /**
+   * Sends the request to the local daemon, and waits if the options require it.
+   *
+   * @param onAccepted runs after the request is accepted and before the wait; returns an exit code
+   */
+  int sendAndWaitIfRequested(
+      CommandSpec spec,
+      OperatorRequest request,
+      Function<StatusDocument, Goal> goal,
+      BiFunction<ProgressReporter, PrintWriter, ExitCode> onAccepted) {
+    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter err = spec.commandLine().getErr();
+    DaemonEndpoint daemon =
+        ControlClient.endpointAt(RuntimePaths.of(System.getenv()).controlSocket());
+    OptionalLong seconds =
+        timeout.isEmpty()
+            ? OptionalLong.of(ProgressReporter.TIMEOUT.toSeconds())
+            : OperatorRequest.parseSeconds(timeout);
+    OperatorRequest checked =
+        seconds.isEmpty() ? OperatorRequest.invalidDuration(timeout) : request;
+    ProgressReporter progress =
+        new ProgressReporter(daemon, out::println, reason -> err.println("ha: " + reason));
+    Supplier<ExitCode> command =
+        () -> {
+          ExitCode code = RequestSender.send(checked, daemon, out, err);
+          return code == ExitCode.OK ? onAccepted.apply(progress, err) : code;
+        };
+    boolean shouldWait = (wait || !timeout.isEmpty()) && checked instanceof OperatorRequest.Valid;
+    return (shouldWait
+            ? progress.runAndAwaitGoal(command, goal, Duration.ofSeconds(seconds.getAsLong()))
+            : command.get())
+        .number();
+  }
 }

@@ -8,7 +8,6 @@ import heartbeat4j.protocol.model.status.AdminView;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,77 +15,68 @@ import java.util.stream.Collectors;
 
 /** Describes what a command is waiting for. */
 public final class WaitReasons {
-    /** The number of reasons that are printed; further ones are only counted. */
-    private static final int REASONS_MAX = 3;
+  /** The number of reasons that are printed; further ones are only counted. */
+  private static final int REASONS_MAX = 3;
 
-    private WaitReasons() {}
+  private WaitReasons() {}
 
-    /** Everything that the cluster is working on or waiting for, as clauses; may be empty. */
-    public static Optional<String> of(StatusDocument status) {
-        List<String> reasons = new ArrayList<>();
-        AdminView admin = status.admin();
-        admin.unconfirmed().forEach(node -> reasons.add(node + " has not confirmed the settings"));
-        status.fences().forEach(it -> reasons.add(it.node() + " has not been fenced yet"));
-        status.groups().forEach(group -> describeActivity(status, group).ifPresent(reasons::add));
-        if (admin.probing()) {
-            reasons.add("the nodes are checking which resources run after maintenance");
-        }
-        reasons.addAll(status.condition().waits());
-        if (reasons.isEmpty()) {
-            return Optional.empty();
-        }
-        String first = reasons.stream().limit(REASONS_MAX).collect(Collectors.joining("; "));
-        int more = reasons.size() - REASONS_MAX;
-        return Optional.of(more > 0 ? first + "; and " + more + " more" : first);
+  /** Everything that the cluster is working on or waiting for, as clauses; may be empty. */
+  public static Optional<String> of(StatusDocument status) {
+    List<String> reasons = new ArrayList<>();
+    AdminView admin = status.admin();
+    admin.unconfirmed().forEach(node -> reasons.add(node + " has not confirmed the settings"));
+    status.fences().forEach(it -> reasons.add(it.node() + " has not been fenced yet"));
+    status.groups().forEach(group -> describeActivity(status, group).ifPresent(reasons::add));
+    if (admin.probing()) {
+      reasons.add("the nodes are checking which resources run after maintenance");
     }
-
-    /** The start or stop of this group that is in progress on any node. */
-    static Optional<String> describeActivity(StatusDocument status, GroupView group) {
-        return status.describeRunningScript(group).or(() -> describeTransition(status, group));
+    reasons.addAll(status.condition().waits());
+    if (reasons.isEmpty()) {
+      return Optional.empty();
     }
+    String first = reasons.stream().limit(REASONS_MAX).collect(Collectors.joining("; "));
+    int more = reasons.size() - REASONS_MAX;
+    return Optional.of(more > 0 ? first + "; and " + more + " more" : first);
+  }
 
-    /** Describes the group's start or stop on a node that does not report its running scripts. */
-    private static Optional<String> describeTransition(StatusDocument status, GroupView group) {
-        return status.admin().transitions().stream()
-                .filter(it -> it.group().equals(group.name()))
-                .filter(
-                        it ->
-                                it.state().is(GroupStatus.STARTING)
-                                        || it.state().is(GroupStatus.STOPPING))
-                .findFirst()
-                .map(
-                        it ->
-                                "group %s is still %s on %s"
-                                        .formatted(it.group(), it.state(), it.node()));
-    }
+  /** The start or stop of this group that is in progress on any node. */
+  static Optional<String> describeActivity(StatusDocument status, GroupView group) {
+    return status.describeRunningScript(group).or(() -> describeTransition(status, group));
+  }
 
-    /** A move lets a running start finish first, unless that start is on the target. */
-    static Optional<String> ofMove(StatusDocument status, String name, String target) {
-        return status.findGroup(name)
-                .filter(group -> isStartingElsewhere(status, group, target))
-                .flatMap(group -> describeActivity(status, group));
-    }
+  /** Describes the group's start or stop on a node that does not report its running scripts. */
+  private static Optional<String> describeTransition(StatusDocument status, GroupView group) {
+    return status.admin().transitions().stream()
+        .filter(it -> it.group().equals(group.name()))
+        .filter(it -> it.state().is(GroupStatus.STARTING) || it.state().is(GroupStatus.STOPPING))
+        .findFirst()
+        .map(it -> "group %s is still %s on %s".formatted(it.group(), it.state(), it.node()));
+  }
 
-    private static boolean isStartingElsewhere(
-            StatusDocument status, GroupView group, String node) {
-        return status.admin().transitions().stream()
-                .filter(
-                        it ->
-                                it.group().equals(group.name())
-                                        && it.state().is(GroupStatus.STARTING))
-                .anyMatch(it -> !it.node().equalsIgnoreCase(node));
-    }
+  /** A move lets a running start finish first, unless that start is on the target. */
+  static Optional<String> ofMove(StatusDocument status, String name, String target) {
+    return status
+        .findGroup(name)
+        .filter(group -> isStartingElsewhere(status, group, target))
+        .flatMap(group -> describeActivity(status, group));
+  }
 
-    /**
-     * Queries the status for a progress message. Returns empty on failure, which is not an error of
-     * the command.
-     */
-    public static Optional<StatusDocument> queryStatus(DaemonEndpoint daemon) {
-        return daemon.send(new ControlRequest.Status())
-                                instanceof ControlResult.Answered(List<String> lines)
-                        && StatusJson.read(String.join("", lines))
-                                instanceof StatusJson.Read.Valid(StatusDocument status)
-                ? Optional.of(status)
-                : Optional.empty();
-    }
+  private static boolean isStartingElsewhere(StatusDocument status, GroupView group, String node) {
+    return status.admin().transitions().stream()
+        .filter(it -> it.group().equals(group.name()) && it.state().is(GroupStatus.STARTING))
+        .anyMatch(it -> !it.node().equalsIgnoreCase(node));
+  }
+
+  /**
+   * Queries the status for a progress message. Returns empty on failure, which is not an error of
+   * the command.
+   */
+  public static Optional<StatusDocument> queryStatus(DaemonEndpoint daemon) {
+    return daemon.send(new ControlRequest.Status())
+                instanceof ControlResult.Answered(List<String> lines)
+            && StatusJson.read(String.join("", lines))
+                instanceof StatusJson.Read.Valid(StatusDocument status)
+        ? Optional.of(status)
+        : Optional.empty();
+  }
 }

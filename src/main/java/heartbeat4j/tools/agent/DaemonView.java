@@ -5,7 +5,6 @@ import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.protocol.model.status.MemberObstacle;
 import heartbeat4j.protocol.model.status.NodeStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,60 +20,51 @@ import java.util.stream.Stream;
  * @param problems all problems of {@code ha status}, each with its remedy
  */
 public record DaemonView(
-        List<String> members,
-        Map<String, Long> silentMillis,
-        Optional<StatusDocument.Keys> keys,
-        List<Placed> groups,
-        List<String> differences,
-        boolean busy,
-        List<String> problems) {
-    /** A group, its state in the cluster, and the nodes on which it has that state. */
-    public record Placed(String name, GroupStatus state, List<String> nodes) {}
+    List<String> members,
+    Map<String, Long> silentMillis,
+    Optional<StatusDocument.Keys> keys,
+    List<Placed> groups,
+    List<String> differences,
+    boolean busy,
+    List<String> problems) {
+  /** A group, its state in the cluster, and the nodes on which it has that state. */
+  public record Placed(String name, GroupStatus state, List<String> nodes) {}
 
-    static DaemonView of(StatusDocument status) {
-        List<StatusDocument.Node> members =
-                status.nodes().stream().filter(it -> !it.isPingNode()).toList();
-        Map<String, Long> silent = new TreeMap<>();
-        members.stream()
-                .filter(it -> !it.self() && it.state().is(NodeStatus.ACTIVE))
-                .forEach(
-                        it -> it.silentMillis().ifPresent(millis -> silent.put(it.name(), millis)));
-        List<Placed> groups = status.groups().stream().map(DaemonView::toPlaced).toList();
-        List<String> differences =
-                Stream.concat(
-                                status.condition().memberObstacles().stream()
-                                        .map(MemberObstacle::text),
-                                Stream.of(
-                                                Finding.Kind.CONFIGURATION_DIFFERS,
-                                                Finding.Kind.RELOAD_INCOMPLETE)
-                                        .flatMap(it -> status.findings(it).stream())
-                                        .map(Finding::text))
-                        .toList();
-        boolean busy =
-                !status.findings(Finding.Kind.TRANSITION).isEmpty()
-                        || groups.stream()
-                                .anyMatch(
-                                        it ->
-                                                it.state() == GroupStatus.STARTING
-                                                        || it.state() == GroupStatus.STOPPING);
-        return new DaemonView(
-                members.stream().map(StatusDocument.Node::name).toList(),
-                silent,
-                status.keys(),
-                groups,
-                differences,
-                busy,
-                Stream.concat(
-                                status.problems().stream()
-                                        .map(it -> it.text() + "; next: " + it.nextStep()),
-                                status.settled()
-                                        ? Stream.empty()
-                                        : Stream.of("in transition: " + status.phase()))
-                        .toList());
-    }
+  static DaemonView of(StatusDocument status) {
+    List<StatusDocument.Node> members =
+        status.nodes().stream().filter(it -> !it.isPingNode()).toList();
+    Map<String, Long> silent = new TreeMap<>();
+    members.stream()
+        .filter(it -> !it.self() && it.state().is(NodeStatus.ACTIVE))
+        .forEach(it -> it.silentMillis().ifPresent(millis -> silent.put(it.name(), millis)));
+    List<Placed> groups = status.groups().stream().map(DaemonView::toPlaced).toList();
+    List<String> differences =
+        Stream.concat(
+                status.condition().memberObstacles().stream().map(MemberObstacle::text),
+                Stream.of(Finding.Kind.CONFIGURATION_DIFFERS, Finding.Kind.RELOAD_INCOMPLETE)
+                    .flatMap(it -> status.findings(it).stream())
+                    .map(Finding::text))
+            .toList();
+    boolean busy =
+        !status.findings(Finding.Kind.TRANSITION).isEmpty()
+            || groups.stream()
+                .anyMatch(
+                    it -> it.state() == GroupStatus.STARTING || it.state() == GroupStatus.STOPPING);
+    return new DaemonView(
+        members.stream().map(StatusDocument.Node::name).toList(),
+        silent,
+        status.keys(),
+        groups,
+        differences,
+        busy,
+        Stream.concat(
+                status.problems().stream().map(it -> it.text() + "; next: " + it.nextStep()),
+                status.settled() ? Stream.empty() : Stream.of("in transition: " + status.phase()))
+            .toList());
+  }
 
-    private static Placed toPlaced(StatusDocument.GroupView group) {
-        GroupStatus state = group.cluster().state().constant().orElse(GroupStatus.UNKNOWN);
-        return new Placed(group.name(), state, group.cluster().nodes());
-    }
+  private static Placed toPlaced(StatusDocument.GroupView group) {
+    GroupStatus state = group.cluster().state().constant().orElse(GroupStatus.UNKNOWN);
+    return new Placed(group.name(), state, group.cluster().nodes());
+  }
 }

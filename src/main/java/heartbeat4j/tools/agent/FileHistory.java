@@ -10,4 +10,4 @@ import java.util.Optional;
  * @param reloaded false if the daemon has started with these files
  */
 public record FileHistory(
-        Optional<AppliedFiles> applied, Map<String, NodeFile> loaded, boolean reloaded) {}
+    Optional<AppliedFiles> applied, Map<String, NodeFile> loaded, boolean reloaded) {}

@@ -4,20 +4,20 @@ import java.util.Optional;
 
 /** A node's daemon and its network. */
 public interface NodeControl {
-    NodeNetwork network();
+  NodeNetwork network();
 
-    /** Empty if heartbeat is not running. */
-    Optional<DaemonView> status();
+  /** Empty if heartbeat is not running. */
+  Optional<DaemonView> status();
 
-    /** Returns why the daemon has refused, if it has. Without an answer, it is unreachable. */
-    Optional<String> reload();
+  /** Returns why the daemon has refused, if it has. Without an answer, it is unreachable. */
+  Optional<String> reload();
 
-    /** Why the other nodes could not run the groups without this one. Unknown to 4.2.0. */
-    Optional<String> removalObstacle();
+  /** Why the other nodes could not run the groups without this one. Unknown to 4.2.0. */
+  Optional<String> removalObstacle();
 
-    /** Starts heartbeat unless it runs. Returns whether it will also start at boot. */
-    boolean enableAndStart();
+  /** Starts heartbeat unless it runs. Returns whether it will also start at boot. */
+  boolean enableAndStart();
 
-    /** Returns after heartbeat has stopped its groups. */
-    void disableAndStop();
+  /** Returns after heartbeat has stopped its groups. */
+  void disableAndStop();
 }

@@ -10,32 +10,32 @@ import java.util.Locale;
  * @param owner empty for the user who writes the file, as is the group
  */
 public record NodeFile(Kind kind, String text, String mode, String owner, String group) {
-    public static final NodeFile MISSING = new NodeFile(Kind.MISSING, "", "", "", "");
+  public static final NodeFile MISSING = new NodeFile(Kind.MISSING, "", "", "", "");
 
-    /** Installing a missing file deletes the present one. */
-    public enum Kind {
-        REGULAR,
-        LINK,
-        MISSING
-    }
+  /** Installing a missing file deletes the present one. */
+  public enum Kind {
+    REGULAR,
+    LINK,
+    MISSING
+  }
 
-    public static NodeFile of(String text, String mode) {
-        return new NodeFile(Kind.REGULAR, text, mode, "", "");
-    }
+  public static NodeFile of(String text, String mode) {
+    return new NodeFile(Kind.REGULAR, text, mode, "", "");
+  }
 
-    public NodeFile withText(String changed) {
-        return new NodeFile(kind, changed, mode, owner, group);
-    }
+  public NodeFile withText(String changed) {
+    return new NodeFile(kind, changed, mode, owner, group);
+  }
 
-    public boolean exists() {
-        return kind != Kind.MISSING;
-    }
+  public boolean exists() {
+    return kind != Kind.MISSING;
+  }
 
-    /** Omits the text, which may be secret. */
-    @Override
-    public String toString() {
-        return kind == Kind.REGULAR
-                ? "%s %s:%s".formatted(mode, owner, group)
-                : kind.name().toLowerCase(Locale.ROOT);
-    }
+  /** Omits the text, which may be secret. */
+  @Override
+  public String toString() {
+    return kind == Kind.REGULAR
+        ? "%s %s:%s".formatted(mode, owner, group)
+        : kind.name().toLowerCase(Locale.ROOT);
+  }
 }

@@ -2,21 +2,13 @@ package heartbeat4j.tools.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.tools.agent.ShellWords;
 import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.tools.remote.SshConnector;
-import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.linux.threads.Threads;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,125 +19,127 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** The options, the confirmation and the exit codes that the cluster-wide commands share. */
 @Command(
-        mixinStandardHelpOptions = true,
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "0:success",
-            "1:failed or declined; the message names the node and the cause",
-            "2:invalid arguments"
-        })
+    mixinStandardHelpOptions = true,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:success",
+      "1:failed or declined; the message names the node and the cause",
+      "2:invalid arguments"
+    })
 abstract class ClusterCommand implements Callable<Integer> {
-    /** See {@link CommandProgress#CommandProgress}. */
-    private static final Duration SIGNAL_WAIT_MAX = Duration.ofSeconds(1);
+  /** See {@link CommandProgress#CommandProgress}. */
+  private static final Duration SIGNAL_WAIT_MAX = Duration.ofSeconds(1);
 
-    @Spec private CommandSpec spec;
-    @Mixin private SshConnector connector;
+  @Spec private CommandSpec spec;
+  @Mixin private SshConnector connector;
 
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Do not ask first; required without a terminal.")
-    boolean yes;
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Do not ask first; required without a terminal.")
+  boolean yes;
 
-    abstract void run(Coordinator coordinator);
+  abstract void run(Coordinator coordinator);
 
-    @Override
-    public Integer call() {
-        CommandProgress progress = new CommandProgress(connector, SIGNAL_WAIT_MAX);
-        // The JVM runs this hook on INT, TERM and HUP, and then exits with 128 plus the signal.
-        Thread hook = Threads.unstarted("interruption", () -> reportInterruption(progress));
-        Runtime.getRuntime().addShutdownHook(hook);
-        try (Coordinator coordinator =
-                new Coordinator(
-                        progress,
-                        spec.commandLine().getOut(),
-                        this::confirm,
-                        ClusterCommand::pause)) {
-            run(coordinator);
-            return ExitCode.OK.number();
-        } catch (NodeException e) {
-            printError(e.getMessage());
-            return ExitCode.FAILURE.number();
-        } catch (CancellationException _) {
-            return ExitCode.FAILURE.number();
-        } finally {
-            removeUnlessRunning(hook);
-        }
+  @Override
+  public Integer call() {
+    CommandProgress progress = new CommandProgress(connector, SIGNAL_WAIT_MAX);
+    // The JVM runs this hook on INT, TERM and HUP, and then exits with 128 plus the signal.
+    Thread hook = Threads.unstarted("interruption", () -> reportInterruption(progress));
+    Runtime.getRuntime().addShutdownHook(hook);
+    try (Coordinator coordinator =
+        new Coordinator(
+            progress, spec.commandLine().getOut(), this::confirm, ClusterCommand::pause)) {
+      run(coordinator);
+      return ExitCode.OK.number();
+    } catch (NodeException e) {
+      printError(e.getMessage());
+      return ExitCode.FAILURE.number();
+    } catch (CancellationException _) {
+      return ExitCode.FAILURE.number();
+    } finally {
+      removeUnlessRunning(hook);
     }
+  }
 
-    private static void removeUnlessRunning(Thread hook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException _) {
-            // A signal has arrived, and the exit waits for the hook.
-        }
+  private static void removeUnlessRunning(Thread hook) {
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException _) {
+      // A signal has arrived, and the exit waits for the hook.
     }
+  }
 
-    private void reportInterruption(CommandProgress progress) {
-        String report =
-                progress.interrupt(
-                        formatCommandLine(
-                                spec.root().commandLine().getParseResult().originalArgs(),
-                                System.getenv().containsKey("SUDO_USER")));
-        // The terminal has echoed ^C, or shows the question.
-        spec.commandLine().getErr().println();
-        printError(report);
-    }
+  private void reportInterruption(CommandProgress progress) {
+    String report =
+        progress.interrupt(
+            formatCommandLine(
+                spec.root().commandLine().getParseResult().originalArgs(),
+                System.getenv().containsKey("SUDO_USER")));
+    // The terminal has echoed ^C, or shows the question.
+    spec.commandLine().getErr().println();
+    printError(report);
+  }
 
-    /** The command as it can be typed into a shell. */
-    static String formatCommandLine(List<String> arguments, boolean underSudo) {
-        return (underSudo ? "sudo ha " : "ha ") + ShellWords.join(arguments);
-    }
+  /** The command as it can be typed into a shell. */
+  static String formatCommandLine(List<String> arguments, boolean underSudo) {
+    return (underSudo ? "sudo ha " : "ha ") + ShellWords.join(arguments);
+  }
 
-    private void printError(String text) {
-        PrintWriter err = spec.commandLine().getErr();
-        text.lines().forEach(it -> err.println("ha: " + it));
-        err.flush();
-    }
+  private void printError(String text) {
+    PrintWriter err = spec.commandLine().getErr();
+    text.lines().forEach(it -> err.println("ha: " + it));
+    err.flush();
+  }
 
-    private void confirm() {
-        if (yes) {
-            return;
-        }
-        try {
-            // Java has no console if the output is piped, as into tee.
-            if (!Files.readSymbolicLink(Path.of("/proc/self/fd/0"))
-                    .toString()
-                    .matches("/dev/(pts/|tty|console|hvc).*")) {
-                throw new NodeException(
-                        "nothing was changed: there is no terminal to ask on; add --yes");
-            }
-            spec.commandLine().getErr().append("Continue? [y/N] ").flush();
-            String answer = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
-            if (answer == null || !answer.strip().matches("(?i)y|yes")) {
-                throw new NodeException("nothing was changed");
-            }
-        } catch (IOException _) {
-            throw new NodeException("nothing was changed: cannot read the answer; add --yes");
-        }
+  private void confirm() {
+    if (yes) {
+      return;
     }
+    try {
+      // Java has no console if the output is piped, as into tee.
+      if (!Files.readSymbolicLink(Path.of("/proc/self/fd/0"))
+          .toString()
+          .matches("/dev/(pts/|tty|console|hvc).*")) {
+        throw new NodeException("nothing was changed: there is no terminal to ask on; add --yes");
+      }
+      spec.commandLine().getErr().append("Continue? [y/N] ").flush();
+      String answer = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
+      if (answer == null || !answer.strip().matches("(?i)y|yes")) {
+        throw new NodeException("nothing was changed");
+      }
+    } catch (IOException _) {
+      throw new NodeException("nothing was changed: cannot read the answer; add --yes");
+    }
+  }
 
-    private static void pause() {
-        try {
-            Thread.sleep(Coordinator.POLL_INTERVAL);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new NodeException("interrupted");
-        }
+  private static void pause() {
+    try {
+      Thread.sleep(Coordinator.POLL_INTERVAL);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new NodeException("interrupted");
     }
+  }
 
-    String nodeName(String text) {
-        if (!NodeName.isValid(text) || !SshConnector.isHostName(text)) {
-            throw usageError(
-                    ConfigText.quoted(text)
-                            + " is not a node name; give the name that uname -n prints there");
-        }
-        return ConfigText.lowerCase(text);
+  String nodeName(String text) {
+    if (!NodeName.isValid(text) || !SshConnector.isHostName(text)) {
+      throw usageError(
+          ConfigText.quoted(text)
+              + " is not a node name; give the name that uname -n prints there");
     }
+    return ConfigText.lowerCase(text);
+  }
 
-    ParameterException usageError(String message) {
-        return new ParameterException(spec.commandLine(), message);
-    }
+  ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
 }

@@ -1,5 +1,7 @@
 package heartbeat4j.tools.cluster;
 
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.tools.agent.AppliedFiles;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.FileHistory;
@@ -14,9 +16,6 @@ import heartbeat4j.tools.agent.UdpProbe;
 import heartbeat4j.tools.remote.HaCommands;
 import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.tools.remote.Session;
-import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.config.model.ConfigText;
-
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,174 +26,167 @@ import java.util.function.UnaryOperator;
 
 /** One node during a command: its services, its files, and the files that it is to get. */
 final class ClusterNode {
-    static final List<String> THREE_FILES =
-            List.of(ConfigFiles.HA_CF, ConfigFiles.HARESOURCES, ConfigFiles.AUTHKEYS);
+  static final List<String> THREE_FILES =
+      List.of(ConfigFiles.HA_CF, ConfigFiles.HARESOURCES, ConfigFiles.AUTHKEYS);
 
-    final String name;
-    final NodeFiles files;
-    final NodeControl control;
-    final NodeNetwork network;
-    final UdpProbe probe;
-    final HostInspection inspection;
-    private final HaCommands commands;
+  final String name;
+  final NodeFiles files;
+  final NodeControl control;
+  final NodeNetwork network;
+  final UdpProbe probe;
+  final HostInspection inspection;
+  private final HaCommands commands;
 
-    /** The files before the present step, to which a rollback returns. */
-    final Map<String, NodeFile> present = new TreeMap<>();
+  /** The files before the present step, to which a rollback returns. */
+  final Map<String, NodeFile> present = new TreeMap<>();
 
-    final Map<String, NodeFile> wanted = new TreeMap<>();
+  final Map<String, NodeFile> wanted = new TreeMap<>();
 
-    /** By file name, the permissions for directories that are created above it. */
-    final Map<String, List<NodeDirectory>> wantedDirectories = new TreeMap<>();
+  /** By file name, the permissions for directories that are created above it. */
+  final Map<String, List<NodeDirectory>> wantedDirectories = new TreeMap<>();
 
-    /** False for version 4.2.0, and until the node is locked. */
-    boolean keepsHistory;
+  /** False for version 4.2.0, and until the node is locked. */
+  boolean keepsHistory;
 
-    /** The last cluster-wide change in which the node took part. */
-    Optional<AppliedFiles> applied = Optional.empty();
+  /** The last cluster-wide change in which the node took part. */
+  Optional<AppliedFiles> applied = Optional.empty();
 
-    /** The three files that its running daemon has loaded; empty if they are unknown. */
-    Map<String, NodeFile> loaded = Map.of();
+  /** The three files that its running daemon has loaded; empty if they are unknown. */
+  Map<String, NodeFile> loaded = Map.of();
 
-    private boolean reloaded;
+  private boolean reloaded;
 
-    /** The daemon when the node was locked; empty if it was not running. */
-    Optional<DaemonView> daemon = Optional.empty();
+  /** The daemon when the node was locked; empty if it was not running. */
+  Optional<DaemonView> daemon = Optional.empty();
 
-    /** The links of the wanted files, once they are validated. */
-    List<NodeLink> links = List.of();
+  /** The links of the wanted files, once they are validated. */
+  List<NodeLink> links = List.of();
 
-    /** The warnings about the wanted files, once they are validated. */
-    List<String> warnings = List.of();
+  /** The warnings about the wanted files, once they are validated. */
+  List<String> warnings = List.of();
 
-    ClusterNode(Session session) {
-        name = session.node();
-        files = session.service(NodeFiles.class);
-        control = session.service(NodeControl.class);
-        probe = session.service(UdpProbe.class);
-        inspection = session.service(HostInspection.class);
-        commands = session.service(HaCommands.class);
-        network = control.network();
-        if (!network.name().equals(name)) {
-            throw failure(
-                    "the host calls itself %s; a node's name must match uname -n"
-                            .formatted(ConfigText.quoted(network.name())));
-        }
+  ClusterNode(Session session) {
+    name = session.node();
+    files = session.service(NodeFiles.class);
+    control = session.service(NodeControl.class);
+    probe = session.service(UdpProbe.class);
+    inspection = session.service(HostInspection.class);
+    commands = session.service(HaCommands.class);
+    network = control.network();
+    if (!network.name().equals(name)) {
+      throw failure(
+          "the host calls itself %s; a node's name must match uname -n"
+              .formatted(ConfigText.quoted(network.name())));
     }
+  }
 
-    /** Call after {@link #daemon} is set. */
-    void readHistory() {
-        FileHistory history;
-        try {
-            history = files.history();
-        } catch (NodeException e) {
-            if (e.kind() == NodeException.Kind.REFUSED) {
-                // Version 4.2.0 does not know the request.
-                return;
-            }
-            throw e;
-        }
-        keepsHistory = true;
-        applied = history.applied();
-        loaded = daemon.isPresent() ? history.loaded() : Map.of();
-        reloaded = history.reloaded();
+  /** Call after {@link #daemon} is set. */
+  void readHistory() {
+    FileHistory history;
+    try {
+      history = files.history();
+    } catch (NodeException e) {
+      if (e.kind() == NodeException.Kind.REFUSED) {
+        // Version 4.2.0 does not know the request.
+        return;
+      }
+      throw e;
     }
+    keepsHistory = true;
+    applied = history.applied();
+    loaded = daemon.isPresent() ? history.loaded() : Map.of();
+    reloaded = history.reloaded();
+  }
 
-    /** Adds these files to the present ones, unless they have been read. */
-    void readFiles(Collection<String> names) {
-        List<String> unread = names.stream().filter(it -> !present.containsKey(it)).toList();
-        if (!unread.isEmpty()) {
-            present.putAll(files.read(unread));
-        }
+  /** Adds these files to the present ones, unless they have been read. */
+  void readFiles(Collection<String> names) {
+    List<String> unread = names.stream().filter(it -> !present.containsKey(it)).toList();
+    if (!unread.isEmpty()) {
+      present.putAll(files.read(unread));
     }
+  }
 
-    /** Empty for version 4.2.0. */
-    List<NodeDirectory> directoriesAbove(String file, List<NodeDirectory> templates) {
-        return keepsHistory ? files.directoriesAbove(file, templates) : List.of();
-    }
+  /** Empty for version 4.2.0. */
+  List<NodeDirectory> directoriesAbove(String file, List<NodeDirectory> templates) {
+    return keepsHistory ? files.directoriesAbove(file, templates) : List.of();
+  }
 
-    Optional<AppliedFiles.Change> lastChange() {
-        return applied.map(AppliedFiles::change);
-    }
+  Optional<AppliedFiles.Change> lastChange() {
+    return applied.map(AppliedFiles::change);
+  }
 
-    boolean hasMissedChangeOf(ClusterNode other) {
-        return other.lastChange()
-                .filter(it -> !(it.node().equals(name) && other.hasYetToLoadLastChange()))
-                .filter(
-                        change ->
-                                lastChange()
-                                        .map(it -> change.earlier().contains(it.id()))
-                                        .orElse(keepsHistory && change.recipients().contains(name)))
-                .isPresent();
-    }
+  boolean hasMissedChangeOf(ClusterNode other) {
+    return other
+        .lastChange()
+        .filter(it -> !(it.node().equals(name) && other.hasYetToLoadLastChange()))
+        .filter(
+            change ->
+                lastChange()
+                    .map(it -> change.earlier().contains(it.id()))
+                    .orElse(keepsHistory && change.recipients().contains(name)))
+        .isPresent();
+  }
 
-    /** Whether each of the two nodes has a change that the other one has missed. */
-    boolean wasChangedSeparatelyFrom(ClusterNode other) {
-        return applied.isPresent()
-                && other.applied.isPresent()
-                && !lastChange().equals(other.lastChange())
-                && !hasMissedChangeOf(other)
-                && !other.hasMissedChangeOf(this);
-    }
+  /** Whether each of the two nodes has a change that the other one has missed. */
+  boolean wasChangedSeparatelyFrom(ClusterNode other) {
+    return applied.isPresent()
+        && other.applied.isPresent()
+        && !lastChange().equals(other.lastChange())
+        && !hasMissedChangeOf(other)
+        && !other.hasMissedChangeOf(this);
+  }
 
-    /** Such a change may have been rolled back everywhere else, after this node was lost. */
-    private boolean hasYetToLoadLastChange() {
-        return !loaded.isEmpty()
-                && !hasTextsOf(loaded)
-                && hasTextsOf(applied.orElseThrow().files());
-    }
+  /** Such a change may have been rolled back everywhere else, after this node was lost. */
+  private boolean hasYetToLoadLastChange() {
+    return !loaded.isEmpty() && !hasTextsOf(loaded) && hasTextsOf(applied.orElseThrow().files());
+  }
 
-    /** Whether its three files are known to be unchanged since its daemon has started. */
-    boolean hasStartedWithItsFiles() {
-        return !reloaded && hasTextsOf(loaded);
-    }
+  /** Whether its three files are known to be unchanged since its daemon has started. */
+  boolean hasStartedWithItsFiles() {
+    return !reloaded && hasTextsOf(loaded);
+  }
 
-    /** Compares the three files. */
-    boolean hasTextsOf(Map<String, NodeFile> others) {
-        return THREE_FILES.stream()
-                .allMatch(
-                        it ->
-                                others.containsKey(it)
-                                        && others.get(it).text().equals(presentText(it)));
-    }
+  /** Compares the three files. */
+  boolean hasTextsOf(Map<String, NodeFile> others) {
+    return THREE_FILES.stream()
+        .allMatch(it -> others.containsKey(it) && others.get(it).text().equals(presentText(it)));
+  }
 
-    /** The members in its present ha.cf. */
-    List<String> members() {
-        return HaCfText.of(presentText(ConfigFiles.HA_CF)).members();
-    }
+  /** The members in its present ha.cf. */
+  List<String> members() {
+    return HaCfText.of(presentText(ConfigFiles.HA_CF)).members();
+  }
 
-    /** Whether its daemon runs, and has loaded these members. */
-    boolean runsWith(List<String> members) {
-        return daemon.filter(it -> Set.copyOf(it.members()).equals(Set.copyOf(members)))
-                .isPresent();
-    }
+  /** Whether its daemon runs, and has loaded these members. */
+  boolean runsWith(List<String> members) {
+    return daemon.filter(it -> Set.copyOf(it.members()).equals(Set.copyOf(members))).isPresent();
+  }
 
-    String presentText(String file) {
-        return present.get(file).text();
-    }
+  String presentText(String file) {
+    return present.get(file).text();
+  }
 
-    void edit(String file, UnaryOperator<String> change) {
-        NodeFile before = wanted.get(file);
-        wanted.put(file, before.withText(change.apply(before.text())));
-    }
+  void edit(String file, UnaryOperator<String> change) {
+    NodeFile before = wanted.get(file);
+    wanted.put(file, before.withText(change.apply(before.text())));
+  }
 
-    List<String> changedFiles() {
-        return wanted.keySet().stream()
-                .filter(it -> !wanted.get(it).equals(present.get(it)))
-                .toList();
-    }
+  List<String> changedFiles() {
+    return wanted.keySet().stream().filter(it -> !wanted.get(it).equals(present.get(it))).toList();
+  }
 
-    /** The three files in which the command would replace an operator's text. */
-    List<String> overwrittenFiles() {
-        return files.configuredFiles().stream()
-                .filter(it -> !wanted.get(it).text().equals(presentText(it)))
-                .toList();
-    }
+  /** The three files in which the command would replace an operator's text. */
+  List<String> overwrittenFiles() {
+    return files.configuredFiles().stream()
+        .filter(it -> !wanted.get(it).text().equals(presentText(it)))
+        .toList();
+  }
 
-    HaCommands.Output ha(String... arguments) {
-        return commands.run(List.of(arguments));
-    }
+  HaCommands.Output ha(String... arguments) {
+    return commands.run(List.of(arguments));
+  }
 
-    NodeException failure(String cause) {
-        return new NodeException(name + ": " + cause);
-    }
+  NodeException failure(String cause) {
+    return new NodeException(name + ": " + cause);
+  }
 }

@@ -1,9 +1,8 @@
 package heartbeat4j.tools.cluster;
 
-import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.MemberList;
-
+import heartbeat4j.tools.agent.NodeFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -16,67 +15,68 @@ import java.util.TreeMap;
  * history are not among them: peers that remember it reject a lower generation.
  */
 final class ClusterState {
-    private static final String LEDGER = "members";
+  private static final String LEDGER = "members";
 
-    static final List<String> FILES =
-            List.of(
-                    LEDGER,
-                    "admin_state",
-                    "admin_details",
-                    "peer_generations",
-                    "peer_profiles",
-                    "takeover_wait",
-                    "peer_waits",
-                    "director.orders",
-                    "config/applied");
+  static final List<String> FILES =
+      List.of(
+          LEDGER,
+          "admin_state",
+          "admin_details",
+          "peer_generations",
+          "peer_profiles",
+          "takeover_wait",
+          "peer_waits",
+          "director.orders",
+          "config/applied");
 
-    private final ClusterNode node;
-    private final Path directory;
-    private final Map<String, NodeFile> files = new TreeMap<>();
+  private final ClusterNode node;
+  private final Path directory;
+  private final Map<String, NodeFile> files = new TreeMap<>();
 
-    /** Reads the files, with requests that version 4.2.0 has too. */
-    ClusterState(ClusterNode node) {
-        this.node = node;
-        directory = Path.of(node.files.backupDirectory()).getParent().getParent();
-        files.putAll(node.files.read(FILES.stream().map(this::pathOf).toList()));
-        files.values().removeIf(it -> !it.exists());
+  /** Reads the files, with requests that version 4.2.0 has too. */
+  ClusterState(ClusterNode node) {
+    this.node = node;
+    directory = Path.of(node.files.backupDirectory()).getParent().getParent();
+    files.putAll(node.files.read(FILES.stream().map(this::pathOf).toList()));
+    files.values().removeIf(it -> !it.exists());
+  }
+
+  private String pathOf(String name) {
+    return directory.resolve(name).toString();
+  }
+
+  boolean isEmpty() {
+    return files.isEmpty();
+  }
+
+  String ledgerPath() {
+    return pathOf(LEDGER);
+  }
+
+  /** The other members of the lists that the host has stored. */
+  List<String> formerPeers() {
+    return files
+        .getOrDefault(ledgerPath(), NodeFile.MISSING)
+        .text()
+        .lines()
+        .filter(it -> it.startsWith("list "))
+        .flatMap(it -> MemberList.parse(it.substring("list ".length())).stream())
+        .flatMap(it -> it.nodes().stream())
+        .map(NodeName::text)
+        .filter(it -> !it.equals(node.name))
+        .distinct()
+        .toList();
+  }
+
+  /** Moves the files to the backup directory. The daemon must not be running. */
+  void discard(Coordinator coordinator) {
+    if (isEmpty()) {
+      return;
     }
-
-    private String pathOf(String name) {
-        return directory.resolve(name).toString();
-    }
-
-    boolean isEmpty() {
-        return files.isEmpty();
-    }
-
-    String ledgerPath() {
-        return pathOf(LEDGER);
-    }
-
-    /** The other members of the lists that the host has stored. */
-    List<String> formerPeers() {
-        return files.getOrDefault(ledgerPath(), NodeFile.MISSING)
-                .text()
-                .lines()
-                .filter(it -> it.startsWith("list "))
-                .flatMap(it -> MemberList.parse(it.substring("list ".length())).stream())
-                .flatMap(it -> it.nodes().stream())
-                .map(NodeName::text)
-                .filter(it -> !it.equals(node.name))
-                .distinct()
-                .toList();
-    }
-
-    /** Moves the files to the backup directory. The daemon must not be running. */
-    void discard(Coordinator coordinator) {
-        if (isEmpty()) {
-            return;
-        }
-        Map<String, NodeFile> missing = new TreeMap<>(files);
-        missing.replaceAll((_, _) -> NodeFile.MISSING);
-        node.files.install(files, missing);
-        node.applied = Optional.empty();
-        coordinator.print(node.name + ": moved its former cluster state to its backup directory");
-    }
+    Map<String, NodeFile> missing = new TreeMap<>(files);
+    missing.replaceAll((_, _) -> NodeFile.MISSING);
+    node.files.install(files, missing);
+    node.applied = Optional.empty();
+    coordinator.print(node.name + ": moved its former cluster state to its backup directory");
+  }
 }

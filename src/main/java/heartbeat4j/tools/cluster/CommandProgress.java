@@ -1,12 +1,11 @@
 package heartbeat4j.tools.cluster;
 
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.remote.Connector;
 import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.tools.remote.Session;
-import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.config.model.ConfigText;
-
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,158 +24,157 @@ import java.util.function.Supplier;
  * command continues from any step.
  */
 final class CommandProgress implements Connector {
-    private final Connector connector;
-    private final Duration waitMax;
+  private final Connector connector;
+  private final Duration waitMax;
 
-    // Guarded by this object, because the signal arrives on another thread.
-    private final Map<String, List<String>> changesByNode = new LinkedHashMap<>();
-    private Optional<Change> unconfirmed = Optional.empty();
-    private boolean calling;
-    private boolean interrupted;
-    private boolean localFilesRemoved;
+  // Guarded by this object, because the signal arrives on another thread.
+  private final Map<String, List<String>> changesByNode = new LinkedHashMap<>();
+  private Optional<Change> unconfirmed = Optional.empty();
+  private boolean calling;
+  private boolean interrupted;
+  private boolean localFilesRemoved;
 
-    /** A call that changes a node, in words that follow "has" and "may have". */
-    private record Change(String node, String text, boolean removesHaCf) {}
+  /** A call that changes a node, in words that follow "has" and "may have". */
+  private record Change(String node, String text, boolean removesHaCf) {}
 
-    /**
-     * Observes all sessions of the connector.
-     *
-     * @param waitMax how long a failed call waits for the signal that may have caused it, and how
-     *     long a signal waits for the present call
-     */
-    CommandProgress(Connector connector, Duration waitMax) {
-        this.connector = connector;
-        this.waitMax = waitMax;
+  /**
+   * Observes all sessions of the connector.
+   *
+   * @param waitMax how long a failed call waits for the signal that may have caused it, and how
+   *     long a signal waits for the present call
+   */
+  CommandProgress(Connector connector, Duration waitMax) {
+    this.connector = connector;
+    this.waitMax = waitMax;
+  }
+
+  @Override
+  public String localNode() {
+    return connector.localNode();
+  }
+
+  @Override
+  public Session connect(String node) {
+    Session session = perform(Optional.empty(), () -> connector.connect(node));
+    session.setInterceptor(
+        (method, arguments, call) -> perform(describe(node, method, arguments), call));
+    return session;
+  }
+
+  private static Optional<Change> describe(String node, Method method, Object[] arguments) {
+    return switch (method.getName()) {
+      case "install" ->
+          describeInstallation(node, (Map<?, ?>) arguments[0], (Map<?, ?>) arguments[1]);
+      case "reload" -> Optional.of(new Change(node, "reloaded", false));
+      case "enableAndStart" -> Optional.of(new Change(node, "started heartbeat", false));
+      case "disableAndStop" ->
+          Optional.of(new Change(node, "stopped and disabled heartbeat", false));
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<Change> describeInstallation(
+      String node, Map<?, ?> before, Map<?, ?> after) {
+    List<String> written = new ArrayList<>();
+    List<String> removed = new ArrayList<>();
+    after.forEach(
+        (name, file) -> {
+          if (!file.equals(before.get(name))) {
+            (file.equals(NodeFile.MISSING) ? removed : written).add(name.toString());
+          }
+        });
+    StringJoiner text = new StringJoiner(" and ");
+    if (!written.isEmpty()) {
+      text.add("written " + String.join(", ", written));
     }
-
-    @Override
-    public String localNode() {
-        return connector.localNode();
+    if (!removed.isEmpty()) {
+      text.add("removed " + String.join(", ", removed));
     }
+    return Optional.of(ConfigText.printable(text.toString()))
+        .filter(it -> !it.isEmpty())
+        .map(it -> new Change(node, it, removed.contains(ConfigFiles.HA_CF)));
+  }
 
-    @Override
-    public Session connect(String node) {
-        Session session = perform(Optional.empty(), () -> connector.connect(node));
-        session.setInterceptor(
-                (method, arguments, call) -> perform(describe(node, method, arguments), call));
-        return session;
+  /** Throws {@link CancellationException} instead of calling or failing after a signal. */
+  private <T> T perform(Optional<Change> change, Supplier<T> call) {
+    begin(change);
+    try {
+      T result = call.get();
+      // A reload returns the reason if the daemon has refused.
+      end(!(result instanceof Optional<?> refusal && refusal.isPresent()));
+      return result;
+    } catch (NodeException e) {
+      endWithFailure(e);
+      throw e;
     }
+  }
 
-    private static Optional<Change> describe(String node, Method method, Object[] arguments) {
-        return switch (method.getName()) {
-            case "install" ->
-                    describeInstallation(node, (Map<?, ?>) arguments[0], (Map<?, ?>) arguments[1]);
-            case "reload" -> Optional.of(new Change(node, "reloaded", false));
-            case "enableAndStart" -> Optional.of(new Change(node, "started heartbeat", false));
-            case "disableAndStop" ->
-                    Optional.of(new Change(node, "stopped and disabled heartbeat", false));
-            default -> Optional.empty();
-        };
-    }
+  private synchronized void begin(Optional<Change> change) {
+    throwIfInterrupted();
+    unconfirmed = change;
+    calling = true;
+  }
 
-    private static Optional<Change> describeInstallation(
-            String node, Map<?, ?> before, Map<?, ?> after) {
-        List<String> written = new ArrayList<>();
-        List<String> removed = new ArrayList<>();
-        after.forEach(
-                (name, file) -> {
-                    if (!file.equals(before.get(name))) {
-                        (file.equals(NodeFile.MISSING) ? removed : written).add(name.toString());
-                    }
-                });
-        StringJoiner text = new StringJoiner(" and ");
-        if (!written.isEmpty()) {
-            text.add("written " + String.join(", ", written));
-        }
-        if (!removed.isEmpty()) {
-            text.add("removed " + String.join(", ", removed));
-        }
-        return Optional.of(ConfigText.printable(text.toString()))
-                .filter(it -> !it.isEmpty())
-                .map(it -> new Change(node, it, removed.contains(ConfigFiles.HA_CF)));
+  private synchronized void end(boolean carriedOut) {
+    if (carriedOut) {
+      unconfirmed.ifPresent(it -> recordChange(it, "has "));
     }
+    unconfirmed = Optional.empty();
+    calling = false;
+    notifyAll();
+  }
 
-    /** Throws {@link CancellationException} instead of calling or failing after a signal. */
-    private <T> T perform(Optional<Change> change, Supplier<T> call) {
-        begin(change);
-        try {
-            T result = call.get();
-            // A reload returns the reason if the daemon has refused.
-            end(!(result instanceof Optional<?> refusal && refusal.isPresent()));
-            return result;
-        } catch (NodeException e) {
-            endWithFailure(e);
-            throw e;
-        }
+  /** The end of an ssh process can be noticed before the signal that has ended it. */
+  private synchronized void endWithFailure(NodeException failure) {
+    calling = false;
+    notifyAll();
+    await(() -> interrupted);
+    throwIfInterrupted();
+    if (failure.kind() != NodeException.Kind.REFUSED) {
+      unconfirmed.ifPresent(it -> recordChange(it, "may have "));
     }
+    unconfirmed = Optional.empty();
+  }
 
-    private synchronized void begin(Optional<Change> change) {
-        throwIfInterrupted();
-        unconfirmed = change;
-        calling = true;
+  private void throwIfInterrupted() {
+    if (interrupted) {
+      throw new CancellationException();
     }
+  }
 
-    private synchronized void end(boolean carriedOut) {
-        if (carriedOut) {
-            unconfirmed.ifPresent(it -> recordChange(it, "has "));
-        }
-        unconfirmed = Optional.empty();
-        calling = false;
-        notifyAll();
-    }
+  private void recordChange(Change change, String verb) {
+    changesByNode.computeIfAbsent(change.node(), _ -> new ArrayList<>()).add(verb + change.text());
+    localFilesRemoved |= change.removesHaCf() && change.node().equals(localNode());
+  }
 
-    /** The end of an ssh process can be noticed before the signal that has ended it. */
-    private synchronized void endWithFailure(NodeException failure) {
-        calling = false;
-        notifyAll();
-        await(() -> interrupted);
-        throwIfInterrupted();
-        if (failure.kind() != NodeException.Kind.REFUSED) {
-            unconfirmed.ifPresent(it -> recordChange(it, "may have "));
-        }
-        unconfirmed = Optional.empty();
+  /** Prevents all further calls, and returns the report for the operator. */
+  synchronized String interrupt(String commandLine) {
+    interrupted = true;
+    notifyAll();
+    await(() -> !calling || unconfirmed.isEmpty());
+    unconfirmed.ifPresent(it -> recordChange(it, "may have "));
+    unconfirmed = Optional.empty();
+    if (changesByNode.isEmpty()) {
+      return "interrupted; nothing was changed";
     }
+    StringJoiner report = new StringJoiner("\n");
+    report.add("interrupted; the change may be incomplete. So far:");
+    changesByNode.forEach(
+        (node, changes) -> report.add("  " + node + " " + String.join("; ", changes)));
+    String place = localFilesRemoved ? " on a remaining member" : "";
+    return report
+        .add("to complete it, run the command again" + place + ": " + commandLine)
+        .toString();
+  }
 
-    private void throwIfInterrupted() {
-        if (interrupted) {
-            throw new CancellationException();
-        }
+  private synchronized void await(BooleanSupplier condition) {
+    long deadline = System.nanoTime() + waitMax.toNanos();
+    try {
+      while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
+        wait(1 + Duration.ofNanos(Math.max(0, deadline - System.nanoTime())).toMillis());
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
-
-    private void recordChange(Change change, String verb) {
-        changesByNode
-                .computeIfAbsent(change.node(), _ -> new ArrayList<>())
-                .add(verb + change.text());
-        localFilesRemoved |= change.removesHaCf() && change.node().equals(localNode());
-    }
-
-    /** Prevents all further calls, and returns the report for the operator. */
-    synchronized String interrupt(String commandLine) {
-        interrupted = true;
-        notifyAll();
-        await(() -> !calling || unconfirmed.isEmpty());
-        unconfirmed.ifPresent(it -> recordChange(it, "may have "));
-        unconfirmed = Optional.empty();
-        if (changesByNode.isEmpty()) {
-            return "interrupted; nothing was changed";
-        }
-        StringJoiner report = new StringJoiner("\n");
-        report.add("interrupted; the change may be incomplete. So far:");
-        changesByNode.forEach(
-                (node, changes) -> report.add("  " + node + " " + String.join("; ", changes)));
-        String place = localFilesRemoved ? " on a remaining member" : "";
-        return report.add("to complete it, run the command again" + place + ": " + commandLine)
-                .toString();
-    }
-
-    private synchronized void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + waitMax.toNanos();
-        try {
-            while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
-                wait(1 + Duration.ofNanos(Math.max(0, deadline - System.nanoTime())).toMillis());
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
-    }
+  }
 }

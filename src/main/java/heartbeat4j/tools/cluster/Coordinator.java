@@ -1,11 +1,10 @@
 package heartbeat4j.tools.cluster;
 
+import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.remote.Connector;
 import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.tools.remote.Session;
-import heartbeat4j.config.ConfigFiles;
-
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,146 +17,146 @@ import java.util.Optional;
 
 /** The context of one cluster-wide command: its sessions and locks, and the operator's terminal. */
 final class Coordinator implements AutoCloseable {
-    static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** Enough for the sessions of an interrupted command to end; then the command is refused. */
-    private static final int LOCK_POLLS_MAX = 10;
+  /** Enough for the sessions of an interrupted command to end; then the command is refused. */
+  private static final int LOCK_POLLS_MAX = 10;
 
-    private final Connector connector;
-    private final PrintWriter out;
-    private final Runnable confirmation;
-    private final Runnable pause;
-    private final List<Session> sessions = new ArrayList<>();
-    private final Map<String, ClusterNode> nodes = new HashMap<>();
+  private final Connector connector;
+  private final PrintWriter out;
+  private final Runnable confirmation;
+  private final Runnable pause;
+  private final List<Session> sessions = new ArrayList<>();
+  private final Map<String, ClusterNode> nodes = new HashMap<>();
 
-    /** The node whose files the others get; {@code ha apply} may choose another than this one. */
-    private String source;
+  /** The node whose files the others get; {@code ha apply} may choose another than this one. */
+  private String source;
 
-    /** Whether the source has the change on disk already, as an edit. Cleared for an undo. */
-    private boolean sourceHoldsEdit = true;
+  /** Whether the source has the change on disk already, as an edit. Cleared for an undo. */
+  private boolean sourceHoldsEdit = true;
 
-    /**
-     * Creates a coordinator without sessions.
-     *
-     * @param confirmation throws unless the operator agrees to the change
-     * @param pause waits for {@link #POLL_INTERVAL}
-     */
-    Coordinator(Connector connector, PrintWriter out, Runnable confirmation, Runnable pause) {
-        this.connector = connector;
-        this.out = out;
-        this.confirmation = confirmation;
-        this.pause = pause;
-        source = connector.localNode();
+  /**
+   * Creates a coordinator without sessions.
+   *
+   * @param confirmation throws unless the operator agrees to the change
+   * @param pause waits for {@link #POLL_INTERVAL}
+   */
+  Coordinator(Connector connector, PrintWriter out, Runnable confirmation, Runnable pause) {
+    this.connector = connector;
+    this.out = out;
+    this.confirmation = confirmation;
+    this.pause = pause;
+    source = connector.localNode();
+  }
+
+  String localName() {
+    return connector.localNode();
+  }
+
+  void setSource(ClusterNode node, boolean holdsEdit) {
+    source = node.name;
+    sourceHoldsEdit = holdsEdit;
+  }
+
+  /** Empty if the command has not connected to it, as on a host that is no member. */
+  Optional<ClusterNode> source() {
+    return Optional.ofNullable(nodes.get(source));
+  }
+
+  boolean isSource(ClusterNode node) {
+    return node.name.equals(source);
+  }
+
+  /** Whether the node's present files are not those from before the change. */
+  boolean holdsEdit(ClusterNode node) {
+    return sourceHoldsEdit && isSource(node);
+  }
+
+  ClusterNode local() {
+    return connect(connector.localNode());
+  }
+
+  boolean isLocal(ClusterNode node) {
+    return node.name.equals(connector.localNode());
+  }
+
+  ClusterNode connect(String name) {
+    return nodes.computeIfAbsent(
+        name,
+        _ -> {
+          Session session = connector.connect(name);
+          sessions.add(session);
+          return new ClusterNode(session);
+        });
+  }
+
+  /** The members in this node's ha.cf. */
+  List<String> members() {
+    ClusterNode local = local();
+    local.present.putAll(local.files.read(ClusterNode.THREE_FILES));
+    List<String> members = HaCfText.of(local.presentText(ConfigFiles.HA_CF)).members();
+    if (!members.contains(local.name)) {
+      throw local.failure(
+          local.files.directory()
+              + "/ha.cf is missing or does not list this host; run the command"
+              + " on a member, or create a cluster with ha init");
     }
+    return members;
+  }
 
-    String localName() {
-        return connector.localNode();
-    }
+  /** Connects to the nodes and locks them by name, so that one of two commands gets all locks. */
+  List<ClusterNode> lockAll(Collection<String> names) {
+    print("Connecting to " + String.join(", ", names));
+    List<ClusterNode> all = names.stream().map(this::connect).toList();
+    all.stream().sorted(Comparator.comparing(it -> it.name)).forEach(this::lock);
+    return all;
+  }
 
-    void setSource(ClusterNode node, boolean holdsEdit) {
-        source = node.name;
-        sourceHoldsEdit = holdsEdit;
+  /** Locks the node, and then reads its three files and its status. */
+  void lock(ClusterNode node) {
+    for (int polls = 0; !node.files.tryLock(); polls++) {
+      if (polls == LOCK_POLLS_MAX) {
+        throw node.failure(
+            "another ha command is changing the configuration; run this one again"
+                + " when it has finished");
+      }
+      pause();
     }
+    Map<String, NodeFile> files = node.files.read(ClusterNode.THREE_FILES);
+    if (!files.entrySet().containsAll(node.present.entrySet())) {
+      throw node.failure(
+          "its files have just been changed by someone else; check them, and run"
+              + " the command again");
+    }
+    node.present.putAll(files);
+    node.daemon = node.control.status();
+    node.readHistory();
+  }
 
-    /** Empty if the command has not connected to it, as on a host that is no member. */
-    Optional<ClusterNode> source() {
-        return Optional.ofNullable(nodes.get(source));
+  /** Refuses for these reasons, or only prints them if the operator has given --force. */
+  void refuseUnlessForced(List<String> risks, boolean force) {
+    if (!force && !risks.isEmpty()) {
+      throw new NodeException(
+          String.join("\n", risks) + "\nnothing was changed; --force continues anyway");
     }
+    risks.forEach(it -> print("warning: " + it));
+  }
 
-    boolean isSource(ClusterNode node) {
-        return node.name.equals(source);
-    }
+  void confirm() {
+    confirmation.run();
+  }
 
-    /** Whether the node's present files are not those from before the change. */
-    boolean holdsEdit(ClusterNode node) {
-        return sourceHoldsEdit && isSource(node);
-    }
+  void pause() {
+    pause.run();
+  }
 
-    ClusterNode local() {
-        return connect(connector.localNode());
-    }
+  void print(String text) {
+    out.println(text.stripTrailing());
+    out.flush();
+  }
 
-    boolean isLocal(ClusterNode node) {
-        return node.name.equals(connector.localNode());
-    }
-
-    ClusterNode connect(String name) {
-        return nodes.computeIfAbsent(
-                name,
-                _ -> {
-                    Session session = connector.connect(name);
-                    sessions.add(session);
-                    return new ClusterNode(session);
-                });
-    }
-
-    /** The members in this node's ha.cf. */
-    List<String> members() {
-        ClusterNode local = local();
-        local.present.putAll(local.files.read(ClusterNode.THREE_FILES));
-        List<String> members = HaCfText.of(local.presentText(ConfigFiles.HA_CF)).members();
-        if (!members.contains(local.name)) {
-            throw local.failure(
-                    local.files.directory()
-                            + "/ha.cf is missing or does not list this host; run the command"
-                            + " on a member, or create a cluster with ha init");
-        }
-        return members;
-    }
-
-    /** Connects to the nodes and locks them by name, so that one of two commands gets all locks. */
-    List<ClusterNode> lockAll(Collection<String> names) {
-        print("Connecting to " + String.join(", ", names));
-        List<ClusterNode> all = names.stream().map(this::connect).toList();
-        all.stream().sorted(Comparator.comparing(it -> it.name)).forEach(this::lock);
-        return all;
-    }
-
-    /** Locks the node, and then reads its three files and its status. */
-    void lock(ClusterNode node) {
-        for (int polls = 0; !node.files.tryLock(); polls++) {
-            if (polls == LOCK_POLLS_MAX) {
-                throw node.failure(
-                        "another ha command is changing the configuration; run this one again"
-                                + " when it has finished");
-            }
-            pause();
-        }
-        Map<String, NodeFile> files = node.files.read(ClusterNode.THREE_FILES);
-        if (!files.entrySet().containsAll(node.present.entrySet())) {
-            throw node.failure(
-                    "its files have just been changed by someone else; check them, and run"
-                            + " the command again");
-        }
-        node.present.putAll(files);
-        node.daemon = node.control.status();
-        node.readHistory();
-    }
-
-    /** Refuses for these reasons, or only prints them if the operator has given --force. */
-    void refuseUnlessForced(List<String> risks, boolean force) {
-        if (!force && !risks.isEmpty()) {
-            throw new NodeException(
-                    String.join("\n", risks) + "\nnothing was changed; --force continues anyway");
-        }
-        risks.forEach(it -> print("warning: " + it));
-    }
-
-    void confirm() {
-        confirmation.run();
-    }
-
-    void pause() {
-        pause.run();
-    }
-
-    void print(String text) {
-        out.println(text.stripTrailing());
-        out.flush();
-    }
-
-    @Override
-    public void close() {
-        sessions.forEach(Session::close);
-    }
+  @Override
+  public void close() {
+    sessions.forEach(Session::close);
+  }
 }

@@ -1,9 +1,8 @@
 package heartbeat4j.tools.cluster;
 
+import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.tools.remote.Reachability;
-import heartbeat4j.config.ConfigFiles;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,29 +13,28 @@ import java.util.stream.Stream;
  * @param others the members that were reached, locked
  */
 record DeathCheck(Coordinator coordinator, List<ClusterNode> others, String name) {
-    /** Why the node may be up; empty if it counts as dead. */
-    Optional<String> findDoubt(NodeException login) {
-        if (login.kind() == NodeException.Kind.REFUSED) {
-            return Optional.of("the failed login does not show that it is off");
-        }
-        boolean silent = login.kind() == NodeException.Kind.UNREACHABLE;
-        for (String host :
-                Stream.concat(Stream.of(name), heartbeatAddresses()).distinct().toList()) {
-            Reachability result = coordinator.local().inspection.reach(host);
-            if (result == Reachability.ANSWERS) {
-                return Optional.of("a host answers at " + host);
-            }
-            silent |= result == Reachability.SILENT;
-        }
-        return silent ? Optional.empty() : Optional.of("no address of it is known");
+  /** Why the node may be up; empty if it counts as dead. */
+  Optional<String> findDoubt(NodeException login) {
+    if (login.kind() == NodeException.Kind.REFUSED) {
+      return Optional.of("the failed login does not show that it is off");
     }
+    boolean silent = login.kind() == NodeException.Kind.UNREACHABLE;
+    for (String host : Stream.concat(Stream.of(name), heartbeatAddresses()).distinct().toList()) {
+      Reachability result = coordinator.local().inspection.reach(host);
+      if (result == Reachability.ANSWERS) {
+        return Optional.of("a host answers at " + host);
+      }
+      silent |= result == Reachability.SILENT;
+    }
+    return silent ? Optional.empty() : Optional.of("no address of it is known");
+  }
 
-    /** The ucast destinations that belong to no other member. */
-    private Stream<String> heartbeatAddresses() {
-        return others.stream()
-                .map(it -> HaCfText.of(it.presentText(ConfigFiles.HA_CF)))
-                .flatMap(it -> it.select(HaCfText.Line::isUnicast).stream())
-                .map(it -> it.word(2))
-                .filter(host -> others.stream().noneMatch(it -> it.network.isNamedBy(host)));
-    }
+  /** The ucast destinations that belong to no other member. */
+  private Stream<String> heartbeatAddresses() {
+    return others.stream()
+        .map(it -> HaCfText.of(it.presentText(ConfigFiles.HA_CF)))
+        .flatMap(it -> it.select(HaCfText.Line::isUnicast).stream())
+        .map(it -> it.word(2))
+        .filter(host -> others.stream().noneMatch(it -> it.network.isNamedBy(host)));
+  }
 }

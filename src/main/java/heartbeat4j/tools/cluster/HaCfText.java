@@ -2,7 +2,6 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.PlainText;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,131 +16,125 @@ import java.util.stream.Stream;
 
 /** The lines of an ha.cf, for edits that keep its comments and layout. It validates nothing. */
 record HaCfText(List<Line> lines) {
-    private static final Pattern NODES_OPTION =
-            Pattern.compile("^(\\s*(?:track_|notify)[^#\"]*?\\snodes=)([^\\s#]+)");
+  private static final Pattern NODES_OPTION =
+      Pattern.compile("^(\\s*(?:track_|notify)[^#\"]*?\\snodes=)([^\\s#]+)");
 
-    /** One line, without its newline. */
-    record Line(String text) {
-        List<String> words() {
-            return ConfigText.splitValues(ConfigText.beforeAnyOf("#", text));
-        }
-
-        /** Word 0 is the directive; a missing word is empty. */
-        String word(int index) {
-            return words().stream().skip(index).findFirst().orElse("");
-        }
-
-        boolean is(String... directives) {
-            return List.of(directives).contains(word(0));
-        }
-
-        boolean mentions(String word) {
-            return words().stream().skip(1).anyMatch(word::equalsIgnoreCase);
-        }
-
-        Line withWords(List<String> changed) {
-            return changed.equals(words())
-                    ? this
-                    : new Line(
-                            String.join(" ", changed)
-                                    + (text.contains("#")
-                                            ? " " + text.substring(text.indexOf('#'))
-                                            : ""));
-        }
-
-        Line withWord(int index, String word) {
-            List<String> changed = new ArrayList<>(words());
-            changed.set(index, word);
-            return withWords(changed);
-        }
-
-        /** The nodes to which a check or notification is limited; empty if it applies to all. */
-        List<String> limitedTo() {
-            return NODES_OPTION
-                    .matcher(text)
-                    .results()
-                    .flatMap(
-                            it ->
-                                    ConfigText.splitValues(ConfigText.lowerCase(it.group(2)))
-                                            .stream())
-                    .toList();
-        }
-
-        Line withLimit(List<String> nodes) {
-            return new Line(
-                    NODES_OPTION
-                            .matcher(text)
-                            .replaceFirst(
-                                    "$1" + Matcher.quoteReplacement(String.join(",", nodes))));
-        }
-
-        boolean isUnicast() {
-            return is("ucast", "ucast6") && words().size() > 2;
-        }
-
-        /** The directive and the interface, which the lines of one link share. */
-        String link() {
-            return word(0) + " " + word(1);
-        }
+  /** One line, without its newline. */
+  record Line(String text) {
+    List<String> words() {
+      return ConfigText.splitValues(ConfigText.beforeAnyOf("#", text));
     }
 
-    static HaCfText of(String text) {
-        return new HaCfText(
-                Stream.of(PlainText.normalize(text).split("\n", -1)).map(Line::new).toList());
+    /** Word 0 is the directive; a missing word is empty. */
+    String word(int index) {
+      return words().stream().skip(index).findFirst().orElse("");
     }
 
-    String text() {
-        return lines.stream().map(Line::text).collect(Collectors.joining("\n"));
+    boolean is(String... directives) {
+      return List.of(directives).contains(word(0));
     }
 
-    List<Line> select(Predicate<Line> condition) {
-        return lines.stream().filter(condition).toList();
+    boolean mentions(String word) {
+      return words().stream().skip(1).anyMatch(word::equalsIgnoreCase);
     }
 
-    /** The nodes and witnesses, in lower case. */
-    List<String> members() {
-        return namesOf("node", "witness");
+    Line withWords(List<String> changed) {
+      return changed.equals(words())
+          ? this
+          : new Line(
+              String.join(" ", changed)
+                  + (text.contains("#") ? " " + text.substring(text.indexOf('#')) : ""));
     }
 
-    List<String> namesOf(String... directives) {
-        return select(it -> it.is(directives)).stream()
-                .flatMap(it -> it.words().stream().skip(1))
-                .map(ConfigText::lowerCase)
-                .distinct()
-                .toList();
+    Line withWord(int index, String word) {
+      List<String> changed = new ArrayList<>(words());
+      changed.set(index, word);
+      return withWords(changed);
     }
 
-    /** The ucast and ucast6 lines, grouped by link. */
-    Collection<List<Line>> unicastLinks() {
-        return select(Line::isUnicast).stream()
-                .collect(Collectors.groupingBy(Line::link, LinkedHashMap::new, Collectors.toList()))
-                .values();
+    /** The nodes to which a check or notification is limited; empty if it applies to all. */
+    List<String> limitedTo() {
+      return NODES_OPTION
+          .matcher(text)
+          .results()
+          .flatMap(it -> ConfigText.splitValues(ConfigText.lowerCase(it.group(2))).stream())
+          .toList();
     }
 
-    /** Replaces the selected lines one by one, in place; further lines follow the last of them. */
-    HaCfText replace(Predicate<Line> selected, List<Line> replacements) {
-        Deque<Line> rest = new ArrayDeque<>(replacements);
-        int remaining = select(selected).size();
-        List<Line> changed = new ArrayList<>();
-        for (Line line : lines) {
-            if (!selected.test(line)) {
-                changed.add(line);
-            } else if (--remaining == 0) {
-                changed.addAll(rest);
-            } else if (!rest.isEmpty()) {
-                changed.add(rest.remove());
-            }
-        }
-        return new HaCfText(changed);
+    Line withLimit(List<String> nodes) {
+      return new Line(
+          NODES_OPTION
+              .matcher(text)
+              .replaceFirst("$1" + Matcher.quoteReplacement(String.join(",", nodes))));
     }
 
-    HaCfText insertAfter(Line anchor, Line line) {
-        List<Line> changed = new ArrayList<>(lines);
-        changed.add(lines.lastIndexOf(anchor) + 1, line);
-        return new HaCfText(changed);
+    boolean isUnicast() {
+      return is("ucast", "ucast6") && words().size() > 2;
     }
 
-    HaCfText without(Predicate<Line> condition) {
-        return new HaCfText(select(condition.negate()));
+    /** The directive and the interface, which the lines of one link share. */
+    String link() {
+      return word(0) + " " + word(1);
     }
+  }
+
+  static HaCfText of(String text) {
+    return new HaCfText(
+        Stream.of(PlainText.normalize(text).split("\n", -1)).map(Line::new).toList());
+  }
+
+  String text() {
+    return lines.stream().map(Line::text).collect(Collectors.joining("\n"));
+  }
+
+  List<Line> select(Predicate<Line> condition) {
+    return lines.stream().filter(condition).toList();
+  }
+
+  /** The nodes and witnesses, in lower case. */
+  List<String> members() {
+    return namesOf("node", "witness");
+  }
+
+  List<String> namesOf(String... directives) {
+    return select(it -> it.is(directives)).stream()
+        .flatMap(it -> it.words().stream().skip(1))
+        .map(ConfigText::lowerCase)
+        .distinct()
+        .toList();
+  }
+
+  /** The ucast and ucast6 lines, grouped by link. */
+  Collection<List<Line>> unicastLinks() {
+    return select(Line::isUnicast).stream()
+        .collect(Collectors.groupingBy(Line::link, LinkedHashMap::new, Collectors.toList()))
+        .values();
+  }
+
+  /** Replaces the selected lines one by one, in place; further lines follow the last of them. */
+  HaCfText replace(Predicate<Line> selected, List<Line> replacements) {
+    Deque<Line> rest = new ArrayDeque<>(replacements);
+    int remaining = select(selected).size();
+    List<Line> changed = new ArrayList<>();
+    for (Line line : lines) {
+      if (!selected.test(line)) {
+        changed.add(line);
+      } else if (--remaining == 0) {
+        changed.addAll(rest);
+      } else if (!rest.isEmpty()) {
+        changed.add(rest.remove());
+      }
+    }
+    return new HaCfText(changed);
+  }
+
+  HaCfText insertAfter(Line anchor, Line line) {
+    List<Line> changed = new ArrayList<>(lines);
+    changed.add(lines.lastIndexOf(anchor) + 1, line);
+    return new HaCfText(changed);
+  }
+
+  HaCfText without(Predicate<Line> condition) {
+    return new HaCfText(select(condition.negate()));
+  }
 }

@@ -2,16 +2,15 @@ package heartbeat4j.tools.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartbeat4j.tools.agent.NodeFile;
-import heartbeat4j.tools.agent.NodeNetwork;
-import heartbeat4j.tools.agent.NodeNetwork.Address;
-import heartbeat4j.tools.remote.NodeException;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.syntax.IpParser;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
-
+import heartbeat4j.tools.agent.NodeFile;
+import heartbeat4j.tools.agent.NodeNetwork;
+import heartbeat4j.tools.agent.NodeNetwork.Address;
+import heartbeat4j.tools.remote.NodeException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Collections;
@@ -30,16 +29,16 @@ import java.util.stream.Stream;
  * @param unmonitorable for each resource that a node cannot monitor, the reason
  */
 record InitialFiles(
-        List<String> nodes,
-        List<String> witnesses,
-        Vip vip,
-        List<String> resources,
-        Map<String, String> unmonitorable) {
-    static final String KEY_HEADER =
-            "# Written by ha init. Keep this file secret; ha key rotate replaces the key.\n";
+    List<String> nodes,
+    List<String> witnesses,
+    Vip vip,
+    List<String> resources,
+    Map<String, String> unmonitorable) {
+  static final String KEY_HEADER =
+      "# Written by ha init. Keep this file secret; ha key rotate replaces the key.\n";
 
-    private static final String HA_CF =
-            """
+  private static final String HA_CF =
+      """
             # After a change, run ha apply. See man ha.cf.
             %s
 
@@ -59,184 +58,178 @@ record InitialFiles(
             logfile /var/log/ha-log
             """;
 
-    private static final String MONITORS =
-            """
+  private static final String MONITORS =
+      """
 
             # A service that fails is restarted, and moves if that does not help. To test the
             # application itself, add url=http://localhost/ or command="..." to its line.
             """;
 
-    /** A virtual IP as the operator gave it: ADDRESS[/PREFIX[/INTERFACE]]. */
-    record Vip(InetAddress address, Optional<Integer> prefix, Optional<String> device) {
-        private static final Pattern FORM =
-                Pattern.compile("([^/]+)(?:/(\\d{1,3})(?:/([\\w.-]+))?)?");
+  /** A virtual IP as the operator gave it: ADDRESS[/PREFIX[/INTERFACE]]. */
+  record Vip(InetAddress address, Optional<Integer> prefix, Optional<String> device) {
+    private static final Pattern FORM = Pattern.compile("([^/]+)(?:/(\\d{1,3})(?:/([\\w.-]+))?)?");
 
-        static Optional<Vip> parse(String text) {
-            Matcher parts = FORM.matcher(text);
-            if (!parts.matches()) {
-                return Optional.empty();
-            }
-            Optional<Integer> prefix = Optional.ofNullable(parts.group(2)).map(Integer::valueOf);
-            return IpParser.parseDottedQuad(parts.group(1))
-                    .map(InetAddress.class::cast)
-                    .or(() -> IpParser.parseV6(parts.group(1)))
-                    .filter(it -> prefix.orElse(0) <= it.getAddress().length * Byte.SIZE)
-                    .map(it -> new Vip(it, prefix, Optional.ofNullable(parts.group(3))));
-        }
+    static Optional<Vip> parse(String text) {
+      Matcher parts = FORM.matcher(text);
+      if (!parts.matches()) {
+        return Optional.empty();
+      }
+      Optional<Integer> prefix = Optional.ofNullable(parts.group(2)).map(Integer::valueOf);
+      return IpParser.parseDottedQuad(parts.group(1))
+          .map(InetAddress.class::cast)
+          .or(() -> IpParser.parseV6(parts.group(1)))
+          .filter(it -> prefix.orElse(0) <= it.getAddress().length * Byte.SIZE)
+          .map(it -> new Vip(it, prefix, Optional.ofNullable(parts.group(3))));
     }
+  }
 
-    InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<String> resources) {
-        this(nodes, witnesses, vip, resources, Map.of());
-    }
+  InitialFiles(List<String> nodes, List<String> witnesses, Vip vip, List<String> resources) {
+    this(nodes, witnesses, vip, resources, Map.of());
+  }
 
-    InitialFiles withUnmonitorable(Map<String, String> reasons) {
-        return new InitialFiles(nodes, witnesses, vip, resources, Map.copyOf(reasons));
-    }
+  InitialFiles withUnmonitorable(Map<String, String> reasons) {
+    return new InitialFiles(nodes, witnesses, vip, resources, Map.copyOf(reasons));
+  }
 
-    List<String> members() {
-        return Stream.concat(nodes.stream(), witnesses.stream()).toList();
-    }
+  List<String> members() {
+    return Stream.concat(nodes.stream(), witnesses.stream()).toList();
+  }
 
-    boolean hasStorage() {
-        return resources.stream()
-                .anyMatch(
-                        it ->
-                                ResourceIdentity.of(Resource.parse(it)).kind()
-                                        == ResourceIdentity.Kind.STORAGE);
-    }
+  boolean hasStorage() {
+    return resources.stream()
+        .anyMatch(
+            it -> ResourceIdentity.of(Resource.parse(it)).kind() == ResourceIdentity.Kind.STORAGE);
+  }
 
-    static String newKeys() {
-        return KEY_HEADER
-                + KeyFile.format(
-                        new AuthKeys(1, List.of(KeyFile.randomKey(1, AuthKeys.Method.SHA256))));
-    }
+  static String newKeys() {
+    return KEY_HEADER
+        + KeyFile.format(new AuthKeys(1, List.of(KeyFile.randomKey(1, AuthKeys.Method.SHA256))));
+  }
 
-    /** The files of one node; {@code all} has the networks of the members, in their order. */
-    Map<String, NodeFile> of(NodeNetwork node, List<NodeNetwork> all, String keys) {
-        return Map.of(
-                ConfigFiles.HA_CF,
-                NodeFile.of(haCf(node, all), "rw-r--r--"),
-                ConfigFiles.HARESOURCES,
-                NodeFile.of(haresources(all), "rw-r--r--"),
-                ConfigFiles.AUTHKEYS,
-                NodeFile.of(keys, "rw-------"));
-    }
+  /** The files of one node; {@code all} has the networks of the members, in their order. */
+  Map<String, NodeFile> of(NodeNetwork node, List<NodeNetwork> all, String keys) {
+    return Map.of(
+        ConfigFiles.HA_CF,
+        NodeFile.of(haCf(node, all), "rw-r--r--"),
+        ConfigFiles.HARESOURCES,
+        NodeFile.of(haresources(all), "rw-r--r--"),
+        ConfigFiles.AUTHKEYS,
+        NodeFile.of(keys, "rw-------"));
+  }
 
-    private String haCf(NodeNetwork node, List<NodeNetwork> all) {
-        boolean ipv6 = serviceAddress(all.getFirst()).isIpv6();
-        String link = (ipv6 ? "ucast6 " : "ucast ") + heartbeatAddress(node, ipv6).device() + " ";
-        // A status call waits while the disk stalls, which DRBD does until it gives up on its peer.
-        String options = hasStorage() ? " timeout=40s" : "";
-        String monitors =
-                services().stream()
-                        .filter(it -> whyUnmonitored(it).isEmpty())
-                        .map(it -> "monitor " + monitorName(it) + options + "\n")
-                        .collect(Collectors.joining());
-        return HA_CF.formatted(
-                "node "
-                        + String.join(" ", nodes)
-                        + (witnesses.isEmpty() ? "" : "\nwitness " + String.join(" ", witnesses)),
-                vip.address().getHostAddress(),
-                all.stream()
-                        .map(it -> link + heartbeatAddress(it, ipv6).ip())
-                        .collect(Collectors.joining("\n")),
-                // DRBD needs 15 s to notice a failure, and must do so before a takeover.
-                hasStorage()
-                        ? "keepalive 1\ndeadtime 30\ninitdead 120"
-                        : "keepalive 500ms\ndeadtime 3\ninitdead 30",
-                monitors.isEmpty() ? "" : MONITORS + monitors);
-    }
+  private String haCf(NodeNetwork node, List<NodeNetwork> all) {
+    boolean ipv6 = serviceAddress(all.getFirst()).isIpv6();
+    String link = (ipv6 ? "ucast6 " : "ucast ") + heartbeatAddress(node, ipv6).device() + " ";
+    // A status call waits while the disk stalls, which DRBD does until it gives up on its peer.
+    String options = hasStorage() ? " timeout=40s" : "";
+    String monitors =
+        services().stream()
+            .filter(it -> whyUnmonitored(it).isEmpty())
+            .map(it -> "monitor " + monitorName(it) + options + "\n")
+            .collect(Collectors.joining());
+    return HA_CF.formatted(
+        "node "
+            + String.join(" ", nodes)
+            + (witnesses.isEmpty() ? "" : "\nwitness " + String.join(" ", witnesses)),
+        vip.address().getHostAddress(),
+        all.stream()
+            .map(it -> link + heartbeatAddress(it, ipv6).ip())
+            .collect(Collectors.joining("\n")),
+        // DRBD needs 15 s to notice a failure, and must do so before a takeover.
+        hasStorage()
+            ? "keepalive 1\ndeadtime 30\ninitdead 120"
+            : "keepalive 500ms\ndeadtime 3\ninitdead 30",
+        monitors.isEmpty() ? "" : MONITORS + monitors);
+  }
 
-    /** The resources that are neither addresses nor stateless. */
-    List<String> services() {
-        return resources.stream().filter(StartCheck::isServiceOrStorage).distinct().toList();
-    }
+  /** The resources that are neither addresses nor stateless. */
+  List<String> services() {
+    return resources.stream().filter(StartCheck::isServiceOrStorage).distinct().toList();
+  }
 
-    Optional<String> whyUnmonitored(String service) {
-        if (!service.matches("[!-~]+")) {
-            return Optional.of("it contains non-ASCII characters");
-        }
-        return Collections.frequency(resources, service) > 1
-                ? Optional.of("it is named twice")
-                : Optional.ofNullable(unmonitorable.get(service));
+  Optional<String> whyUnmonitored(String service) {
+    if (!service.matches("[!-~]+")) {
+      return Optional.of("it contains non-ASCII characters");
     }
+    return Collections.frequency(resources, service) > 1
+        ? Optional.of("it is named twice")
+        : Optional.ofNullable(unmonitorable.get(service));
+  }
 
-    /** The name of the script, unless that is ambiguous or says nothing. */
-    String monitorName(String service) {
-        String script = Resource.parse(service).script();
-        long uses =
-                resources.stream().filter(it -> Resource.parse(it).script().equals(script)).count();
-        return uses == 1 && !script.equals("OCF") ? script : service;
-    }
+  /** The name of the script, unless that is ambiguous or says nothing. */
+  String monitorName(String service) {
+    String script = Resource.parse(service).script();
+    long uses = resources.stream().filter(it -> Resource.parse(it).script().equals(script)).count();
+    return uses == 1 && !script.equals("OCF") ? script : service;
+  }
 
-    private String haresources(List<NodeNetwork> all) {
-        return "# The preferred node, then the resources in start order. See man haresources.\n"
-                + ConfigFiles.decode(group(all).getBytes(UTF_8))
-                + "\n";
-    }
+  private String haresources(List<NodeNetwork> all) {
+    return "# The preferred node, then the resources in start order. See man haresources.\n"
+        + ConfigFiles.decode(group(all).getBytes(UTF_8))
+        + "\n";
+  }
 
-    /** The line of haresources. */
-    String group(List<NodeNetwork> all) {
-        return Stream.concat(Stream.of(nodes.getFirst(), addressResource(all)), resources.stream())
-                .collect(Collectors.joining(" "));
-    }
+  /** The line of haresources. */
+  String group(List<NodeNetwork> all) {
+    return Stream.concat(Stream.of(nodes.getFirst(), addressResource(all)), resources.stream())
+        .collect(Collectors.joining(" "));
+  }
 
-    /** The virtual IP as haresources has it. */
-    String addressResource(List<NodeNetwork> all) {
-        List<Address> addresses =
-                all.stream().limit(nodes.size()).map(this::serviceAddress).toList();
-        Address first = addresses.getFirst();
-        int prefix = vip.prefix().orElse(first.prefix());
-        // Without an interface, each node uses the one in the subnet.
-        String device =
-                addresses.stream().allMatch(it -> it.device().equals(first.device()))
-                        ? "/" + first.device()
-                        : "";
-        return (vip.address() instanceof Inet6Address ? "IPaddr2::" : "")
-                + vip.address().getHostAddress()
-                + "/"
-                + prefix
-                + device;
-    }
+  /** The virtual IP as haresources has it. */
+  String addressResource(List<NodeNetwork> all) {
+    List<Address> addresses = all.stream().limit(nodes.size()).map(this::serviceAddress).toList();
+    Address first = addresses.getFirst();
+    int prefix = vip.prefix().orElse(first.prefix());
+    // Without an interface, each node uses the one in the subnet.
+    String device =
+        addresses.stream().allMatch(it -> it.device().equals(first.device()))
+            ? "/" + first.device()
+            : "";
+    return (vip.address() instanceof Inet6Address ? "IPaddr2::" : "")
+        + vip.address().getHostAddress()
+        + "/"
+        + prefix
+        + device;
+  }
 
-    /** The address at which a member receives heartbeats. */
-    Address heartbeatAddress(NodeNetwork node, List<NodeNetwork> all) {
-        return heartbeatAddress(node, serviceAddress(all.getFirst()).isIpv6());
-    }
+  /** The address at which a member receives heartbeats. */
+  Address heartbeatAddress(NodeNetwork node, List<NodeNetwork> all) {
+    return heartbeatAddress(node, serviceAddress(all.getFirst()).isIpv6());
+  }
 
-    private Address heartbeatAddress(NodeNetwork node, boolean ipv6) {
-        return nodes.contains(node.name())
-                ? serviceAddress(node)
-                : node.inSubnetOf(vip.address())
-                        .or(() -> node.routedAddress(ipv6))
-                        .orElseThrow(
-                                () ->
-                                        new NodeException(
-                                                node.name()
-                                                        + ": it has no address of the same IP"
-                                                        + " version as the other"
-                                                        + " nodes"));
-    }
+  private Address heartbeatAddress(NodeNetwork node, boolean ipv6) {
+    return nodes.contains(node.name())
+        ? serviceAddress(node)
+        : node.inSubnetOf(vip.address())
+            .or(() -> node.routedAddress(ipv6))
+            .orElseThrow(
+                () ->
+                    new NodeException(
+                        node.name()
+                            + ": it has no address of the same IP"
+                            + " version as the other"
+                            + " nodes"));
+  }
 
-    /** The node's own address on the interface that will carry the virtual IP. */
-    Address serviceAddress(NodeNetwork node) {
-        Predicate<Address> usable =
-                it ->
-                        !it.parsed().equals(vip.address())
-                                && vip.device().map(it.device()::equals).orElse(true);
-        return node.find(usable.and(it -> it.isInSubnetWith(vip.address())))
-                .or(() -> vip.device().flatMap(_ -> node.find(usable)))
-                .orElseThrow(() -> noInterface(node));
-    }
+  /** The node's own address on the interface that will carry the virtual IP. */
+  Address serviceAddress(NodeNetwork node) {
+    Predicate<Address> usable =
+        it ->
+            !it.parsed().equals(vip.address())
+                && vip.device().map(it.device()::equals).orElse(true);
+    return node.find(usable.and(it -> it.isInSubnetWith(vip.address())))
+        .or(() -> vip.device().flatMap(_ -> node.find(usable)))
+        .orElseThrow(() -> noInterface(node));
+  }
 
-    private NodeException noInterface(NodeNetwork node) {
-        String subnets =
-                node.addresses().stream()
-                        .map(it -> it.ip() + "/" + it.prefix() + " on " + it.device())
-                        .collect(Collectors.joining(", "));
-        return new NodeException(
-                ("%s: no interface fits the virtual IP %s; choose an unused address in one of"
-                                + " its subnets (%s), or give --vip ADDRESS/PREFIX/INTERFACE")
-                        .formatted(node.name(), vip.address().getHostAddress(), subnets));
-    }
+  private NodeException noInterface(NodeNetwork node) {
+    String subnets =
+        node.addresses().stream()
+            .map(it -> it.ip() + "/" + it.prefix() + " on " + it.device())
+            .collect(Collectors.joining(", "));
+    return new NodeException(
+        ("%s: no interface fits the virtual IP %s; choose an unused address in one of"
+                + " its subnets (%s), or give --vip ADDRESS/PREFIX/INTERFACE")
+            .formatted(node.name(), vip.address().getHostAddress(), subnets));
+  }
 }

@@ -1,10 +1,9 @@
 package heartbeat4j.tools.cluster;
 
-import heartbeat4j.tools.agent.NodeFiles;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Guarantee;
-
+import heartbeat4j.tools.agent.NodeFiles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,160 +13,151 @@ import java.util.stream.Stream;
 
 /** Adds a node or a witness, in the order that the ownership protocol requires. */
 record NodeAddition(Coordinator coordinator, String name, boolean witness, boolean force) {
-    void run() {
-        List<String> names =
-                Stream.concat(coordinator.members().stream(), Stream.of(name)).distinct().toList();
-        List<ClusterNode> nodes = coordinator.lockAll(names);
-        ClusterNode newcomer = coordinator.connect(name);
-        List<ClusterNode> members = nodes.stream().filter(it -> !it.equals(newcomer)).toList();
-        requireReady(members, newcomer, names);
-        List<String> risks = new ArrayList<>();
-        prepareFiles(members, newcomer, risks);
-        risks.addAll(
-                new UnrelatedEdits(
-                                coordinator,
-                                newcomer.network,
-                                members.stream().map(it -> it.network).toList())
-                        .findRisks(newcomer.daemon.isPresent() ? nodes : members));
-        Optional<ClusterState> obsolete = findObsoleteState(members, newcomer, risks);
-        Rollout rollout = new Rollout(coordinator, nodes);
-        new Rollout(coordinator, members).printDifferences();
-        NodeFiles.Validation verdict = rollout.validate(risks);
-        Guarantee guarantee = verdict.guarantee().orElseThrow();
-        if (lacksFenceDevice(members, guarantee)) {
-            risks.add(
-                    name
-                            + ": it has no fence device, which the cluster needs to protect"
-                            + " storage; add the node and its device to ha.cf here,"
-                            + " and run the command again");
-        }
-        risks.addAll(new ChangeReview(coordinator, nodes).run());
-        boolean running = members.stream().anyMatch(it -> it.daemon.isPresent());
-        if (running) {
-            risks.addAll(StartCheck.risksOfJoining(coordinator, newcomer));
-            risks.addAll(new FirewallCheck(coordinator, nodes).findRisks());
-        }
-        coordinator.refuseUnlessForced(risks, force);
-        coordinator.confirm();
-        obsolete.ifPresent(it -> it.discard(coordinator));
-        if (!running) {
-            rollout.run();
-            coordinator.print("The cluster is not running, so " + name + " was not started");
-            return;
-        }
-        if (verdict.needsMajority()) {
-            rollout.runWithStartOf(List.of(newcomer));
-        } else {
-            // The newcomer could fence members that do not list it. It gets its files only now,
-            // because a reboot would start it.
-            new Rollout(coordinator, members).run();
-            new Rollout(coordinator, List.of(newcomer)).runWithStartOf(List.of(newcomer));
-        }
-        new Convergence(coordinator, nodes).awaitAgreement();
-        coordinator.print("\n" + guarantee.describe(nodes.size()));
+  void run() {
+    List<String> names =
+        Stream.concat(coordinator.members().stream(), Stream.of(name)).distinct().toList();
+    List<ClusterNode> nodes = coordinator.lockAll(names);
+    ClusterNode newcomer = coordinator.connect(name);
+    List<ClusterNode> members = nodes.stream().filter(it -> !it.equals(newcomer)).toList();
+    requireReady(members, newcomer, names);
+    List<String> risks = new ArrayList<>();
+    prepareFiles(members, newcomer, risks);
+    risks.addAll(
+        new UnrelatedEdits(
+                coordinator, newcomer.network, members.stream().map(it -> it.network).toList())
+            .findRisks(newcomer.daemon.isPresent() ? nodes : members));
+    Optional<ClusterState> obsolete = findObsoleteState(members, newcomer, risks);
+    Rollout rollout = new Rollout(coordinator, nodes);
+    new Rollout(coordinator, members).printDifferences();
+    NodeFiles.Validation verdict = rollout.validate(risks);
+    Guarantee guarantee = verdict.guarantee().orElseThrow();
+    if (lacksFenceDevice(members, guarantee)) {
+      risks.add(
+          name
+              + ": it has no fence device, which the cluster needs to protect"
+              + " storage; add the node and its device to ha.cf here,"
+              + " and run the command again");
     }
+    risks.addAll(new ChangeReview(coordinator, nodes).run());
+    boolean running = members.stream().anyMatch(it -> it.daemon.isPresent());
+    if (running) {
+      risks.addAll(StartCheck.risksOfJoining(coordinator, newcomer));
+      risks.addAll(new FirewallCheck(coordinator, nodes).findRisks());
+    }
+    coordinator.refuseUnlessForced(risks, force);
+    coordinator.confirm();
+    obsolete.ifPresent(it -> it.discard(coordinator));
+    if (!running) {
+      rollout.run();
+      coordinator.print("The cluster is not running, so " + name + " was not started");
+      return;
+    }
+    if (verdict.needsMajority()) {
+      rollout.runWithStartOf(List.of(newcomer));
+    } else {
+      // The newcomer could fence members that do not list it. It gets its files only now,
+      // because a reboot would start it.
+      new Rollout(coordinator, members).run();
+      new Rollout(coordinator, List.of(newcomer)).runWithStartOf(List.of(newcomer));
+    }
+    new Convergence(coordinator, nodes).awaitAgreement();
+    coordinator.print("\n" + guarantee.describe(nodes.size()));
+  }
 
-    /**
-     * The newcomer's state, if it belongs to another cluster, or to a membership that has ended. A
-     * node that is still a member keeps it: its ledger may have promises that the others rely on.
-     */
-    private Optional<ClusterState> findObsoleteState(
-            List<ClusterNode> members, ClusterNode newcomer, List<String> risks) {
-        if (newcomer.daemon.isPresent() || members.isEmpty()) {
-            return Optional.empty();
-        }
-        ClusterState state = new ClusterState(newcomer);
-        List<String> peers = state.formerPeers();
-        List<String> unknown = new ArrayList<>(peers);
-        members.forEach(it -> unknown.remove(it.name));
-        boolean hasKey = hasClusterKey(newcomer);
-        boolean foreign = unknown.equals(peers) && !(hasKey && peers.isEmpty());
-        if (!state.isEmpty() && (foreign || members.stream().allMatch(this::runsWithoutNewcomer))) {
-            coordinator.print(name + ": its state from a former cluster will be discarded");
-            return Optional.of(state);
-        }
-        if (!hasKey && !unknown.isEmpty()) {
-            risks.add(
-                    ("%s: it remembers a cluster with %s, which may prevent all starts; if that"
-                                    + " was another cluster, delete %s there")
-                            .formatted(name, String.join(", ", unknown), state.ledgerPath()));
-        }
-        return Optional.empty();
+  /**
+   * The newcomer's state, if it belongs to another cluster, or to a membership that has ended. A
+   * node that is still a member keeps it: its ledger may have promises that the others rely on.
+   */
+  private Optional<ClusterState> findObsoleteState(
+      List<ClusterNode> members, ClusterNode newcomer, List<String> risks) {
+    if (newcomer.daemon.isPresent() || members.isEmpty()) {
+      return Optional.empty();
     }
+    ClusterState state = new ClusterState(newcomer);
+    List<String> peers = state.formerPeers();
+    List<String> unknown = new ArrayList<>(peers);
+    members.forEach(it -> unknown.remove(it.name));
+    boolean hasKey = hasClusterKey(newcomer);
+    boolean foreign = unknown.equals(peers) && !(hasKey && peers.isEmpty());
+    if (!state.isEmpty() && (foreign || members.stream().allMatch(this::runsWithoutNewcomer))) {
+      coordinator.print(name + ": its state from a former cluster will be discarded");
+      return Optional.of(state);
+    }
+    if (!hasKey && !unknown.isEmpty()) {
+      risks.add(
+          ("%s: it remembers a cluster with %s, which may prevent all starts; if that"
+                  + " was another cluster, delete %s there")
+              .formatted(name, String.join(", ", unknown), state.ledgerPath()));
+    }
+    return Optional.empty();
+  }
 
-    /** Whether the member has completed the change to a list without the newcomer. */
-    private boolean runsWithoutNewcomer(ClusterNode member) {
-        return member.daemon
-                .filter(it -> !it.members().contains(name) && it.differences().isEmpty())
-                .isPresent();
-    }
+  /** Whether the member has completed the change to a list without the newcomer. */
+  private boolean runsWithoutNewcomer(ClusterNode member) {
+    return member
+        .daemon
+        .filter(it -> !it.members().contains(name) && it.differences().isEmpty())
+        .isPresent();
+  }
 
-    private boolean hasClusterKey(ClusterNode newcomer) {
-        return newcomer.presentText(ConfigFiles.AUTHKEYS)
-                .equals(coordinator.local().presentText(ConfigFiles.AUTHKEYS));
-    }
+  private boolean hasClusterKey(ClusterNode newcomer) {
+    return newcomer
+        .presentText(ConfigFiles.AUTHKEYS)
+        .equals(coordinator.local().presentText(ConfigFiles.AUTHKEYS));
+  }
 
-    private boolean lacksFenceDevice(List<ClusterNode> members, Guarantee guarantee) {
-        if (!guarantee.protectsStorage()) {
-            return members.stream()
-                    .flatMap(it -> it.files.validate(Map.of()).guarantee().stream())
-                    .anyMatch(Guarantee::protectsStorage);
-        }
-        return !witness
-                && members.stream()
-                        .map(
-                                it ->
-                                        HaCfText.of(it.wanted.get(ConfigFiles.HA_CF).text())
-                                                .namesOf("fence_agent"))
-                        .anyMatch(words -> !words.isEmpty() && !words.contains(name));
+  private boolean lacksFenceDevice(List<ClusterNode> members, Guarantee guarantee) {
+    if (!guarantee.protectsStorage()) {
+      return members.stream()
+          .flatMap(it -> it.files.validate(Map.of()).guarantee().stream())
+          .anyMatch(Guarantee::protectsStorage);
     }
+    return !witness
+        && members.stream()
+            .map(it -> HaCfText.of(it.wanted.get(ConfigFiles.HA_CF).text()).namesOf("fence_agent"))
+            .anyMatch(words -> !words.isEmpty() && !words.contains(name));
+  }
 
-    private void requireReady(List<ClusterNode> members, ClusterNode newcomer, List<String> names) {
-        ConfigSource.requireSameMembers(members, names, Set.of(name));
-        NodeRemoval.requireAllOrNoneRunning(members, newcomer.daemon.isPresent());
-        if (newcomer.daemon
-                .filter(it -> !Set.copyOf(it.members()).equals(Set.copyOf(names)))
-                .isPresent()) {
-            throw newcomer.failure(
-                    "heartbeat runs there with other members; remove the host from that"
-                            + " cluster first");
-        }
-        HaCfText file = HaCfText.of(coordinator.local().presentText(ConfigFiles.HA_CF));
-        if (file.members().contains(name) && witness != file.namesOf("witness").contains(name)) {
-            throw newcomer.failure(
-                    witness
-                            ? "ha.cf lists it as a node; to change its role, edit ha.cf and"
-                                    + " run ha apply"
-                            : "ha.cf lists it as a witness; add --witness");
-        }
+  private void requireReady(List<ClusterNode> members, ClusterNode newcomer, List<String> names) {
+    ConfigSource.requireSameMembers(members, names, Set.of(name));
+    NodeRemoval.requireAllOrNoneRunning(members, newcomer.daemon.isPresent());
+    if (newcomer
+        .daemon
+        .filter(it -> !Set.copyOf(it.members()).equals(Set.copyOf(names)))
+        .isPresent()) {
+      throw newcomer.failure(
+          "heartbeat runs there with other members; remove the host from that" + " cluster first");
     }
+    HaCfText file = HaCfText.of(coordinator.local().presentText(ConfigFiles.HA_CF));
+    if (file.members().contains(name) && witness != file.namesOf("witness").contains(name)) {
+      throw newcomer.failure(
+          witness
+              ? "ha.cf lists it as a node; to change its role, edit ha.cf and" + " run ha apply"
+              : "ha.cf lists it as a witness; add --witness");
+    }
+  }
 
-    private void prepareFiles(List<ClusterNode> members, ClusterNode newcomer, List<String> risks) {
-        ConfigSource source = ConfigSource.all(coordinator);
-        source.offerTo(members);
-        members.forEach(
-                node ->
-                        node.edit(
-                                ConfigFiles.HA_CF,
-                                text ->
-                                        MemberEdits.add(
-                                                text, node.network, newcomer.network, witness)));
-        if (newcomer.equals(coordinator.local())) {
-            return;
-        }
-        boolean hasClusterKey = hasClusterKey(newcomer);
-        source.offerTo(
-                newcomer,
-                HaCfText.of(hasClusterKey ? newcomer.presentText(ConfigFiles.HA_CF) : ""));
-        List<String> overwritten = newcomer.overwrittenFiles();
-        if (!hasClusterKey && !overwritten.isEmpty()) {
-            risks.add(name + ": its own " + String.join(", ", overwritten) + " would be replaced");
-        }
-        if (!newcomer.changedFiles().isEmpty()) {
-            coordinator.print(
-                    name
-                            + ": gets "
-                            + ConfigText.printable(String.join(", ", newcomer.changedFiles())));
-        }
+  private void prepareFiles(List<ClusterNode> members, ClusterNode newcomer, List<String> risks) {
+    ConfigSource source = ConfigSource.all(coordinator);
+    source.offerTo(members);
+    members.forEach(
+        node ->
+            node.edit(
+                ConfigFiles.HA_CF,
+                text -> MemberEdits.add(text, node.network, newcomer.network, witness)));
+    if (newcomer.equals(coordinator.local())) {
+      return;
     }
+    boolean hasClusterKey = hasClusterKey(newcomer);
+    source.offerTo(
+        newcomer, HaCfText.of(hasClusterKey ? newcomer.presentText(ConfigFiles.HA_CF) : ""));
+    List<String> overwritten = newcomer.overwrittenFiles();
+    if (!hasClusterKey && !overwritten.isEmpty()) {
+      risks.add(name + ": its own " + String.join(", ", overwritten) + " would be replaced");
+    }
+    if (!newcomer.changedFiles().isEmpty()) {
+      coordinator.print(
+          name + ": gets " + ConfigText.printable(String.join(", ", newcomer.changedFiles())));
+    }
+  }
 }

@@ -1,11 +1,10 @@
 package heartbeat4j.tools.cluster;
 
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.model.Directive;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeFiles;
 import heartbeat4j.tools.remote.NodeException;
-import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.config.model.Directive;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,246 +21,237 @@ import java.util.stream.Stream;
  * @param failures why the others were not, by name
  */
 record OfflineMembers(
-        Coordinator coordinator, List<ClusterNode> nodes, Map<String, NodeException> failures) {
-    /** The directives of ha.cf on which a returning node must agree with the others. */
-    private enum SharedSettings {
-        MEMBERS(
-                "would count the votes differently",
-                Directive.NODE,
-                Directive.WITNESS,
-                Directive.QUORUM,
-                Directive.TIEBREAKER),
-        FENCING(
-                "would fence, and expect to be fenced, by other rules",
-                Directive.STONITH,
-                Directive.STONITH_HOST,
-                Directive.FENCE_COMMAND,
-                Directive.FENCE_AGENT,
-                Directive.FENCE_DELAY,
-                Directive.WAIT_FOR_ALL,
-                Directive.SELF_FENCE,
-                Directive.WATCHDOG,
-                Directive.ON_STOP_FAILURE),
-        LINKS(
-                "might exchange no heartbeats with the others, and take over their groups",
-                Directive.UDPPORT,
-                Directive.BCAST,
-                Directive.UDP,
-                Directive.UCAST,
-                Directive.UCAST6,
-                Directive.MCAST,
-                Directive.MCAST6,
-                Directive.SERIAL,
-                Directive.BAUD,
-                Directive.UUIDFROM,
-                Directive.HBGENMETHOD),
-        TIMING(
-                "might declare a live node dead, or be declared dead",
-                Directive.KEEPALIVE,
-                Directive.DEADTIME,
-                Directive.INITDEAD,
-                Directive.ADDRESS_LEASE),
-        PLACEMENT(
-                "would move the groups by other rules",
-                Directive.GROUPS_MOVE,
-                Directive.AUTO_FAILBACK,
-                Directive.NICE_FAILBACK);
+    Coordinator coordinator, List<ClusterNode> nodes, Map<String, NodeException> failures) {
+  /** The directives of ha.cf on which a returning node must agree with the others. */
+  private enum SharedSettings {
+    MEMBERS(
+        "would count the votes differently",
+        Directive.NODE,
+        Directive.WITNESS,
+        Directive.QUORUM,
+        Directive.TIEBREAKER),
+    FENCING(
+        "would fence, and expect to be fenced, by other rules",
+        Directive.STONITH,
+        Directive.STONITH_HOST,
+        Directive.FENCE_COMMAND,
+        Directive.FENCE_AGENT,
+        Directive.FENCE_DELAY,
+        Directive.WAIT_FOR_ALL,
+        Directive.SELF_FENCE,
+        Directive.WATCHDOG,
+        Directive.ON_STOP_FAILURE),
+    LINKS(
+        "might exchange no heartbeats with the others, and take over their groups",
+        Directive.UDPPORT,
+        Directive.BCAST,
+        Directive.UDP,
+        Directive.UCAST,
+        Directive.UCAST6,
+        Directive.MCAST,
+        Directive.MCAST6,
+        Directive.SERIAL,
+        Directive.BAUD,
+        Directive.UUIDFROM,
+        Directive.HBGENMETHOD),
+    TIMING(
+        "might declare a live node dead, or be declared dead",
+        Directive.KEEPALIVE,
+        Directive.DEADTIME,
+        Directive.INITDEAD,
+        Directive.ADDRESS_LEASE),
+    PLACEMENT(
+        "would move the groups by other rules",
+        Directive.GROUPS_MOVE,
+        Directive.AUTO_FAILBACK,
+        Directive.NICE_FAILBACK);
 
-        private final String consequence;
+    private final String consequence;
 
-        /** Separated by spaces. */
-        private final String keywords;
+    /** Separated by spaces. */
+    private final String keywords;
 
-        SharedSettings(String consequence, Directive... directives) {
-            this.consequence = consequence;
-            keywords =
-                    Stream.of(directives).map(Directive::keyword).collect(Collectors.joining(" "));
-        }
-
-        /** The order of the lines counts too: udpport applies only to the links below it. */
-        Set<String> changedDirectives(HaCfText before, HaCfText after) {
-            List<List<String>> old = linesOf(before);
-            List<List<String>> changed = linesOf(after);
-            if (old.equals(changed)) {
-                return Set.of();
-            }
-            boolean reordered = old.containsAll(changed) && changed.containsAll(old);
-            return Stream.concat(old.stream(), changed.stream())
-                    .filter(it -> reordered || old.contains(it) != changed.contains(it))
-                    .map(List::getFirst)
-                    .collect(Collectors.toCollection(TreeSet::new));
-        }
-
-        private List<List<String>> linesOf(HaCfText file) {
-            return file.select(it -> it.is(keywords.split(" "))).stream()
-                    .map(HaCfText.Line::words)
-                    .toList();
-        }
+    SharedSettings(String consequence, Directive... directives) {
+      this.consequence = consequence;
+      keywords = Stream.of(directives).map(Directive::keyword).collect(Collectors.joining(" "));
     }
 
-    boolean isEmpty() {
-        return failures.isEmpty();
+    /** The order of the lines counts too: udpport applies only to the links below it. */
+    Set<String> changedDirectives(HaCfText before, HaCfText after) {
+      List<List<String>> old = linesOf(before);
+      List<List<String>> changed = linesOf(after);
+      if (old.equals(changed)) {
+        return Set.of();
+      }
+      boolean reordered = old.containsAll(changed) && changed.containsAll(old);
+      return Stream.concat(old.stream(), changed.stream())
+          .filter(it -> reordered || old.contains(it) != changed.contains(it))
+          .map(List::getFirst)
+          .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Refuses unless the operator has asked to skip these members, and they are off. */
-    void requireSkippable(boolean skipOffline, boolean force) {
-        if (isEmpty()) {
-            return;
-        }
-        List<String> objections =
-                failures.keySet().stream().flatMap(it -> objectionsToSkipping(it, force)).toList();
-        if (skipOffline && objections.isEmpty()) {
-            coordinator.print("Skipping the offline " + names());
-            return;
-        }
-        List<String> report = new ArrayList<>();
-        failures.values().forEach(it -> report.add(it.getMessage()));
-        report.addAll(objections);
-        report.add(
-                objections.isEmpty()
-                        ? "nothing was changed; add --skip-offline to change resources and checks"
-                                + " on the other nodes"
-                        : "nothing was changed; --skip-offline skips only a node that is off");
-        throw new NodeException(String.join("\n", report));
+    private List<List<String>> linesOf(HaCfText file) {
+      return file.select(it -> it.is(keywords.split(" "))).stream()
+          .map(HaCfText.Line::words)
+          .toList();
     }
+  }
 
-    private Stream<String> objectionsToSkipping(String name, boolean force) {
-        if (nodes.stream()
-                .flatMap(it -> it.daemon.stream())
-                .anyMatch(it -> it.silentMillis().containsKey(name))) {
-            return Stream.of(
-                    name
-                            + " still sends heartbeats; repair the login, or if the node has just"
-                            + " failed, wait until ha status shows it as dead");
-        }
-        if (!force
-                && new DeathCheck(coordinator, nodes, name)
-                        .findDoubt(failures.get(name))
-                        .isPresent()) {
-            return Stream.of(
-                    name
-                            + " may be running; repair the login, or power the host off;"
-                            + " --force treats it as off");
-        }
-        if (nodes.stream().allMatch(it -> it.daemon.isEmpty())) {
-            return Stream.of(
-                    "no daemon runs that could tell whether %s sends heartbeats; start heartbeat"
-                            .formatted(name));
-        }
-        return Stream.empty();
-    }
+  boolean isEmpty() {
+    return failures.isEmpty();
+  }
 
-    /** Refuses a change that the skipped members must not miss. The wanted files must be set. */
-    void requireHarmlessChange() {
-        if (isEmpty()) {
-            return;
-        }
-        List<String> objections = findUnsafeChanges();
-        if (!objections.isEmpty()) {
-            throw new NodeException(
-                    String.join("\n", objections)
-                            + "\nnothing was changed; take that back, or wait until all members"
-                            + " are up; if a member is gone for good, use ha node remove");
-        }
+  /** Refuses unless the operator has asked to skip these members, and they are off. */
+  void requireSkippable(boolean skipOffline, boolean force) {
+    if (isEmpty()) {
+      return;
     }
+    List<String> objections =
+        failures.keySet().stream().flatMap(it -> objectionsToSkipping(it, force)).toList();
+    if (skipOffline && objections.isEmpty()) {
+      coordinator.print("Skipping the offline " + names());
+      return;
+    }
+    List<String> report = new ArrayList<>();
+    failures.values().forEach(it -> report.add(it.getMessage()));
+    report.addAll(objections);
+    report.add(
+        objections.isEmpty()
+            ? "nothing was changed; add --skip-offline to change resources and checks"
+                + " on the other nodes"
+            : "nothing was changed; --skip-offline skips only a node that is off");
+    throw new NodeException(String.join("\n", report));
+  }
 
-    /** Compares one node's files, preferably the source's, because an outdated one catches up. */
-    private List<String> findUnsafeChanges() {
-        ChangeRecorder history = new ChangeRecorder(coordinator, nodes);
-        List<ClusterNode> sourceFirst =
-                nodes.stream()
-                        .sorted(Comparator.comparing(it -> !coordinator.isSource(it)))
-                        .toList();
-        for (ClusterNode node : sourceFirst) {
-            Map<String, NodeFile> before = history.filesBefore(node);
-            if (!before.isEmpty()) {
-                return findUnsafeChanges(before, node.wanted);
-            }
-        }
-        ClusterNode source = sourceFirst.getFirst();
-        return source.loaded.isEmpty()
-                ? List.of(
-                        source.name
-                                + ": the files before the edit are unknown, so it cannot be"
-                                + " checked; ha reload loads it on this node alone")
-                : findUnsafeChanges(source.loaded, source.wanted);
+  private Stream<String> objectionsToSkipping(String name, boolean force) {
+    if (nodes.stream()
+        .flatMap(it -> it.daemon.stream())
+        .anyMatch(it -> it.silentMillis().containsKey(name))) {
+      return Stream.of(
+          name
+              + " still sends heartbeats; repair the login, or if the node has just"
+              + " failed, wait until ha status shows it as dead");
     }
+    if (!force
+        && new DeathCheck(coordinator, nodes, name).findDoubt(failures.get(name)).isPresent()) {
+      return Stream.of(
+          name
+              + " may be running; repair the login, or power the host off;"
+              + " --force treats it as off");
+    }
+    if (nodes.stream().allMatch(it -> it.daemon.isEmpty())) {
+      return Stream.of(
+          "no daemon runs that could tell whether %s sends heartbeats; start heartbeat"
+              .formatted(name));
+    }
+    return Stream.empty();
+  }
 
-    private List<String> findUnsafeChanges(
-            Map<String, NodeFile> before, Map<String, NodeFile> after) {
-        List<String> objections = new ArrayList<>();
-        String objection = "%s cannot change without the %s: on its return, such a node %s";
-        for (SharedSettings settings : SharedSettings.values()) {
-            Set<String> changed =
-                    settings.changedDirectives(
-                            HaCfText.of(before.get(ConfigFiles.HA_CF).text()),
-                            HaCfText.of(after.get(ConfigFiles.HA_CF).text()));
-            if (!changed.isEmpty()) {
-                objections.add(
-                        objection.formatted(
-                                String.join(" and ", changed) + " in ha.cf",
-                                "offline " + names(),
-                                settings.consequence));
-            }
-        }
-        if (!KeyFile.parse(before.get(ConfigFiles.AUTHKEYS).text())
-                .equals(KeyFile.parse(after.get(ConfigFiles.AUTHKEYS).text()))) {
-            objections.add(
-                    objection.formatted(
-                            "the keys in authkeys",
-                            "offline " + names(),
-                            SharedSettings.LINKS.consequence));
-        }
-        return objections;
+  /** Refuses a change that the skipped members must not miss. The wanted files must be set. */
+  void requireHarmlessChange() {
+    if (isEmpty()) {
+      return;
     }
+    List<String> objections = findUnsafeChanges();
+    if (!objections.isEmpty()) {
+      throw new NodeException(
+          String.join("\n", objections)
+              + "\nnothing was changed; take that back, or wait until all members"
+              + " are up; if a member is gone for good, use ha node remove");
+    }
+  }
 
-    /** The differences of the peers usually show the edit, but all peers may be offline. */
-    void printEditOfOnlyNode() {
-        ClusterNode node = nodes.getFirst();
-        if (isEmpty() || nodes.size() > 1 || !coordinator.holdsEdit(node)) {
-            return;
-        }
-        new ChangeRecorder(coordinator, nodes)
-                .filesBefore(node)
-                .forEach(
-                        (name, before) -> {
-                            NodeFile after = node.wanted.getOrDefault(name, before);
-                            if (!after.text().equals(before.text())) {
-                                coordinator.print(
-                                        node.name
-                                                + ": "
-                                                + FileDiff.describe(
-                                                        name,
-                                                        before.owner().isEmpty()
-                                                                ? after.withText(before.text())
-                                                                : before,
-                                                        after));
-                            }
-                        });
+  /** Compares one node's files, preferably the source's, because an outdated one catches up. */
+  private List<String> findUnsafeChanges() {
+    ChangeRecorder history = new ChangeRecorder(coordinator, nodes);
+    List<ClusterNode> sourceFirst =
+        nodes.stream().sorted(Comparator.comparing(it -> !coordinator.isSource(it))).toList();
+    for (ClusterNode node : sourceFirst) {
+      Map<String, NodeFile> before = history.filesBefore(node);
+      if (!before.isEmpty()) {
+        return findUnsafeChanges(before, node.wanted);
+      }
     }
+    ClusterNode source = sourceFirst.getFirst();
+    return source.loaded.isEmpty()
+        ? List.of(
+            source.name
+                + ": the files before the edit are unknown, so it cannot be"
+                + " checked; ha reload loads it on this node alone")
+        : findUnsafeChanges(source.loaded, source.wanted);
+  }
 
-    /** A minority cannot tell dead members from a majority that runs behind a broken link. */
-    void requireMajority(NodeFiles.Validation verdict) {
-        if (verdict.needsMajority() && nodes.size() <= failures.size()) {
-            throw new NodeException(
-                    ("only %d of %d members are reachable, and the others may be running without"
-                                    + " them\nnothing was changed; --skip-offline needs a majority")
-                            .formatted(nodes.size(), nodes.size() + failures.size()));
-        }
+  private List<String> findUnsafeChanges(
+      Map<String, NodeFile> before, Map<String, NodeFile> after) {
+    List<String> objections = new ArrayList<>();
+    String objection = "%s cannot change without the %s: on its return, such a node %s";
+    for (SharedSettings settings : SharedSettings.values()) {
+      Set<String> changed =
+          settings.changedDirectives(
+              HaCfText.of(before.get(ConfigFiles.HA_CF).text()),
+              HaCfText.of(after.get(ConfigFiles.HA_CF).text()));
+      if (!changed.isEmpty()) {
+        objections.add(
+            objection.formatted(
+                String.join(" and ", changed) + " in ha.cf",
+                "offline " + names(),
+                settings.consequence));
+      }
     }
+    if (!KeyFile.parse(before.get(ConfigFiles.AUTHKEYS).text())
+        .equals(KeyFile.parse(after.get(ConfigFiles.AUTHKEYS).text()))) {
+      objections.add(
+          objection.formatted(
+              "the keys in authkeys", "offline " + names(), SharedSettings.LINKS.consequence));
+    }
+    return objections;
+  }
 
-    /** What the operator has to do later. */
-    String nextStep() {
-        boolean one = failures.size() == 1;
-        return "%s still %s the old files; when %s back, run ha apply on %s"
-                .formatted(
-                        String.join(", ", failures.keySet()),
-                        one ? "has" : "have",
-                        one ? "it is" : "they are",
-                        coordinator.localName());
+  /** The differences of the peers usually show the edit, but all peers may be offline. */
+  void printEditOfOnlyNode() {
+    ClusterNode node = nodes.getFirst();
+    if (isEmpty() || nodes.size() > 1 || !coordinator.holdsEdit(node)) {
+      return;
     }
+    new ChangeRecorder(coordinator, nodes)
+        .filesBefore(node)
+        .forEach(
+            (name, before) -> {
+              NodeFile after = node.wanted.getOrDefault(name, before);
+              if (!after.text().equals(before.text())) {
+                coordinator.print(
+                    node.name
+                        + ": "
+                        + FileDiff.describe(
+                            name,
+                            before.owner().isEmpty() ? after.withText(before.text()) : before,
+                            after));
+              }
+            });
+  }
 
-    private String names() {
-        return (failures.size() == 1 ? "node " : "nodes ") + String.join(", ", failures.keySet());
+  /** A minority cannot tell dead members from a majority that runs behind a broken link. */
+  void requireMajority(NodeFiles.Validation verdict) {
+    if (verdict.needsMajority() && nodes.size() <= failures.size()) {
+      throw new NodeException(
+          ("only %d of %d members are reachable, and the others may be running without"
+                  + " them\nnothing was changed; --skip-offline needs a majority")
+              .formatted(nodes.size(), nodes.size() + failures.size()));
     }
+  }
+
+  /** What the operator has to do later. */
+  String nextStep() {
+    boolean one = failures.size() == 1;
+    return "%s still %s the old files; when %s back, run ha apply on %s"
+        .formatted(
+            String.join(", ", failures.keySet()),
+            one ? "has" : "have",
+            one ? "it is" : "they are",
+            coordinator.localName());
+  }
+
+  private String names() {
+    return (failures.size() == 1 ? "node " : "nodes ") + String.join(", ", failures.keySet());
+  }
 }

@@ -8,29 +8,29 @@ import java.util.List;
  * build replaces each with a query.
  */
 public final class CompletionPlaceholders {
-    private CompletionPlaceholders() {}
+  private CompletionPlaceholders() {}
 
-    /** For a parameter that names a group. */
-    public record Groups() implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return List.of("@groups@").iterator();
-        }
+  /** For a parameter that names a group. */
+  public record Groups() implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return List.of("@groups@").iterator();
     }
+  }
 
-    /** For a parameter that names a node. */
-    public record Nodes() implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return List.of("@nodes@").iterator();
-        }
+  /** For a parameter that names a node. */
+  public record Nodes() implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return List.of("@nodes@").iterator();
     }
+  }
 
-    /** For a parameter that names a group or a node. */
-    public record Both() implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return List.of("@groups@ @nodes@").iterator();
-        }
+  /** For a parameter that names a group or a node. */
+  public record Both() implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return List.of("@groups@ @nodes@").iterator();
     }
+  }
 }

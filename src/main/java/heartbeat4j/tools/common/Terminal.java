@@ -5,15 +5,15 @@ package heartbeat4j.tools.common;
  * also requires standard input to be one.
  */
 public final class Terminal {
-    private Terminal() {}
+  private Terminal() {}
 
-    public static boolean isPresent() {
-        return Boolean.getBoolean("heartbeat.terminal");
-    }
+  public static boolean isPresent() {
+    return Boolean.getBoolean("heartbeat.terminal");
+  }
 
-    /** NO_COLOR (no-color.org) switches colours off. */
-    public static boolean isColourEnabled() {
-        String noColour = System.getenv("NO_COLOR");
-        return isPresent() && (noColour == null || noColour.isEmpty());
-    }
+  /** NO_COLOR (no-color.org) switches colours off. */
+  public static boolean isColourEnabled() {
+    String noColour = System.getenv("NO_COLOR");
+    return isPresent() && (noColour == null || noColour.isEmpty());
+  }
 }

@@ -1,7 +1,6 @@
 package heartbeat4j.tools.demo;
 
 import heartbeat4j.linux.HelperProcess;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,114 +13,113 @@ import java.util.Map;
 
 /** The demo's two hosts, driven through hosts.sh; closing removes them. */
 final class DemoHosts implements AutoCloseable {
-    static final String LAB = "demo";
-    static final String VIP = "198.51.100.100";
-    static final List<String> NAMES = List.of("primary", "secondary");
+  static final String LAB = "demo";
+  static final String VIP = "198.51.100.100";
+  static final List<String> NAMES = List.of("primary", "secondary");
 
-    private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(5);
 
-    private final DemoProgram program;
-    private final Path root;
-    private final Path script;
+  private final DemoProgram program;
+  private final Path root;
+  private final Path script;
 
-    DemoHosts(DemoProgram program, Path root) {
-        this.program = program;
-        this.root = root;
-        this.script = DemoProgram.hostsScript().orElseThrow();
+  DemoHosts(DemoProgram program, Path root) {
+    this.program = program;
+    this.root = root;
+    this.script = DemoProgram.hostsScript().orElseThrow();
+  }
+
+  Map<String, String> environment() {
+    return Map.of(
+        "LAB", LAB,
+        "LAB_ROOT", root.toString(),
+        "LAB_ETC", program.configTemplateDirectory().toString(),
+        "LAB_PATH", program.commandDirectory().toString());
+  }
+
+  Path script() {
+    return script;
+  }
+
+  Path hostDirectory(String host) {
+    return root.resolve(LAB).resolve(host);
+  }
+
+  void createAndConfigure(DemoTiming timing) throws IOException {
+    runHostsScript("up", "primary", "secondary");
+    for (String host : NAMES) {
+      Path directory = hostDirectory(host).resolve("ha.d");
+      writeFile(directory.resolve("ha.cf"), "rw-r--r--", timing.renderHaCf());
+      writeFile(directory.resolve("authkeys"), "rw-------", "auth 1\n1 sha1 only-a-demo\n");
+      writeFile(directory.resolve("haresources"), "rw-r--r--", "primary " + VIP + "/24/eth0\n");
     }
+  }
 
-    Map<String, String> environment() {
-        return Map.of(
-                "LAB", LAB,
-                "LAB_ROOT", root.toString(),
-                "LAB_ETC", program.configTemplateDirectory().toString(),
-                "LAB_PATH", program.commandDirectory().toString());
-    }
+  private static void writeFile(Path file, String permissions, String text) throws IOException {
+    Files.deleteIfExists(file);
+    Files.writeString(file, text);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+  }
 
-    Path script() {
-        return script;
-    }
+  void startDaemon(String host) throws IOException {
+    runHostsScript("start", host, program.daemonPath().toString(), "-f");
+  }
 
-    Path hostDirectory(String host) {
-        return root.resolve(LAB).resolve(host);
+  /** Runs a hosts.sh command. On failure, its output becomes the exception's message. */
+  void runHostsScript(String... arguments) throws IOException {
+    HelperProcess.Result result = hostsScript(arguments).runLeavingDaemons(SCRIPT_TIMEOUT);
+    if (!result.succeeded()) {
+      throw new IOException(result.text().strip());
     }
+  }
 
-    void createAndConfigure(DemoTiming timing) throws IOException {
-        runHostsScript("up", "primary", "secondary");
-        for (String host : NAMES) {
-            Path directory = hostDirectory(host).resolve("ha.d");
-            writeFile(directory.resolve("ha.cf"), "rw-r--r--", timing.renderHaCf());
-            writeFile(directory.resolve("authkeys"), "rw-------", "auth 1\n1 sha1 only-a-demo\n");
-            writeFile(
-                    directory.resolve("haresources"), "rw-r--r--", "primary " + VIP + "/24/eth0\n");
-        }
-    }
+  /** Starts a long-running command. The caller reads its output; {@link #close} ends it. */
+  Process startInBackground(String... arguments) throws IOException {
+    Process process = hostsScript(arguments).start();
+    process.getOutputStream().close();
+    return process;
+  }
 
-    private static void writeFile(Path file, String permissions, String text) throws IOException {
-        Files.deleteIfExists(file);
-        Files.writeString(file, text);
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
-    }
+  private HelperProcess hostsScript(String... arguments) {
+    List<String> command = new ArrayList<>(List.of("bash", script.toString()));
+    command.addAll(List.of(arguments));
+    return HelperProcess.of(command).withEnvironment(environment()).withErrorsInOutput();
+  }
 
-    void startDaemon(String host) throws IOException {
-        runHostsScript("start", host, program.daemonPath().toString(), "-f");
-    }
+  /** When hosts.sh cut the power, in microseconds since the epoch. */
+  long powerCutMicros(String host) throws IOException {
+    String seconds = Files.readString(hostDirectory(host).resolve("power_cut")).strip();
+    return Long.parseLong(seconds.replace(".", "").replace(",", ""));
+  }
 
-    /** Runs a hosts.sh command. On failure, its output becomes the exception's message. */
-    void runHostsScript(String... arguments) throws IOException {
-        HelperProcess.Result result = hostsScript(arguments).runLeavingDaemons(SCRIPT_TIMEOUT);
-        if (!result.succeeded()) {
-            throw new IOException(result.text().strip());
-        }
+  /** The last lines of each host's logs, for diagnosing a failed step. */
+  String logTails() {
+    StringBuilder text = new StringBuilder();
+    for (String host : NAMES) {
+      for (String log : List.of("ha-log", "ha-debug", "console")) {
+        text.append("--- ").append(host).append(" /var/log/").append(log).append('\n');
+        tail(hostDirectory(host).resolve("log").resolve(log))
+            .forEach(l -> text.append(l).append('\n'));
+      }
     }
+    return text.toString();
+  }
 
-    /** Starts a long-running command. The caller reads its output; {@link #close} ends it. */
-    Process startInBackground(String... arguments) throws IOException {
-        Process process = hostsScript(arguments).start();
-        process.getOutputStream().close();
-        return process;
+  private static List<String> tail(Path log) {
+    try {
+      List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
+      return lines.subList(Math.max(0, lines.size() - 30), lines.size());
+    } catch (IOException e) {
+      return List.of("(none)");
     }
+  }
 
-    private HelperProcess hostsScript(String... arguments) {
-        List<String> command = new ArrayList<>(List.of("bash", script.toString()));
-        command.addAll(List.of(arguments));
-        return HelperProcess.of(command).withEnvironment(environment()).withErrorsInOutput();
+  @Override
+  public void close() {
+    try {
+      runHostsScript("down");
+    } catch (IOException e) {
+      System.err.println("ha demo: cannot clean up " + root + ": " + e.getMessage());
     }
-
-    /** When hosts.sh cut the power, in microseconds since the epoch. */
-    long powerCutMicros(String host) throws IOException {
-        String seconds = Files.readString(hostDirectory(host).resolve("power_cut")).strip();
-        return Long.parseLong(seconds.replace(".", "").replace(",", ""));
-    }
-
-    /** The last lines of each host's logs, for diagnosing a failed step. */
-    String logTails() {
-        StringBuilder text = new StringBuilder();
-        for (String host : NAMES) {
-            for (String log : List.of("ha-log", "ha-debug", "console")) {
-                text.append("--- ").append(host).append(" /var/log/").append(log).append('\n');
-                tail(hostDirectory(host).resolve("log").resolve(log))
-                        .forEach(l -> text.append(l).append('\n'));
-            }
-        }
-        return text.toString();
-    }
-
-    private static List<String> tail(Path log) {
-        try {
-            List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
-            return lines.subList(Math.max(0, lines.size() - 30), lines.size());
-        } catch (IOException e) {
-            return List.of("(none)");
-        }
-    }
-
-    @Override
-    public void close() {
-        try {
-            runHostsScript("down");
-        } catch (IOException e) {
-            System.err.println("ha demo: cannot clean up " + root + ": " + e.getMessage());
-        }
-    }
+  }
 }

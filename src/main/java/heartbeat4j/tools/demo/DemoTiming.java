@@ -2,8 +2,8 @@ package heartbeat4j.tools.demo;
 
 /** The timing directives of the demo's ha.cf, in ha.cf syntax. */
 record DemoTiming(String keepalive, String deadtime, String initdead) {
-    String renderHaCf() {
-        return """
+  String renderHaCf() {
+    return """
         logfile /var/log/ha-log
         debugfile /var/log/ha-debug
         keepalive %s
@@ -13,6 +13,6 @@ record DemoTiming(String keepalive, String deadtime, String initdead) {
         bcast eth0
         node primary secondary
         """
-                .formatted(keepalive, deadtime, initdead);
-    }
+        .formatted(keepalive, deadtime, initdead);
+  }
 }

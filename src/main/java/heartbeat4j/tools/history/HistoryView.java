@@ -4,7 +4,6 @@ import heartbeat4j.daemon.history.EventKind;
 import heartbeat4j.daemon.history.Failover;
 import heartbeat4j.daemon.history.HistoryReport;
 import heartbeat4j.daemon.history.TimedEvent;
-
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -22,75 +21,74 @@ import java.util.stream.Stream;
  * also show their offset from its start, and a summary follows its last step.
  */
 public final class HistoryView {
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
-    private HistoryView() {}
+  private HistoryView() {}
 
-    public static List<String> lines(HistoryReport report, ZoneId zone) {
-        Map<TimedEvent, Long> offsets = new HashMap<>();
-        Map<TimedEvent, Failover> endings = new HashMap<>();
-        for (Failover failover : report.failovers()) {
-            failover.steps().forEach(it -> offsets.put(it, it.millis() - failover.startMillis()));
-            endings.put(failover.steps().getLast(), failover);
-        }
-        int width = report.events().stream().mapToInt(it -> it.node().length()).max().orElse(1);
-        List<String> lines = new ArrayList<>();
-        for (TimedEvent event : eventsWithOutageStarts(report)) {
-            String offset = offsets.containsKey(event) ? "+" + offsets.get(event) + " ms" : "";
-            lines.add(
-                    TIME.format(Instant.ofEpochMilli(event.millis()).atZone(zone))
-                            + ("  " + event.node() + " ".repeat(width - event.node().length()))
-                            + (" ".repeat(Math.max(1, 11 - offset.length())) + offset)
-                            + ("  " + event.event().describe()));
-            Failover ended = endings.remove(event);
-            if (ended != null) {
-                lines.add("  => " + summarizeFailover(ended));
-            }
-        }
-        return lines;
+  public static List<String> lines(HistoryReport report, ZoneId zone) {
+    Map<TimedEvent, Long> offsets = new HashMap<>();
+    Map<TimedEvent, Failover> endings = new HashMap<>();
+    for (Failover failover : report.failovers()) {
+      failover.steps().forEach(it -> offsets.put(it, it.millis() - failover.startMillis()));
+      endings.put(failover.steps().getLast(), failover);
     }
-
-    private static List<TimedEvent> eventsWithOutageStarts(HistoryReport report) {
-        Stream<TimedEvent> outages =
-                report.failovers().stream()
-                        .map(it -> it.steps().getFirst())
-                        .filter(it -> it.is(EventKind.OUTAGE_BEGAN))
-                        .distinct();
-        Stream<TimedEvent> recorded =
-                report.events().stream().filter(it -> !it.is(EventKind.OUTAGE_BEGAN));
-        return Stream.concat(recorded, outages)
-                .sorted(Comparator.comparingLong(TimedEvent::millis))
-                .toList();
+    int width = report.events().stream().mapToInt(it -> it.node().length()).max().orElse(1);
+    List<String> lines = new ArrayList<>();
+    for (TimedEvent event : eventsWithOutageStarts(report)) {
+      String offset = offsets.containsKey(event) ? "+" + offsets.get(event) + " ms" : "";
+      lines.add(
+          TIME.format(Instant.ofEpochMilli(event.millis()).atZone(zone))
+              + ("  " + event.node() + " ".repeat(width - event.node().length()))
+              + (" ".repeat(Math.max(1, 11 - offset.length())) + offset)
+              + ("  " + event.event().describe()));
+      Failover ended = endings.remove(event);
+      if (ended != null) {
+        lines.add("  => " + summarizeFailover(ended));
+      }
     }
+    return lines;
+  }
 
-    /** One line with the group, the nodes, the result and the duration of each stage. */
-    public static String summarizeFailover(Failover failover) {
-        String result =
-                switch (failover.result()) {
-                    case OK -> "took " + failover.durationMillis() + " ms";
-                    case FAILED -> "failed after " + failover.durationMillis() + " ms";
-                    case INCOMPLETE -> "has not completed";
-                };
-        String stages =
-                failover.stageDurations().entrySet().stream()
-                        .map(it -> it.getKey().code() + " " + it.getValue())
-                        .collect(Collectors.joining(", "));
-        String what =
-                failover.from().isEmpty()
-                        ? "start of " + failover.group() + " on "
-                        : "takeover of " + failover.group() + " from " + failover.from() + " to ";
-        return what + failover.to() + " " + result + (stages.isEmpty() ? "" : " (" + stages + ")");
-    }
+  private static List<TimedEvent> eventsWithOutageStarts(HistoryReport report) {
+    Stream<TimedEvent> outages =
+        report.failovers().stream()
+            .map(it -> it.steps().getFirst())
+            .filter(it -> it.is(EventKind.OUTAGE_BEGAN))
+            .distinct();
+    Stream<TimedEvent> recorded =
+        report.events().stream().filter(it -> !it.is(EventKind.OUTAGE_BEGAN));
+    return Stream.concat(recorded, outages)
+        .sorted(Comparator.comparingLong(TimedEvent::millis))
+        .toList();
+  }
 
-    /** A line for each node whose events are missing or incomplete. */
-    public static List<String> missingEventWarnings(HistoryReport report) {
-        return report.sources().stream()
-                .filter(it -> !it.problem().isEmpty())
-                .map(
-                        it ->
-                                (it.included() ? "Incomplete: " : "Missing: ")
-                                        + (it.node() + ": " + it.problem()))
-                .toList();
-    }
+  /** One line with the group, the nodes, the result and the duration of each stage. */
+  public static String summarizeFailover(Failover failover) {
+    String result =
+        switch (failover.result()) {
+          case OK -> "took " + failover.durationMillis() + " ms";
+          case FAILED -> "failed after " + failover.durationMillis() + " ms";
+          case INCOMPLETE -> "has not completed";
+        };
+    String stages =
+        failover.stageDurations().entrySet().stream()
+            .map(it -> it.getKey().code() + " " + it.getValue())
+            .collect(Collectors.joining(", "));
+    String what =
+        failover.from().isEmpty()
+            ? "start of " + failover.group() + " on "
+            : "takeover of " + failover.group() + " from " + failover.from() + " to ";
+    return what + failover.to() + " " + result + (stages.isEmpty() ? "" : " (" + stages + ")");
+  }
+
+  /** A line for each node whose events are missing or incomplete. */
+  public static List<String> missingEventWarnings(HistoryReport report) {
+    return report.sources().stream()
+        .filter(it -> !it.problem().isEmpty())
+        .map(
+            it ->
+                (it.included() ? "Incomplete: " : "Missing: ") + (it.node() + ": " + it.problem()))
+        .toList();
+  }
 }

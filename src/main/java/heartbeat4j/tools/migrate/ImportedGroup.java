@@ -2,7 +2,6 @@ package heartbeat4j.tools.migrate;
 
 import heartbeat4j.tools.migrate.keepalived.VirtualRoute;
 import heartbeat4j.tools.migrate.keepalived.VrrpInstance;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,38 +15,38 @@ import java.util.Optional;
  * @param nopreempt whether one of its instances does not preempt, on any host
  */
 record ImportedGroup(
-        Optional<VrrpInstance> syncGroup,
-        List<VrrpInstance> members,
-        NodeRanking ranking,
-        List<String> resources,
-        List<PerNode<VirtualRoute>> routes,
-        boolean nopreempt) {
-    /** Followed by one or more zeros, the first resource of a group without a virtual IP. */
-    static final String PLACEHOLDER = "Delay::";
+    Optional<VrrpInstance> syncGroup,
+    List<VrrpInstance> members,
+    NodeRanking ranking,
+    List<String> resources,
+    List<PerNode<VirtualRoute>> routes,
+    boolean nopreempt) {
+  /** Followed by one or more zeros, the first resource of a group without a virtual IP. */
+  static final String PLACEHOLDER = "Delay::";
 
-    boolean hasVirtualIp() {
-        return !haresourcesName().startsWith(PLACEHOLDER);
-    }
+  boolean hasVirtualIp() {
+    return !haresourcesName().startsWith(PLACEHOLDER);
+  }
 
-    VrrpInstance firstInstance() {
-        return members.getFirst();
-    }
+  VrrpInstance firstInstance() {
+    return members.getFirst();
+  }
 
-    /** The name of the sync group, or else of the instance. */
-    String keepalivedName() {
-        return syncGroup.orElse(firstInstance()).name;
-    }
+  /** The name of the sync group, or else of the instance. */
+  String keepalivedName() {
+    return syncGroup.orElse(firstInstance()).name;
+  }
 
-    /** The sync group, where there is one, and its instances. */
-    List<VrrpInstance> allInstances() {
-        List<VrrpInstance> all = new ArrayList<>();
-        syncGroup.ifPresent(all::add);
-        all.addAll(members);
-        return all;
-    }
+  /** The sync group, where there is one, and its instances. */
+  List<VrrpInstance> allInstances() {
+    List<VrrpInstance> all = new ArrayList<>();
+    syncGroup.ifPresent(all::add);
+    all.addAll(members);
+    return all;
+  }
 
-    /** The name by which ha.cf directives refer to the group. */
-    String haresourcesName() {
-        return resources.getFirst();
-    }
+  /** The name by which ha.cf directives refer to the group. */
+  String haresourcesName() {
+    return resources.getFirst();
+  }
 }

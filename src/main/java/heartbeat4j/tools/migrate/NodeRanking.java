@@ -11,7 +11,7 @@ import java.util.Optional;
  *     priority is known
  */
 record NodeRanking(List<String> nodes, Optional<Integer> priorityGap) {
-    NodeRanking {
-        nodes = List.copyOf(nodes);
-    }
+  NodeRanking {
+    nodes = List.copyOf(nodes);
+  }
 }

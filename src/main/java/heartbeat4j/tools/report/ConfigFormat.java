@@ -1,9 +1,8 @@
 package heartbeat4j.tools.report;
 
+import heartbeat4j.balancer.config.DirectorDirective;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
-import heartbeat4j.balancer.config.DirectorDirective;
-
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,165 +12,159 @@ import java.util.regex.Pattern;
  * and the lines of other hosts, and return nothing for an invalid file.
  */
 enum ConfigFormat {
-    HA_CF,
-    AUTHKEYS,
-    HARESOURCES,
-    LOAD_BALANCER,
-    /** {@code NAME=value} lines: OCF parameters, floatip.conf and /etc/default/heartbeat. */
-    ASSIGNMENTS,
-    STONITH,
-    /** A file that holds only a token or password. */
-    SECRET,
-    /** Any other file, such as a script. */
-    OTHER;
+  HA_CF,
+  AUTHKEYS,
+  HARESOURCES,
+  LOAD_BALANCER,
+  /** {@code NAME=value} lines: OCF parameters, floatip.conf and /etc/default/heartbeat. */
+  ASSIGNMENTS,
+  STONITH,
+  /** A file that holds only a token or password. */
+  SECRET,
+  /** Any other file, such as a script. */
+  OTHER;
 
-    private static final Pattern KEY_LINE =
-            Pattern.compile("(?is)\\s*\\d{1,2}\\s+(?:crc|md5|sha\\d{1,3})(\\s.*|)");
-    private static final Pattern AUTH_LINE = Pattern.compile("\\s*auth\\s*\\d{1,2}\\s*");
-    private static final Pattern SETTING =
-            Pattern.compile("(?s)\\s*(?:export\\s+)?([A-Za-z_][\\w-]*)\\s*=\\s*([^=].*)");
-    private static final Pattern MONITOR_COMMAND = Pattern.compile("(?s)command=(.+)");
-    private static final Pattern MONITOR_NUMBER = Pattern.compile("[a-z]+=[0-9.]{1,5}[a-z]{0,3},?");
-    private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"?");
-    private static final Pattern SCRIPT_LITERAL = Pattern.compile("[^$`%\\s]+");
-    private static final Pattern STONITH_HOST =
-            Pattern.compile("\\s*\\S+\\s+(?:\\*|\\S+\\s+\\S+/|.*\\d)");
+  private static final Pattern KEY_LINE =
+      Pattern.compile("(?is)\\s*\\d{1,2}\\s+(?:crc|md5|sha\\d{1,3})(\\s.*|)");
+  private static final Pattern AUTH_LINE = Pattern.compile("\\s*auth\\s*\\d{1,2}\\s*");
+  private static final Pattern SETTING =
+      Pattern.compile("(?s)\\s*(?:export\\s+)?([A-Za-z_][\\w-]*)\\s*=\\s*([^=].*)");
+  private static final Pattern MONITOR_COMMAND = Pattern.compile("(?s)command=(.+)");
+  private static final Pattern MONITOR_NUMBER = Pattern.compile("[a-z]+=[0-9.]{1,5}[a-z]{0,3},?");
+  private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"?");
+  private static final Pattern SCRIPT_LITERAL = Pattern.compile("[^$`%\\s]+");
+  private static final Pattern STONITH_HOST =
+      Pattern.compile("\\s*\\S+\\s+(?:\\*|\\S+\\s+\\S+/|.*\\d)");
 
-    /** Scans a line without its comment, or the text of a comment. */
-    void scan(Span line, ArgumentScanner scanner, boolean comment) {
-        if (line.words().isEmpty()) {
-            return;
-        }
-        SecretPatterns.CONFIGURATION.findSecrets(line).stream()
-                .filter(it -> this != OTHER || it.matcher(SCRIPT_LITERAL).matches())
-                .forEach((this == OTHER ? scanner.forProse() : scanner)::markSecret);
-        switch (this) {
-            case HA_CF -> scanDirective(line, scanner, comment);
-            case AUTHKEYS -> scanKey(line, scanner, comment);
-            case HARESOURCES ->
-                    SecretPatterns.CONFIGURATION
-                            .findResourceArguments(line)
-                            .forEach(argument -> scanResourceArgument(argument, scanner));
-            case LOAD_BALANCER, ASSIGNMENTS -> scanSetting(line, scanner, comment);
-            case STONITH, SECRET -> {
-                if (comment) {
-                    scanner.scanArguments(line);
-                } else {
-                    scanner.scanStonithParameters(line);
-                }
-            }
-            case OTHER -> {}
-        }
+  /** Scans a line without its comment, or the text of a comment. */
+  void scan(Span line, ArgumentScanner scanner, boolean comment) {
+    if (line.words().isEmpty()) {
+      return;
     }
-
-    private static void scanResourceArgument(Span argument, ArgumentScanner scanner) {
-        scanner.markUnknown(argument);
-        scanner.scanArgument(argument);
-    }
-
-    private static void scanDirective(Span line, ArgumentScanner scanner, boolean comment) {
-        Span first = line.words().getFirst();
-        Optional<Directive> exact = Directive.named(first.text());
-        Optional<Directive> directive =
-                exact.isPresent() || comment
-                        ? exact
-                        : ConfigText.closestMatch(first.text(), Directive.keywords())
-                                .flatMap(Directive::named);
-        if (directive.isEmpty()) {
-            if (!comment) {
-                // This may be the rest of a wrapped line, or a comment without its "#".
-                scanner.scanStonithParameters(first);
-                scanner.forProse().scanStonithParameters(line);
-            }
-            return;
-        }
-        switch (directive.get()) {
-            case STONITH_HOST -> {
-                if (!comment || line.matcher(STONITH_HOST).lookingAt()) {
-                    scanner.scanStonithParameters(line.afterWords(3));
-                }
-            }
-            case STONITH -> scanner.scanArguments(line.afterWords(2));
-            case FENCE_AGENT ->
-                    line.afterWords(1).words().stream()
-                            .filter(word -> !word.text().matches("fence_\\w+"))
-                            .forEach(scanner::scanArgument);
-            case ENV, METRICS -> scanner.scanArguments(line.afterWords(1));
-            case MONITOR -> scanMonitor(line.afterWords(2), scanner);
-            case TRACK_SCRIPT, RESPAWN, FAILFAST -> scanner.scanCommand(line.afterWords(2));
-            case FENCE_COMMAND, NOTIFY, NOTIFY_MASTER, NOTIFY_BACKUP, NOTIFY_FAULT, NOTIFY_STOP ->
-                    scanner.scanCommand(line.afterWords(1));
-            default -> {}
-        }
-    }
-
-    private static void scanMonitor(Span options, ArgumentScanner scanner) {
-        for (Span option : options.shellWords()) {
-            Matcher command = option.matcher(MONITOR_COMMAND);
-            if (command.matches()) {
-                scanner.scanCommand(option.group(command, 1));
-            } else if (!option.matcher(MONITOR_NUMBER).matches()) {
-                scanner.scanArgument(option);
-            }
-        }
-    }
-
-    private static void scanKey(Span line, ArgumentScanner scanner, boolean comment) {
-        Matcher key = line.matcher(KEY_LINE);
-        if (key.matches()) {
-            Span rest = line.group(key, 1);
-            scanner.hide(rest.afterWords(0));
-            rest.words().stream().limit(1).forEach(scanner::markSecret);
-            rest.words().forEach(scanner.forProse()::markUnknown);
-        } else if (comment) {
-            line.words().stream()
-                    .filter(word -> word.text().matches("(?s).{16,}|(?=.*\\d).{6,}"))
-                    .forEach(scanner::markUnknown);
-        } else if (!line.matcher(AUTH_LINE).matches()) {
-            line.words().stream()
-                    .filter(word -> !word.text().matches("\\d{1,2}|auth"))
-                    .forEach(scanner::markSecret);
-        }
-    }
-
-    private void scanSetting(Span line, ArgumentScanner scanner, boolean comment) {
-        Matcher setting = line.matcher(SETTING);
-        if (!setting.matches()) {
-            if (!comment) {
-                line.words().stream()
-                        .filter(word -> !DirectorDirective.ALL.containsKey(word.text()))
-                        .forEach(word -> scanner.markUnknown(word.unquoted()));
-            }
-            return;
-        }
-        String name = setting.group(1);
-        Span value = line.group(setting, 2).afterWords(0);
-        if (this == LOAD_BALANCER) {
-            scanBalancerSetting(name, value, scanner);
+    SecretPatterns.CONFIGURATION.findSecrets(line).stream()
+        .filter(it -> this != OTHER || it.matcher(SCRIPT_LITERAL).matches())
+        .forEach((this == OTHER ? scanner.forProse() : scanner)::markSecret);
+    switch (this) {
+      case HA_CF -> scanDirective(line, scanner, comment);
+      case AUTHKEYS -> scanKey(line, scanner, comment);
+      case HARESOURCES ->
+          SecretPatterns.CONFIGURATION
+              .findResourceArguments(line)
+              .forEach(argument -> scanResourceArgument(argument, scanner));
+      case LOAD_BALANCER, ASSIGNMENTS -> scanSetting(line, scanner, comment);
+      case STONITH, SECRET -> {
+        if (comment) {
+          scanner.scanArguments(line);
         } else {
-            scanner.scanValue(name, value);
+          scanner.scanStonithParameters(line);
         }
+      }
+      case OTHER -> {}
     }
+  }
 
-    private static void scanBalancerSetting(String name, Span value, ArgumentScanner scanner) {
-        switch (name) {
-            case "callback",
-                    "checkcommand",
-                    "execute",
-                    "fallbackcommand",
-                    "quorum_up",
-                    "quorum_down" ->
-                    scanner.scanCommand(value);
-            case "request" -> scanner.scanRequest(value.unquoted());
-            case "real", "real6", "virtual", "virtual6" ->
-                    value.findAll(QUOTED).stream().limit(1).forEach(scanner::scanRequest);
-            case "comment" -> scanner.forProse().markUnknown(value.unquoted());
-            default -> {
-                DirectorDirective directive = DirectorDirective.ALL.get(name);
-                if (directive == null || directive.isSecret()) {
-                    scanner.scanValue(name, value);
-                }
-            }
-        }
+  private static void scanResourceArgument(Span argument, ArgumentScanner scanner) {
+    scanner.markUnknown(argument);
+    scanner.scanArgument(argument);
+  }
+
+  private static void scanDirective(Span line, ArgumentScanner scanner, boolean comment) {
+    Span first = line.words().getFirst();
+    Optional<Directive> exact = Directive.named(first.text());
+    Optional<Directive> directive =
+        exact.isPresent() || comment
+            ? exact
+            : ConfigText.closestMatch(first.text(), Directive.keywords()).flatMap(Directive::named);
+    if (directive.isEmpty()) {
+      if (!comment) {
+        // This may be the rest of a wrapped line, or a comment without its "#".
+        scanner.scanStonithParameters(first);
+        scanner.forProse().scanStonithParameters(line);
+      }
+      return;
     }
+    switch (directive.get()) {
+      case STONITH_HOST -> {
+        if (!comment || line.matcher(STONITH_HOST).lookingAt()) {
+          scanner.scanStonithParameters(line.afterWords(3));
+        }
+      }
+      case STONITH -> scanner.scanArguments(line.afterWords(2));
+      case FENCE_AGENT ->
+          line.afterWords(1).words().stream()
+              .filter(word -> !word.text().matches("fence_\\w+"))
+              .forEach(scanner::scanArgument);
+      case ENV, METRICS -> scanner.scanArguments(line.afterWords(1));
+      case MONITOR -> scanMonitor(line.afterWords(2), scanner);
+      case TRACK_SCRIPT, RESPAWN, FAILFAST -> scanner.scanCommand(line.afterWords(2));
+      case FENCE_COMMAND, NOTIFY, NOTIFY_MASTER, NOTIFY_BACKUP, NOTIFY_FAULT, NOTIFY_STOP ->
+          scanner.scanCommand(line.afterWords(1));
+      default -> {}
+    }
+  }
+
+  private static void scanMonitor(Span options, ArgumentScanner scanner) {
+    for (Span option : options.shellWords()) {
+      Matcher command = option.matcher(MONITOR_COMMAND);
+      if (command.matches()) {
+        scanner.scanCommand(option.group(command, 1));
+      } else if (!option.matcher(MONITOR_NUMBER).matches()) {
+        scanner.scanArgument(option);
+      }
+    }
+  }
+
+  private static void scanKey(Span line, ArgumentScanner scanner, boolean comment) {
+    Matcher key = line.matcher(KEY_LINE);
+    if (key.matches()) {
+      Span rest = line.group(key, 1);
+      scanner.hide(rest.afterWords(0));
+      rest.words().stream().limit(1).forEach(scanner::markSecret);
+      rest.words().forEach(scanner.forProse()::markUnknown);
+    } else if (comment) {
+      line.words().stream()
+          .filter(word -> word.text().matches("(?s).{16,}|(?=.*\\d).{6,}"))
+          .forEach(scanner::markUnknown);
+    } else if (!line.matcher(AUTH_LINE).matches()) {
+      line.words().stream()
+          .filter(word -> !word.text().matches("\\d{1,2}|auth"))
+          .forEach(scanner::markSecret);
+    }
+  }
+
+  private void scanSetting(Span line, ArgumentScanner scanner, boolean comment) {
+    Matcher setting = line.matcher(SETTING);
+    if (!setting.matches()) {
+      if (!comment) {
+        line.words().stream()
+            .filter(word -> !DirectorDirective.ALL.containsKey(word.text()))
+            .forEach(word -> scanner.markUnknown(word.unquoted()));
+      }
+      return;
+    }
+    String name = setting.group(1);
+    Span value = line.group(setting, 2).afterWords(0);
+    if (this == LOAD_BALANCER) {
+      scanBalancerSetting(name, value, scanner);
+    } else {
+      scanner.scanValue(name, value);
+    }
+  }
+
+  private static void scanBalancerSetting(String name, Span value, ArgumentScanner scanner) {
+    switch (name) {
+      case "callback", "checkcommand", "execute", "fallbackcommand", "quorum_up", "quorum_down" ->
+          scanner.scanCommand(value);
+      case "request" -> scanner.scanRequest(value.unquoted());
+      case "real", "real6", "virtual", "virtual6" ->
+          value.findAll(QUOTED).stream().limit(1).forEach(scanner::scanRequest);
+      case "comment" -> scanner.forProse().markUnknown(value.unquoted());
+      default -> {
+        DirectorDirective directive = DirectorDirective.ALL.get(name);
+        if (directive == null || directive.isSecret()) {
+          scanner.scanValue(name, value);
+        }
+      }
+    }
+  }
 }

@@ -1,7 +1,6 @@
 package heartbeat4j.tools.report;
 
 import heartbeat4j.config.ConfigFiles;
-
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -12,38 +11,38 @@ import java.util.regex.Pattern;
  * of scripts readable, because the operator must review them.
  */
 public final class DiffMasker {
-    /** As in mysql -p, ipmitool -P, curl -su, redis-cli -a and ldapsearch -w. */
-    private static final Pattern LOGIN_OPTION =
-            Pattern.compile(
-                    "(?<![\\w-])(?:-[A-Za-z]{1,4}u +|-[pPuUaw] *"
-                            + "|--(?:proxy-)?(?:user|auth|pass|token|secret)[\\w-]*[ =]+)"
-                            + "(?!-|\"?\\$)("
-                            + Span.SHELL_WORD
-                            + ")");
+  /** As in mysql -p, ipmitool -P, curl -su, redis-cli -a and ldapsearch -w. */
+  private static final Pattern LOGIN_OPTION =
+      Pattern.compile(
+          "(?<![\\w-])(?:-[A-Za-z]{1,4}u +|-[pPuUaw] *"
+              + "|--(?:proxy-)?(?:user|auth|pass|token|secret)[\\w-]*[ =]+)"
+              + "(?!-|\"?\\$)("
+              + Span.SHELL_WORD
+              + ")");
 
-    private static final Pattern URL = Pattern.compile("https?://[^\\s\"']+");
-    private static final Pattern COMMENT = Pattern.compile("#[#\\s]*+(.+)");
+  private static final Pattern URL = Pattern.compile("https?://[^\\s\"']+");
+  private static final Pattern COMMENT = Pattern.compile("#[#\\s]*+(.+)");
 
-    private DiffMasker() {}
+  private DiffMasker() {}
 
-    /** Masks one line of the file; the names of the nodes stay readable. */
-    public static String mask(String file, String text, List<String> nodes) {
-        PublicWords words = new PublicWords(nodes, List.of());
-        BitSet masked = new BitSet();
-        ArgumentScanner scanner = new ArgumentScanner(words, new SecretValues(words), masked);
-        Span line = Span.of(text);
-        SecretPatterns.CONFIGURATION.findSecrets(line).forEach(scanner::hide);
-        line.findAll(URL).forEach(scanner::scanRequest);
-        line.findAll(LOGIN_OPTION).stream()
-                .filter(it -> !words.isHostOrPath(it.unquoted().text()))
-                .forEach(scanner::hide);
-        if (file.equals(ConfigFiles.HA_CF)) {
-            Span code = Masker.withoutComment(ConfigFormat.HA_CF, line);
-            ConfigFormat.HA_CF.scan(code, scanner, false);
-            line.from(code.end())
-                    .findAll(COMMENT)
-                    .forEach(it -> ConfigFormat.HA_CF.scan(it, scanner, true));
-        }
-        return Masker.replace(text, masked, Map.of());
+  /** Masks one line of the file; the names of the nodes stay readable. */
+  public static String mask(String file, String text, List<String> nodes) {
+    PublicWords words = new PublicWords(nodes, List.of());
+    BitSet masked = new BitSet();
+    ArgumentScanner scanner = new ArgumentScanner(words, new SecretValues(words), masked);
+    Span line = Span.of(text);
+    SecretPatterns.CONFIGURATION.findSecrets(line).forEach(scanner::hide);
+    line.findAll(URL).forEach(scanner::scanRequest);
+    line.findAll(LOGIN_OPTION).stream()
+        .filter(it -> !words.isHostOrPath(it.unquoted().text()))
+        .forEach(scanner::hide);
+    if (file.equals(ConfigFiles.HA_CF)) {
+      Span code = Masker.withoutComment(ConfigFormat.HA_CF, line);
+      ConfigFormat.HA_CF.scan(code, scanner, false);
+      line.from(code.end())
+          .findAll(COMMENT)
+          .forEach(it -> ConfigFormat.HA_CF.scan(it, scanner, true));
     }
+    return Masker.replace(text, masked, Map.of());
+  }
 }

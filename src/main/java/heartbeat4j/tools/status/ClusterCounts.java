@@ -4,7 +4,6 @@ import heartbeat4j.protocol.model.status.NodeStatus;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusDocument.Node;
-
 import java.util.List;
 
 /**
@@ -13,33 +12,31 @@ import java.util.List;
  * @param startedLocally the groups that are started on this node
  */
 record ClusterCounts(long online, long nodes, long started, long startedLocally, long groups) {
-    static ClusterCounts of(StatusDocument document, List<GroupView> groups) {
-        List<Node> members = document.nodes().stream().filter(node -> !node.isPingNode()).toList();
-        return new ClusterCounts(
-                members.stream()
-                        .filter(node -> node.effectiveState().is(NodeStatus.ACTIVE))
-                        .count(),
-                members.size(),
-                groups.stream().filter(it -> it.cluster().isStarted()).count(),
-                countStartedOn(document.self(), groups),
-                groups.size());
-    }
+  static ClusterCounts of(StatusDocument document, List<GroupView> groups) {
+    List<Node> members = document.nodes().stream().filter(node -> !node.isPingNode()).toList();
+    return new ClusterCounts(
+        members.stream().filter(node -> node.effectiveState().is(NodeStatus.ACTIVE)).count(),
+        members.size(),
+        groups.stream().filter(it -> it.cluster().isStarted()).count(),
+        countStartedOn(document.self(), groups),
+        groups.size());
+  }
 
-    static long countStartedOn(String node, List<GroupView> groups) {
-        return groups.stream()
-                .map(GroupView::cluster)
-                .filter(it -> it.isStarted() && it.nodes().contains(node))
-                .count();
-    }
+  static long countStartedOn(String node, List<GroupView> groups) {
+    return groups.stream()
+        .map(GroupView::cluster)
+        .filter(it -> it.isStarted() && it.nodes().contains(node))
+        .count();
+  }
 
-    String describe() {
-        return "%d of %d %s online, %d of %d %s started"
-                .formatted(
-                        online,
-                        nodes,
-                        nodes == 1 ? "node" : "nodes",
-                        started,
-                        groups,
-                        groups == 1 ? "group" : "groups");
-    }
+  String describe() {
+    return "%d of %d %s online, %d of %d %s started"
+        .formatted(
+            online,
+            nodes,
+            nodes == 1 ? "node" : "nodes",
+            started,
+            groups,
+            groups == 1 ? "group" : "groups");
+  }
 }

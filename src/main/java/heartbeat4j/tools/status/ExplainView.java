@@ -7,7 +7,6 @@ import heartbeat4j.protocol.model.status.StatusDocument.Decision;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusDocument.Node;
 import heartbeat4j.protocol.model.status.StatusDocument.ResourceView;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,193 +20,187 @@ import java.util.stream.Stream;
  * @param scriptErrors the output of failed scripts; each line has a group, a tab and a text
  */
 record ExplainView(StatusDocument document, List<String> scriptErrors) {
-    private static final int DECISIONS_MAX = 10;
+  private static final int DECISIONS_MAX = 10;
 
-    /** The names of all groups and nodes. */
-    List<String> groupAndNodeNames() {
-        return Stream.concat(
-                        document.groups().stream().map(GroupView::name),
-                        document.nodes().stream().map(Node::name))
-                .toList();
-    }
+  /** The names of all groups and nodes. */
+  List<String> groupAndNodeNames() {
+    return Stream.concat(
+            document.groups().stream().map(GroupView::name),
+            document.nodes().stream().map(Node::name))
+        .toList();
+  }
 
-    /** Explains all groups, or all nodes if there are no groups. */
-    Optional<String> explainAll() {
-        Stream<String> parts =
-                document.groups().isEmpty()
-                        ? document.nodes().stream().map(this::explainNode)
-                        : document.groups().stream().map(this::explainGroup);
-        return Optional.of(String.join("\n\n", parts.toList()));
-    }
+  /** Explains all groups, or all nodes if there are no groups. */
+  Optional<String> explainAll() {
+    Stream<String> parts =
+        document.groups().isEmpty()
+            ? document.nodes().stream().map(this::explainNode)
+            : document.groups().stream().map(this::explainGroup);
+    return Optional.of(String.join("\n\n", parts.toList()));
+  }
 
-    /** Explains one group or node; empty if the name is unknown. */
-    Optional<String> explain(String name) {
-        return findGroup(name)
-                .map(this::explainGroup)
-                .or(() -> document.findNode(name).map(this::explainNode));
-    }
+  /** Explains one group or node; empty if the name is unknown. */
+  Optional<String> explain(String name) {
+    return findGroup(name)
+        .map(this::explainGroup)
+        .or(() -> document.findNode(name).map(this::explainNode));
+  }
 
-    /** A node takes precedence over a group that matches only by a script or another spelling. */
-    Optional<GroupView> findGroup(String name) {
-        return document.groups().stream()
-                .filter(group -> group.name().equals(name))
-                .findFirst()
-                .or(
-                        () ->
-                                document.groups().stream()
-                                        .filter(it -> matchesName(it, name))
-                                        .findFirst())
-                .or(() -> document.findGroup(name).filter(_ -> document.findNode(name).isEmpty()));
-    }
+  /** A node takes precedence over a group that matches only by a script or another spelling. */
+  Optional<GroupView> findGroup(String name) {
+    return document.groups().stream()
+        .filter(group -> group.name().equals(name))
+        .findFirst()
+        .or(() -> document.groups().stream().filter(it -> matchesName(it, name)).findFirst())
+        .or(() -> document.findGroup(name).filter(_ -> document.findNode(name).isEmpty()));
+  }
 
-    /** Matches the group's name without netmask and interface, or a resource. */
-    private static boolean matchesName(GroupView group, String name) {
-        return group.name().startsWith(name + "/")
-                || group.resources().stream().map(ResourceView::text).anyMatch(name::equals);
-    }
+  /** Matches the group's name without netmask and interface, or a resource. */
+  private static boolean matchesName(GroupView group, String name) {
+    return group.name().startsWith(name + "/")
+        || group.resources().stream().map(ResourceView::text).anyMatch(name::equals);
+  }
 
-    String explainGroup(GroupView group) {
-        StringJoiner lines = new StringJoiner("\n");
-        lines.add("group " + group.name() + ", which prefers " + group.preferred());
-        document.observed()
-                .ifPresentOrElse(
-                        observed -> addObserverDetails(group, observed, lines),
-                        () -> addDaemonDetails(group, lines));
-        addDecisions(lines, decision -> isRelevantToGroup(textWithReason(decision), group));
-        return lines.toString();
-    }
+  String explainGroup(GroupView group) {
+    StringJoiner lines = new StringJoiner("\n");
+    lines.add("group " + group.name() + ", which prefers " + group.preferred());
+    document
+        .observed()
+        .ifPresentOrElse(
+            observed -> addObserverDetails(group, observed, lines),
+            () -> addDaemonDetails(group, lines));
+    addDecisions(lines, decision -> isRelevantToGroup(textWithReason(decision), group));
+    return lines.toString();
+  }
 
-    private void addObserverDetails(
-            GroupView group, StatusDocument.Observed observed, StringJoiner lines) {
-        String wanted = observed.wanted().get(group.name());
-        String prediction = wanted == null ? "would wait" : "would run it on " + wanted;
-        lines.add("  heartbeat4j   " + prediction + ": " + group.reason());
-        String announced =
-                new ObserverView(document, observed, false).describeAnnouncedOwners(group).text();
-        lines.add("  announced by  " + announced);
-    }
+  private void addObserverDetails(
+      GroupView group, StatusDocument.Observed observed, StringJoiner lines) {
+    String wanted = observed.wanted().get(group.name());
+    String prediction = wanted == null ? "would wait" : "would run it on " + wanted;
+    lines.add("  heartbeat4j   " + prediction + ": " + group.reason());
+    String announced =
+        new ObserverView(document, observed, false).describeAnnouncedOwners(group).text();
+    lines.add("  announced by  " + announced);
+  }
 
-    private void addDaemonDetails(GroupView group, StringJoiner lines) {
-        List<String> owners = group.cluster().owners();
-        group.wanted()
-                .map(it -> it.node() + ": " + it.reason())
-                .or(
-                        () ->
-                                Optional.of("no node: none is eligible now")
-                                        .filter(_ -> owners.isEmpty()))
-                .ifPresent(text -> lines.add("  wanted on     " + text));
-        lines.add("  runs on       " + describeWhereItRuns(group, owners));
-        document.fences()
-                .forEach(
-                        fence ->
-                                lines.add(
-                                        "  waits for     fencing of %s %s"
-                                                .formatted(fence.node(), describeFence(fence))));
-        document.condition().waits().stream()
-                .filter(wait -> isRelevantToGroup(wait, group))
-                .forEach(wait -> lines.add("  waits         " + wait));
-        document.describeFindings(group).forEach(text -> lines.add("  note          " + text));
-        lines.add("  on this node  " + group.state() + ": " + group.reason());
-        for (ResourceView resource : group.resources()) {
-            String lastRun = resource.lastRun().isEmpty() ? "not run yet" : resource.lastRun();
-            lines.add("    " + resource.text() + "  " + lastRun);
-        }
-        document.addresses().stream()
-                .filter(address -> address.needsAttention() && address.group().equals(group.name()))
-                .map(a -> "    address %s %s: %s".formatted(a.address(), a.state(), a.reason()))
-                .forEach(lines::add);
-        HealthView.linesForGroup(document, group.name()).forEach(lines::add);
-        String prefix = group.name() + "\t";
-        scriptErrors.stream()
-                .filter(line -> line.startsWith(prefix))
-                .forEach(line -> lines.add("  " + line.substring(prefix.length())));
+  private void addDaemonDetails(GroupView group, StringJoiner lines) {
+    List<String> owners = group.cluster().owners();
+    group
+        .wanted()
+        .map(it -> it.node() + ": " + it.reason())
+        .or(() -> Optional.of("no node: none is eligible now").filter(_ -> owners.isEmpty()))
+        .ifPresent(text -> lines.add("  wanted on     " + text));
+    lines.add("  runs on       " + describeWhereItRuns(group, owners));
+    document
+        .fences()
+        .forEach(
+            fence ->
+                lines.add(
+                    "  waits for     fencing of %s %s"
+                        .formatted(fence.node(), describeFence(fence))));
+    document.condition().waits().stream()
+        .filter(wait -> isRelevantToGroup(wait, group))
+        .forEach(wait -> lines.add("  waits         " + wait));
+    document.describeFindings(group).forEach(text -> lines.add("  note          " + text));
+    lines.add("  on this node  " + group.state() + ": " + group.reason());
+    for (ResourceView resource : group.resources()) {
+      String lastRun = resource.lastRun().isEmpty() ? "not run yet" : resource.lastRun();
+      lines.add("    " + resource.text() + "  " + lastRun);
     }
+    document.addresses().stream()
+        .filter(address -> address.needsAttention() && address.group().equals(group.name()))
+        .map(a -> "    address %s %s: %s".formatted(a.address(), a.state(), a.reason()))
+        .forEach(lines::add);
+    HealthView.linesForGroup(document, group.name()).forEach(lines::add);
+    String prefix = group.name() + "\t";
+    scriptErrors.stream()
+        .filter(line -> line.startsWith(prefix))
+        .forEach(line -> lines.add("  " + line.substring(prefix.length())));
+  }
 
-    /**
-     * A node keeps the ownership of a group that has failed there, and until it is known to be off.
-     */
-    private String describeWhereItRuns(GroupView group, List<String> owners) {
-        if (owners.isEmpty()) {
-            return "nobody";
-        }
-        String names = String.join(", ", owners);
-        if (owners.stream().anyMatch(document::isDead)) {
-            return "unknown; its owner " + names + " is not in contact";
-        }
-        return group.cluster().down() ? "nobody; its owner is " + names : names;
+  /**
+   * A node keeps the ownership of a group that has failed there, and until it is known to be off.
+   */
+  private String describeWhereItRuns(GroupView group, List<String> owners) {
+    if (owners.isEmpty()) {
+      return "nobody";
     }
+    String names = String.join(", ", owners);
+    if (owners.stream().anyMatch(document::isDead)) {
+      return "unknown; its owner " + names + " is not in contact";
+    }
+    return group.cluster().down() ? "nobody; its owner is " + names : names;
+  }
 
-    private String explainNode(Node node) {
-        StringJoiner lines = new StringJoiner("\n");
-        lines.add(
-                "node "
-                        + node.name()
-                        + (node.self() ? " (this node)" : "")
-                        + (node.witness() ? ", a witness" : ""));
-        String lastHeartbeat =
-                node.silentMillis().isPresent()
-                        ? ", last heartbeat "
-                                + StatusView.formatAgo(node.silentMillis().getAsLong())
-                        : node.self() ? "" : ", no heartbeat received";
-        lines.add("  state         " + node.effectiveState() + lastHeartbeat);
-        if (node.shutDown()) {
-            lines.add("  because       it has shut down cleanly");
-        }
-        String diagnosis = document.condition().diagnoses().get(node.name());
-        if (diagnosis != null) {
-            lines.add("  because       " + diagnosis);
-        }
-        node.version().ifPresent(version -> lines.add("  version       " + version));
-        document.admin()
-                .standbySetting(node.name())
-                .ifPresent(it -> lines.add("  standby       " + SettingsView.describeOrigin(it)));
-        lines.add("  holds         " + node.holdings().map(OpenEnum::text).orElse("unknown"));
-        if (node.self() && document.condition().health() > 0) {
-            lines.add("  condition     " + document.condition().detail());
-        }
-        if (node.self() && !document.condition().tiebreaker().isEmpty()) {
-            lines.add("  tie-breaker   " + document.condition().tiebreaker());
-        }
-        List<String> links = new ArrayList<>();
-        node.links().forEach(link -> links.add(link.name() + " " + link.state()));
-        lines.add("  links         " + (links.isEmpty() ? "-" : String.join(", ", links)));
-        document.fences().stream()
-                .filter(fence -> fence.node().text().equals(node.name()))
-                .forEach(fence -> lines.add("  fencing       " + describeFence(fence)));
-        addDecisions(
-                lines, decision -> Mentions.in(textWithReason(decision)).containsNode(node.name()));
-        return lines.toString();
+  private String explainNode(Node node) {
+    StringJoiner lines = new StringJoiner("\n");
+    lines.add(
+        "node "
+            + node.name()
+            + (node.self() ? " (this node)" : "")
+            + (node.witness() ? ", a witness" : ""));
+    String lastHeartbeat =
+        node.silentMillis().isPresent()
+            ? ", last heartbeat " + StatusView.formatAgo(node.silentMillis().getAsLong())
+            : node.self() ? "" : ", no heartbeat received";
+    lines.add("  state         " + node.effectiveState() + lastHeartbeat);
+    if (node.shutDown()) {
+      lines.add("  because       it has shut down cleanly");
     }
+    String diagnosis = document.condition().diagnoses().get(node.name());
+    if (diagnosis != null) {
+      lines.add("  because       " + diagnosis);
+    }
+    node.version().ifPresent(version -> lines.add("  version       " + version));
+    document
+        .admin()
+        .standbySetting(node.name())
+        .ifPresent(it -> lines.add("  standby       " + SettingsView.describeOrigin(it)));
+    lines.add("  holds         " + node.holdings().map(OpenEnum::text).orElse("unknown"));
+    if (node.self() && document.condition().health() > 0) {
+      lines.add("  condition     " + document.condition().detail());
+    }
+    if (node.self() && !document.condition().tiebreaker().isEmpty()) {
+      lines.add("  tie-breaker   " + document.condition().tiebreaker());
+    }
+    List<String> links = new ArrayList<>();
+    node.links().forEach(link -> links.add(link.name() + " " + link.state()));
+    lines.add("  links         " + (links.isEmpty() ? "-" : String.join(", ", links)));
+    document.fences().stream()
+        .filter(fence -> fence.node().text().equals(node.name()))
+        .forEach(fence -> lines.add("  fencing       " + describeFence(fence)));
+    addDecisions(
+        lines, decision -> Mentions.in(textWithReason(decision)).containsNode(node.name()));
+    return lines.toString();
+  }
 
-    private static String describeFence(Status.Fence fence) {
-        return "by " + fence.device() + ": " + fence.describe();
-    }
+  private static String describeFence(Status.Fence fence) {
+    return "by " + fence.device() + ": " + fence.describe();
+  }
 
-    private void addDecisions(StringJoiner lines, Predicate<Decision> filter) {
-        List<Decision> newest =
-                document.newestDecisions(Integer.MAX_VALUE).stream()
-                        .filter(filter)
-                        .limit(DECISIONS_MAX)
-                        .toList();
-        lines.add(newest.isEmpty() ? "  no decisions yet" : "  last decisions");
-        for (Decision decision : newest) {
-            StatusView.addDecision("    ", decision, lines);
-        }
+  private void addDecisions(StringJoiner lines, Predicate<Decision> filter) {
+    List<Decision> newest =
+        document.newestDecisions(Integer.MAX_VALUE).stream()
+            .filter(filter)
+            .limit(DECISIONS_MAX)
+            .toList();
+    lines.add(newest.isEmpty() ? "  no decisions yet" : "  last decisions");
+    for (Decision decision : newest) {
+      StatusView.addDecision("    ", decision, lines);
     }
+  }
 
-    /**
-     * True unless the text names only other groups. Most decisions name none, because they move a
-     * whole local or foreign resource set.
-     */
-    private boolean isRelevantToGroup(String text, GroupView group) {
-        Mentions mentions = Mentions.in(text);
-        return mentions.containsGroup(group.name())
-                || document.groups().stream()
-                        .map(GroupView::name)
-                        .noneMatch(mentions::containsGroup);
-    }
+  /**
+   * True unless the text names only other groups. Most decisions name none, because they move a
+   * whole local or foreign resource set.
+   */
+  private boolean isRelevantToGroup(String text, GroupView group) {
+    Mentions mentions = Mentions.in(text);
+    return mentions.containsGroup(group.name())
+        || document.groups().stream().map(GroupView::name).noneMatch(mentions::containsGroup);
+  }
 
-    private static String textWithReason(Decision decision) {
-        return decision.text() + " " + decision.reason();
-    }
+  private static String textWithReason(Decision decision) {
+    return decision.text() + " " + decision.reason();
+  }
 }

@@ -7,73 +7,68 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.GroupPlacement;
 import heartbeat4j.protocol.model.status.Status.GroupState;
-
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
 
 class GroupAgesTest {
-    private static final GroupName WEB = new GroupName("web");
+  private static final GroupName WEB = new GroupName("web");
 
-    private final GroupAges ages = new GroupAges();
+  private final GroupAges ages = new GroupAges();
 
-    private static Moment at(int seconds) {
-        return new Moment(Duration.ofSeconds(seconds).toNanos());
-    }
+  private static Moment at(int seconds) {
+    return new Moment(Duration.ofSeconds(seconds).toNanos());
+  }
 
-    private void sample(int seconds, String owner, GroupState state) {
-        ages.sample(
-                at(seconds),
-                _ ->
-                        List.of(
-                                new GroupPlacement(
-                                        WEB, List.of(NodeName.of(owner)), List.of(state), false)));
-    }
+  private void sample(int seconds, String owner, GroupState state) {
+    ages.sample(
+        at(seconds),
+        _ -> List.of(new GroupPlacement(WEB, List.of(NodeName.of(owner)), List.of(state), false)));
+  }
 
-    @Test
-    void ageRestartsWhenTheOwnerOrTheStateChanges() {
-        sample(1, "alice", GroupState.RUNNING);
-        sample(5, "alice", GroupState.RUNNING);
-        assertEquals(OptionalLong.of(9000), ages.ageMillis(at(10), WEB));
+  @Test
+  void ageRestartsWhenTheOwnerOrTheStateChanges() {
+    sample(1, "alice", GroupState.RUNNING);
+    sample(5, "alice", GroupState.RUNNING);
+    assertEquals(OptionalLong.of(9000), ages.ageMillis(at(10), WEB));
 
-        sample(20, "bob", GroupState.RUNNING);
-        assertEquals(OptionalLong.of(1000), ages.ageMillis(at(21), WEB));
+    sample(20, "bob", GroupState.RUNNING);
+    assertEquals(OptionalLong.of(1000), ages.ageMillis(at(21), WEB));
 
-        sample(30, "bob", GroupState.STOPPING);
-        assertEquals(OptionalLong.of(2000), ages.ageMillis(at(32), WEB));
-    }
+    sample(30, "bob", GroupState.STOPPING);
+    assertEquals(OptionalLong.of(2000), ages.ageMillis(at(32), WEB));
+  }
 
-    @Test
-    void restartIsNotTakenForAnAdoption() {
-        sample(1, "alice", GroupState.RUNNING);
-        sample(20, "alice", GroupState.STARTING);
-        sample(21, "alice", GroupState.RUNNING);
-        assertEquals(OptionalLong.of(1000), ages.ageMillis(at(22), WEB));
+  @Test
+  void restartIsNotTakenForAnAdoption() {
+    sample(1, "alice", GroupState.RUNNING);
+    sample(20, "alice", GroupState.STARTING);
+    sample(21, "alice", GroupState.RUNNING);
+    assertEquals(OptionalLong.of(1000), ages.ageMillis(at(22), WEB));
 
-        ages.recordMemberChange(at(30));
-        sample(30, "alice", GroupState.STOPPING);
-        sample(31, "alice", GroupState.STARTING);
-        sample(32, "alice", GroupState.RUNNING);
-        assertEquals(OptionalLong.of(1000), ages.ageMillis(at(33), WEB));
-    }
+    ages.recordMemberChange(at(30));
+    sample(30, "alice", GroupState.STOPPING);
+    sample(31, "alice", GroupState.STARTING);
+    sample(32, "alice", GroupState.RUNNING);
+    assertEquals(OptionalLong.of(1000), ages.ageMillis(at(33), WEB));
+  }
 
-    @Test
-    void removedGroupIsForgotten() {
-        sample(1, "alice", GroupState.RUNNING);
+  @Test
+  void removedGroupIsForgotten() {
+    sample(1, "alice", GroupState.RUNNING);
 
-        ages.update(at(2), List.of());
+    ages.update(at(2), List.of());
 
-        assertEquals(OptionalLong.empty(), ages.ageMillis(at(3), WEB));
-    }
+    assertEquals(OptionalLong.empty(), ages.ageMillis(at(3), WEB));
+  }
 
-    @Test
-    void busyEventLoopDoesNotSampleInEveryIteration() {
-        sample(1, "alice", GroupState.RUNNING);
+  @Test
+  void busyEventLoopDoesNotSampleInEveryIteration() {
+    sample(1, "alice", GroupState.RUNNING);
 
-        ages.sample(at(1), _ -> List.of());
+    ages.sample(at(1), _ -> List.of());
 
-        assertEquals(OptionalLong.of(0), ages.ageMillis(at(1), WEB));
-    }
+    assertEquals(OptionalLong.of(0), ages.ageMillis(at(1), WEB));
+  }
 }

@@ -16,60 +16,56 @@ import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblems;
 import heartbeat4j.protocol.model.status.VipStatus;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class OpenEnumTest {
-    @Test
-    void constantsKeepTheirPublishedTexts() {
-        assertTexts("init,up,active,ping,dead,observing", NodeStatus.values());
-        assertTexts("up,dead", LinkStatus.values());
-        assertTexts("normal,ping", Status.Kind.values());
-        assertTexts("none,local,foreign,all", Holdings.values());
-        assertTexts("on,off,legacy", Failback.values());
-        assertTexts("maintenance,standby,disabled", SettingKind.values());
-        assertTexts(
-                "unknown,stopped,starting,running,stopping,failed,blocked,observed,partial,"
-                        + "maintenance,disabled",
-                GroupStatus.values());
-        assertTexts(
-                "starting,announced,confirmed,not confirmed,not announced,conflict,missing,"
-                        + "not kept,here",
-                VipStatus.values());
-        assertTexts(
-                "starting,runs,ended,given up,armed,not armed,not fed,not used,ready,"
-                        + "not operational,unsafe,listening,not listening,retrying,"
-                        + "at risk,unusable,not writable,not loaded,unfinished",
-                HelperStatus.values());
-    }
+  @Test
+  void constantsKeepTheirPublishedTexts() {
+    assertTexts("init,up,active,ping,dead,observing", NodeStatus.values());
+    assertTexts("up,dead", LinkStatus.values());
+    assertTexts("normal,ping", Status.Kind.values());
+    assertTexts("none,local,foreign,all", Holdings.values());
+    assertTexts("on,off,legacy", Failback.values());
+    assertTexts("maintenance,standby,disabled", SettingKind.values());
+    assertTexts(
+        "unknown,stopped,starting,running,stopping,failed,blocked,observed,partial,"
+            + "maintenance,disabled",
+        GroupStatus.values());
+    assertTexts(
+        "starting,announced,confirmed,not confirmed,not announced,conflict,missing,"
+            + "not kept,here",
+        VipStatus.values());
+    assertTexts(
+        "starting,runs,ended,given up,armed,not armed,not fed,not used,ready,"
+            + "not operational,unsafe,listening,not listening,retrying,"
+            + "at risk,unusable,not writable,not loaded,unfinished",
+        HelperStatus.values());
+  }
 
-    @Test
-    void unknownTextMatchesNoConstant() {
-        OpenEnum<GroupStatus> state = OpenEnum.parse(GroupStatus.values(), "migrating");
+  @Test
+  void unknownTextMatchesNoConstant() {
+    OpenEnum<GroupStatus> state = OpenEnum.parse(GroupStatus.values(), "migrating");
 
-        assertFalse(state.is(GroupStatus.UNKNOWN), "is unknown");
-        assertFalse(state.isAnyOf(Set.of(GroupStatus.values())), "is any constant");
-        assertEquals("migrating", state.toString());
-    }
+    assertFalse(state.is(GroupStatus.UNKNOWN), "is unknown");
+    assertFalse(state.isAnyOf(Set.of(GroupStatus.values())), "is any constant");
+    assertEquals("migrating", state.toString());
+  }
 
-    @Test
-    void unknownStateOfAPeerIsShownInAWarning() {
-        StatusDocument document = new StatusEditor().set("nodes.1.state", "asleep").document();
+  @Test
+  void unknownStateOfAPeerIsShownInAWarning() {
+    StatusDocument document = new StatusEditor().set("nodes.1.state", "asleep").document();
 
-        assertEquals(
-                List.of("node secondary is asleep, but has not joined the cluster"),
-                StatusProblems.of(document).list().stream().map(StatusProblem::text).toList());
-    }
+    assertEquals(
+        List.of("node secondary is asleep, but has not joined the cluster"),
+        StatusProblems.of(document).list().stream().map(StatusProblem::text).toList());
+  }
 
-    private static <E extends Enum<E>> void assertTexts(String expected, E[] constants) {
-        assertEquals(
-                Stream.of(expected.split(",", -1))
-                        .map(it -> OpenEnum.parse(constants, it))
-                        .toList(),
-                Stream.of(constants).map(OpenEnum::of).toList());
-    }
+  private static <E extends Enum<E>> void assertTexts(String expected, E[] constants) {
+    assertEquals(
+        Stream.of(expected.split(",", -1)).map(it -> OpenEnum.parse(constants, it)).toList(),
+        Stream.of(constants).map(OpenEnum::of).toList());
+  }
 }

@@ -6,79 +6,75 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-
 import heartbeat4j.protocol.model.status.StatusDocument;
-
 import java.util.List;
 
 /** Derives test documents from {@link StatusFixture#healthy}, which has no groups at first here. */
 public final class StatusEditor {
-    private final JsonObject json =
-            JsonParser.parseString(StatusJson.write(StatusFixture.healthy())).getAsJsonObject();
+  private final JsonObject json =
+      JsonParser.parseString(StatusJson.write(StatusFixture.healthy())).getAsJsonObject();
 
-    /** The nodes primary and secondary, without a ping node, health checks or waits. */
-    public StatusEditor() {
-        json.getAsJsonArray("nodes").remove(2);
-        set("groups", "[]").set("checks", "[]").set("condition.waits", "[]");
+  /** The nodes primary and secondary, without a ping node, health checks or waits. */
+  public StatusEditor() {
+    json.getAsJsonArray("nodes").remove(2);
+    set("groups", "[]").set("checks", "[]").set("condition.waits", "[]");
+  }
+
+  /** Replaces the value at a path such as nodes.1.state; the JSON may be lenient. */
+  public StatusEditor set(String path, String value) {
+    List<String> keys = List.of(path.split("\\.", -1));
+    JsonElement parent = json;
+    for (String key : keys.subList(0, keys.size() - 1)) {
+      parent =
+          parent instanceof JsonArray array
+              ? array.get(Integer.parseInt(key))
+              : parent.getAsJsonObject().get(key);
     }
+    parent.getAsJsonObject().add(keys.getLast(), JsonParser.parseString(value));
+    return this;
+  }
 
-    /** Replaces the value at a path such as nodes.1.state; the JSON may be lenient. */
-    public StatusEditor set(String path, String value) {
-        List<String> keys = List.of(path.split("\\.", -1));
-        JsonElement parent = json;
-        for (String key : keys.subList(0, keys.size() - 1)) {
-            parent =
-                    parent instanceof JsonArray array
-                            ? array.get(Integer.parseInt(key))
-                            : parent.getAsJsonObject().get(key);
-        }
-        parent.getAsJsonObject().add(keys.getLast(), JsonParser.parseString(value));
-        return this;
-    }
-
-    /** Adds a group that has been running on its owner for three hours. */
-    public StatusEditor group(String owner, String line) {
-        List<String> resources = List.of(line.split(" ", -1));
-        boolean here = owner.equals("primary");
-        String group =
-                """
+  /** Adds a group that has been running on its owner for three hours. */
+  public StatusEditor group(String owner, String line) {
+    List<String> resources = List.of(line.split(" ", -1));
+    boolean here = owner.equals("primary");
+    String group =
+        """
                 {name:'%s',preferred:primary,claimed:%s,state:%s,reason:'the reason',
                 standing:{owners:[%s],words:''},resources:%s,ageMillis:10800000}
                 """
-                        .formatted(
-                                resources.getFirst(),
-                                here,
-                                here ? "running" : "stopped",
-                                owner,
-                                resources.stream()
-                                        .map("{text:'%s',lastRun:''}"::formatted)
-                                        .toList());
-        json.getAsJsonArray("groups").add(JsonParser.parseString(group));
-        return this;
-    }
+            .formatted(
+                resources.getFirst(),
+                here,
+                here ? "running" : "stopped",
+                owner,
+                resources.stream().map("{text:'%s',lastRun:''}"::formatted).toList());
+    json.getAsJsonArray("groups").add(JsonParser.parseString(group));
+    return this;
+  }
 
-    /** Replaces the findings by one of this kind. */
-    public StatusEditor finding(String kind, String subject) {
-        return set(
-                "condition.findings",
-                "[{kind:%s,subject:'%s',text:'the finding'}]".formatted(kind, subject));
-    }
+  /** Replaces the findings by one of this kind. */
+  public StatusEditor finding(String kind, String subject) {
+    return set(
+        "condition.findings",
+        "[{kind:%s,subject:'%s',text:'the finding'}]".formatted(kind, subject));
+  }
 
-    public StatusEditor peerDead() {
-        return set("nodes.1.state", "dead")
-                .set("nodes.1.links.0.state", "dead")
-                .set("nodes.1.silentMillis", "45000");
-    }
+  public StatusEditor peerDead() {
+    return set("nodes.1.state", "dead")
+        .set("nodes.1.links.0.state", "dead")
+        .set("nodes.1.silentMillis", "45000");
+  }
 
-    public StatusDocument document() {
-        return assess(json.toString());
-    }
+  public StatusDocument document() {
+    return assess(json.toString());
+  }
 
-    /** Reads an edited status, and assesses it again. */
-    public static StatusDocument assess(String text) {
-        JsonObject edited = JsonParser.parseString(text).getAsJsonObject();
-        edited.remove("problems");
-        return assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(edited.toString()))
-                .document();
-    }
+  /** Reads an edited status, and assesses it again. */
+  public static StatusDocument assess(String text) {
+    JsonObject edited = JsonParser.parseString(text).getAsJsonObject();
+    edited.remove("problems");
+    return assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(edited.toString()))
+        .document();
+  }
 }

@@ -9,7 +9,6 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import com.networknt.schema.ValidationMessage;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,40 +17,40 @@ import java.util.List;
 
 /** Validates status documents against the JSON Schema that ships with the product. */
 public final class StatusSchema {
-    private StatusSchema() {}
+  private StatusSchema() {}
 
-    /** Also fails for a key that the schema does not describe. */
-    public static void assertValid(String json) {
-        assertEquals(List.of(), errors(json), json);
-    }
+  /** Also fails for a key that the schema does not describe. */
+  public static void assertValid(String json) {
+    assertEquals(List.of(), errors(json), json);
+  }
 
-    static List<String> errors(String json) {
-        JsonObject schema = read();
-        forbidOtherKeys(schema);
-        return JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
-                .getSchema(schema.toString())
-                .validate(json, InputFormat.JSON)
-                .stream()
-                .map(ValidationMessage::getMessage)
-                .toList();
-    }
+  static List<String> errors(String json) {
+    JsonObject schema = read();
+    forbidOtherKeys(schema);
+    return JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
+        .getSchema(schema.toString())
+        .validate(json, InputFormat.JSON)
+        .stream()
+        .map(ValidationMessage::getMessage)
+        .toList();
+  }
 
-    static JsonObject read() {
-        try {
-            String text = Files.readString(Path.of("src/main/schema/status.schema.json"));
-            return JsonParser.parseString(text).getAsJsonObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+  static JsonObject read() {
+    try {
+      String text = Files.readString(Path.of("src/main/schema/status.schema.json"));
+      return JsonParser.parseString(text).getAsJsonObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    /** The shipped schema allows other keys, so that it accepts the documents of later versions. */
-    private static void forbidOtherKeys(JsonElement element) {
-        if (element instanceof JsonObject schema) {
-            schema.asMap().values().forEach(StatusSchema::forbidOtherKeys);
-            if (schema.has("properties")) {
-                schema.addProperty("additionalProperties", false);
-            }
-        }
+  /** The shipped schema allows other keys, so that it accepts the documents of later versions. */
+  private static void forbidOtherKeys(JsonElement element) {
+    if (element instanceof JsonObject schema) {
+      schema.asMap().values().forEach(StatusSchema::forbidOtherKeys);
+      if (schema.has("properties")) {
+        schema.addProperty("additionalProperties", false);
+      }
     }
+  }
 }

@@ -5,37 +5,34 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-
 import heartbeat4j.protocol.model.status.StatusProblem;
-
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.util.List;
-import java.util.stream.Stream;
-
 /** Pins the keys of {@code ha status --json}, their order, and which of them may be absent. */
 class StatusSchemaTest {
-    private static final String HEAD =
-            """
+  private static final String HEAD =
+      """
             {"schema":1,"version":"4.0","pid":7,"self":"alice","state":"active","phase":"stable",
             "settled":true,"holdings":"local","failback":"on","generation":3,
             """;
 
-    private static final String LEASED =
-            """
+  private static final String LEASED =
+      """
             {"address":"192.0.2.1","group":"web","on":"eth0","state":"here","reason":"<a&b='c'>",
             "attention":true,"seconds":3,"refreshedMillis":400,"lost":1},
             {"address":"192.0.2.2","group":"web","on":"eth0","state":"here","reason":"",
             "attention":false,"lost":0}
             """;
 
-    /** Has every key, and each optional key of a list element both present and absent. */
-    private static final String FULL =
-            HEAD
-                    + """
+  /** Has every key, and each optional key of a list element both present and absent. */
+  private static final String FULL =
+      HEAD
+          + """
                     "nodes":[{"name":"bob","type":"normal","self":false,"state":"up","generation":4,
                     "silentMillis":5,"holdings":"none","links":[{"name":"eth0","state":"up"}],
                     "version":"4.1"},
@@ -81,54 +78,54 @@ class StatusSchemaTest {
                     "dropped":{"malformed":17},"ignored":{"duplicate":18},
                     "observed":{"differences":["d"],"wanted":{"web":"alice"}}}
                     """
-                            .formatted(LEASED);
+              .formatted(LEASED);
 
-    private static final String REQUIRED =
-            HEAD
-                    + """
+  private static final String REQUIRED =
+      HEAD
+          + """
                     "nodes":[],"groups":[],"pings":"","decisions":[],"parameters":{},"links":[],
                     """;
 
-    private static final String OLDEST = REQUIRED + "\"dropped\":{},\"ignored\":{}}";
+  private static final String OLDEST = REQUIRED + "\"dropped\":{},\"ignored\":{}}";
 
-    private static final String NO_SETTINGS =
-            """
+  private static final String NO_SETTINGS =
+      """
             "checks":[],"notified":[],"admin":{"settings":[],"unconfirmed":[],"ignoring":[],
             "unmanaged":[],"disabled":[],"probing":false,"transitions":[],
             "transitionsComplete":true},"dropped":{},"ignored":{}}
             """;
 
-    @Test
-    void everyKeyKeepsItsNameAndPosition() {
-        assertRewritten(FULL, FULL);
-    }
+  @Test
+  void everyKeyKeepsItsNameAndPosition() {
+    assertRewritten(FULL, FULL);
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"state", "type", "holdings", "failback", "kind"})
-    void unknownEnumValueSurvivesARoundTrip(String key) {
-        String text = rewritten(FULL).replace(key + "\":\"", key + "\":\"Future_");
+  @ParameterizedTest
+  @ValueSource(strings = {"state", "type", "holdings", "failback", "kind"})
+  void unknownEnumValueSurvivesARoundTrip(String key) {
+    String text = rewritten(FULL).replace(key + "\":\"", key + "\":\"Future_");
 
-        assertEquals(text, rewritten(text));
-    }
+    assertEquals(text, rewritten(text));
+  }
 
-    @Test
-    void sectionsThatAnOlderDaemonOmitsGetDefaults() {
-        assertRewritten(
-                REQUIRED
-                        + """
+  @Test
+  void sectionsThatAnOlderDaemonOmitsGetDefaults() {
+    assertRewritten(
+        REQUIRED
+            + """
                         "helpers":[],"overlaps":[],
                         "condition":{"health":0,"words":"","tiebreaker":"","waits":[],"unheard":{}},
                         "fences":[],"addresses":[],"leases":[],
                         """
-                        + NO_SETTINGS,
-                OLDEST);
-    }
+            + NO_SETTINGS,
+        OLDEST);
+  }
 
-    @Test
-    void keysThatAnOlderDaemonOmitsGetDefaultsAndUnknownKeysAreIgnored() {
-        assertRewritten(
-                REQUIRED
-                        + """
+  @Test
+  void keysThatAnOlderDaemonOmitsGetDefaultsAndUnknownKeysAreIgnored() {
+    assertRewritten(
+        REQUIRED
+            + """
                         "helpers":[],
                         "balancer":{"services":1,"withoutServer":[],"problems":[],"notes":[]},
                         "overlaps":[],
@@ -136,73 +133,70 @@ class StatusSchemaTest {
                         "fences":[],"addresses":[{"address":"a","group":"","on":"","state":"here",
                         "reason":"","attention":false}],"leases":[],
                         """
-                        + NO_SETTINGS,
-                REQUIRED
-                        + """
+            + NO_SETTINGS,
+        REQUIRED
+            + """
                         "balancer":{"services":1},"future":[1],
                         "condition":{"health":2,"words":"","tiebreaker":""},
                         "addresses":[{"address":"a","on":"","state":"here","reason":"",
                         "attention":false}],"dropped":{},"ignored":{}}
                         """);
-    }
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"pid", "self", "settled", "nodes", "parameters", "dropped"})
-    void aMissingRequiredKeyIsAnError(String key) {
-        String text = OLDEST.replace('"' + key + "\":", "\"other\":");
+  @ParameterizedTest
+  @ValueSource(strings = {"pid", "self", "settled", "nodes", "parameters", "dropped"})
+  void aMissingRequiredKeyIsAnError(String key) {
+    String text = OLDEST.replace('"' + key + "\":", "\"other\":");
 
-        assertInstanceOf(StatusJson.Read.Invalid.class, StatusJson.read(text));
-    }
+    assertInstanceOf(StatusJson.Read.Invalid.class, StatusJson.read(text));
+  }
 
-    @Test
-    void verdictAndProblemsAreTheLastKeys() {
-        assertEquals(
-                """
+  @Test
+  void verdictAndProblemsAreTheLastKeys() {
+    assertEquals(
+        """
                 "verdict":"warning","problems":[{"code":"observer_difference","severity":"warning",
                 "subject":"alice","text":"d",
                 "nextStep":"run ha explain --observe before you migrate"}]}
                 """
-                        .replace("\n", ""),
-                rewritten(FULL).substring(FULL.replace("\n", "").length()));
+            .replace("\n", ""),
+        rewritten(FULL).substring(FULL.replace("\n", "").length()));
+  }
+
+  @Test
+  void documentsMatchTheShippedSchema() {
+    StatusSchema.assertValid(rewritten(FULL));
+    StatusSchema.assertValid(rewritten(OLDEST));
+    StatusSchema.assertValid(StatusJson.write(StatusFixture.peerDead()));
+    StatusSchema.assertValid(StatusJson.write(StatusFixture.observed(List.of("d"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"\"pid\":7, \"pid\":true", "ageMillis, age", "observer_difference, other"})
+  void schemaRejectsAWrongTypeKeyOrCode(String right, String wrong) {
+    assertEquals(1, StatusSchema.errors(rewritten(FULL).replace(right, wrong)).size());
+  }
+
+  @Test
+  void schemaListsEveryProblemCode() {
+    JsonObject code = StatusSchema.read();
+    for (String key : List.of("properties", "problems", "items", "properties", "code")) {
+      code = code.getAsJsonObject(key);
     }
 
-    @Test
-    void documentsMatchTheShippedSchema() {
-        StatusSchema.assertValid(rewritten(FULL));
-        StatusSchema.assertValid(rewritten(OLDEST));
-        StatusSchema.assertValid(StatusJson.write(StatusFixture.peerDead()));
-        StatusSchema.assertValid(StatusJson.write(StatusFixture.observed(List.of("d"))));
-    }
+    assertEquals(
+        Stream.of(StatusProblem.Code.values()).map(StatusProblem.Code::id).toList(),
+        code.getAsJsonArray("enum").asList().stream().map(JsonElement::getAsString).toList());
+  }
 
-    @ParameterizedTest
-    @CsvSource({"\"pid\":7, \"pid\":true", "ageMillis, age", "observer_difference, other"})
-    void schemaRejectsAWrongTypeKeyOrCode(String right, String wrong) {
-        assertEquals(1, StatusSchema.errors(rewritten(FULL).replace(right, wrong)).size());
-    }
+  /** Compares all keys but the derived ones at the end. */
+  private static void assertRewritten(String expected, String text) {
+    assertEquals(expected.replace("\n", ""), rewritten(text).replaceFirst(",\"verdict\":.*", "}"));
+  }
 
-    @Test
-    void schemaListsEveryProblemCode() {
-        JsonObject code = StatusSchema.read();
-        for (String key : List.of("properties", "problems", "items", "properties", "code")) {
-            code = code.getAsJsonObject(key);
-        }
+  private static String rewritten(String text) {
+    var read = assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(text));
 
-        assertEquals(
-                Stream.of(StatusProblem.Code.values()).map(StatusProblem.Code::id).toList(),
-                code.getAsJsonArray("enum").asList().stream()
-                        .map(JsonElement::getAsString)
-                        .toList());
-    }
-
-    /** Compares all keys but the derived ones at the end. */
-    private static void assertRewritten(String expected, String text) {
-        assertEquals(
-                expected.replace("\n", ""), rewritten(text).replaceFirst(",\"verdict\":.*", "}"));
-    }
-
-    private static String rewritten(String text) {
-        var read = assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(text));
-
-        return StatusJson.write(read.document());
-    }
+    return StatusJson.write(read.document());
+  }
 }

@@ -9,80 +9,79 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StatusTextTest {
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "running",
-                "Running",
-                "OK",
-                "service OK now",
-                "notrunning",
-                "nothing\nrunning",
-                "BROKEN",
-                "web is running (pid 12)"
-            })
-    void outputContainingRunningOrOkCountsAsRunning(String output) {
-        assertTrue(StatusText.reportsRunning(new ScriptResult(0, false, output, "")));
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "running",
+        "Running",
+        "OK",
+        "service OK now",
+        "notrunning",
+        "nothing\nrunning",
+        "BROKEN",
+        "web is running (pid 12)"
+      })
+  void outputContainingRunningOrOkCountsAsRunning(String output) {
+    assertTrue(StatusText.reportsRunning(new ScriptResult(0, false, output, "")));
+  }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "RUNNING",
-                "ok",
-                "stopped",
-                "not running",
-                "is NOT Running",
-                "not currently running",
-                "running, but not running",
-                "not\n running, not \nrunning"
-            })
-    void missingOrNegatedKeywordCountsAsStopped(String output) {
-        assertFalse(StatusText.reportsRunning(new ScriptResult(0, false, output, "")));
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "RUNNING",
+        "ok",
+        "stopped",
+        "not running",
+        "is NOT Running",
+        "not currently running",
+        "running, but not running",
+        "not\n running, not \nrunning"
+      })
+  void missingOrNegatedKeywordCountsAsStopped(String output) {
+    assertFalse(StatusText.reportsRunning(new ScriptResult(0, false, output, "")));
+  }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 7})
-    void stoppedExitCodeOverridesTheOutput(int exitCode) {
-        String output = "Active: inactive (dead)\nDec 01 host shop[17]: Starting shop: [  OK  ]";
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 7})
+  void stoppedExitCodeOverridesTheOutput(int exitCode) {
+    String output = "Active: inactive (dead)\nDec 01 host shop[17]: Starting shop: [  OK  ]";
 
-        assertFalse(StatusText.reportsRunning(new ScriptResult(exitCode, false, output, "")));
-    }
+    assertFalse(StatusText.reportsRunning(new ScriptResult(exitCode, false, output, "")));
+  }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 4, 5, 127})
-    void outputDeterminesTheStatusUnlessTheExitCodeMeansStopped(int exitCode) {
-        assertTrue(StatusText.reportsRunning(new ScriptResult(exitCode, false, "running", "")));
-        assertFalse(StatusText.reportsRunning(new ScriptResult(exitCode, false, "stopped", "")));
-    }
+  @ParameterizedTest
+  @ValueSource(ints = {0, 4, 5, 127})
+  void outputDeterminesTheStatusUnlessTheExitCodeMeansStopped(int exitCode) {
+    assertTrue(StatusText.reportsRunning(new ScriptResult(exitCode, false, "running", "")));
+    assertFalse(StatusText.reportsRunning(new ScriptResult(exitCode, false, "stopped", "")));
+  }
 
-    @ParameterizedTest
-    @CsvSource({
-        "0, ''",
-        "0, web is running (pid 12)",
-        "0, 'Active: active (running)\nold log line: not yet running'",
-        "0, 3 workers and 2 idle"
-    })
-    void exitCodeZeroWithoutAStoppedMessageCountsAsAlive(int exitCode, String output) {
-        assertTrue(StatusText.indicatesStillRunning(new ScriptResult(exitCode, false, output, "")));
-    }
+  @ParameterizedTest
+  @CsvSource({
+    "0, ''",
+    "0, web is running (pid 12)",
+    "0, 'Active: active (running)\nold log line: not yet running'",
+    "0, 3 workers and 2 idle"
+  })
+  void exitCodeZeroWithoutAStoppedMessageCountsAsAlive(int exitCode, String output) {
+    assertTrue(StatusText.indicatesStillRunning(new ScriptResult(exitCode, false, output, "")));
+  }
 
-    @ParameterizedTest
-    @CsvSource({
-        "0, web is stopped",
-        "0, web is not running",
-        "3, ''",
-        "3, 'Active: inactive (dead)\nold log line: running'",
-        "1, web is dead but its pid file exists"
-    })
-    void stoppedMessageOrNonZeroExitCodeCountsAsDead(int exitCode, String output) {
-        assertFalse(
-                StatusText.indicatesStillRunning(new ScriptResult(exitCode, false, output, "")));
-    }
+  @ParameterizedTest
+  @CsvSource({
+    "0, web is stopped",
+    "0, web is not running",
+    "3, ''",
+    "3, 'Active: inactive (dead)\nold log line: running'",
+    "1, web is dead but its pid file exists"
+  })
+  void stoppedMessageOrNonZeroExitCodeCountsAsDead(int exitCode, String output) {
+    assertFalse(StatusText.indicatesStillRunning(new ScriptResult(exitCode, false, output, "")));
+  }
 
-    @Test
-    void timedOutStatusIsNotAlive() {
-        assertFalse(StatusText.indicatesStillRunning(new ScriptResult(0, true, "running", "")));
-    }
+  @Test
+  void timedOutStatusIsNotAlive() {
+    assertFalse(StatusText.indicatesStillRunning(new ScriptResult(0, true, "running", "")));
+  }
 }

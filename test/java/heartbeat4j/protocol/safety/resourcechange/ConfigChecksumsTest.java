@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.config.TestConfig;
 import heartbeat4j.protocol.model.policy.Policy;
-
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -13,8 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * enum constants, so a rename would cause a configuration mismatch in a mixed cluster.
  */
 class ConfigChecksumsTest {
-    private static final String HA_CF =
-            """
+  private static final String HA_CF =
+      """
             logfile /var/log/ha-log
             keepalive 500ms
             deadtime 10
@@ -22,17 +21,17 @@ class ConfigChecksumsTest {
             bcast eth0
             """;
 
-    private static final String HARESOURCES =
-            """
+  private static final String HARESOURCES =
+      """
             primary 198.51.100.50/24/eth0 Filesystem::/dev/sdb1::/srv::ext4 httpd
             secondary IPv6addr::2001:db8::50/64/eth0
             """;
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
         node primary secondary; auto_failback on \
           | auto_failback=xVxkFT, groups_move=NpXXwh, haresources=nfVNW8, \
         nodes=F8UAps, tiebreaker=mnn6e-, times=4YQ5O6
@@ -53,13 +52,12 @@ class ConfigChecksumsTest {
           | auto_failback=0AQisX, groups_move=WYVZnL, haresources=uUJDM5, \
         nodes=LIDkc3, quorum=YvJS_j, times=4YQ5O6
         """)
-    void checksumsStayCompatibleWithTheReleasedVersion(String directives, String checksums) {
-        String haCf = HA_CF + directives.replaceAll(" *; ", "\n") + "\n";
-        Policy policy =
-                TestConfig.assertAccepted(
-                                TestConfig.validate(haCf, TestConfig.AUTHKEYS, HARESOURCES))
-                        .policy();
+  void checksumsStayCompatibleWithTheReleasedVersion(String directives, String checksums) {
+    String haCf = HA_CF + directives.replaceAll(" *; ", "\n") + "\n";
+    Policy policy =
+        TestConfig.assertAccepted(TestConfig.validate(haCf, TestConfig.AUTHKEYS, HARESOURCES))
+            .policy();
 
-        assertEquals("{" + checksums + "}", ConfigChecksums.of(policy).toString());
-    }
+    assertEquals("{" + checksums + "}", ConfigChecksums.of(policy).toString());
+  }
 }

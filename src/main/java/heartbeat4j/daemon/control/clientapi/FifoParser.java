@@ -1,7 +1,6 @@
 package heartbeat4j.daemon.control.clientapi;
 
 import heartbeat4j.protocol.model.message.Message;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,115 +15,115 @@ import java.util.function.Consumer;
  * still arrive in one write and begin with the type, which is enough to separate the messages.
  */
 final class FifoParser {
-    /** A message of more lines or characters is discarded, up to the next {@code >>>}. */
-    static final int FIELDS_MAX = 256;
+  /** A message of more lines or characters is discarded, up to the next {@code >>>}. */
+  static final int FIELDS_MAX = 256;
 
-    static final int CHARACTERS_MAX = 64 * 1024;
+  static final int CHARACTERS_MAX = 64 * 1024;
 
-    /** The result of parsing the text between two markers. */
-    sealed interface Parsed {
-        record Taken(List<Message.Text> fields) implements Parsed {
-            public Taken {
-                fields = List.copyOf(fields);
-            }
-        }
-
-        record Discarded(String reason) implements Parsed {}
+  /** The result of parsing the text between two markers. */
+  sealed interface Parsed {
+    record Taken(List<Message.Text> fields) implements Parsed {
+      public Taken {
+        fields = List.copyOf(fields);
+      }
     }
 
-    private final List<Message.Text> fields = new ArrayList<>();
-    private int characters;
-    private int openMessages;
-    private boolean hasType;
-    private boolean messageEmitted;
+    record Discarded(String reason) implements Parsed {}
+  }
 
-    /** Takes a line without its newline. */
-    void parseLine(String line, Consumer<Parsed> result) {
-        if (line.equals(">>>")) {
-            openMessages++;
-        } else if (openMessages > 0) {
-            parseMessageLine(line, result);
-        }
-    }
+  private final List<Message.Text> fields = new ArrayList<>();
+  private int characters;
+  private int openMessages;
+  private boolean hasType;
+  private boolean messageEmitted;
 
-    private void parseMessageLine(String line, Consumer<Parsed> result) {
-        if (line.equals("<<<")) {
-            onEndMarker(result);
-            return;
-        }
-        int equals = line.indexOf('=');
-        if (equals < 1) {
-            discard("NV failure: \"" + excerpt(line) + "\" is not name=value", result);
-            return;
-        }
-        String name = line.substring(0, equals);
-        if (name.equals("t") && hasType && openMessages > 1) {
-            // Another script's message begins, so the fields so far are complete.
-            result.accept(completeMessage());
-        }
-        characters += line.length();
-        if (fields.size() == FIELDS_MAX) {
-            discard("more than " + FIELDS_MAX + " fields", result);
-        } else if (characters > CHARACTERS_MAX) {
-            discard("more than " + CHARACTERS_MAX + " characters", result);
-        } else {
-            hasType |= name.equals("t");
-            fields.add(new Message.Text(name, line.substring(equals + 1)));
-        }
+  /** Takes a line without its newline. */
+  void parseLine(String line, Consumer<Parsed> result) {
+    if (line.equals(">>>")) {
+      openMessages++;
+    } else if (openMessages > 0) {
+      parseMessageLine(line, result);
     }
+  }
 
-    /** Handles an end marker. Whichever script wrote it, the fields so far are complete. */
-    private void onEndMarker(Consumer<Parsed> result) {
-        if (!fields.isEmpty() || (openMessages == 1 && !messageEmitted)) {
-            result.accept(completeMessage());
-        }
-        openMessages--;
-        messageEmitted &= openMessages > 0;
+  private void parseMessageLine(String line, Consumer<Parsed> result) {
+    if (line.equals("<<<")) {
+      onEndMarker(result);
+      return;
     }
+    int equals = line.indexOf('=');
+    if (equals < 1) {
+      discard("NV failure: \"" + excerpt(line) + "\" is not name=value", result);
+      return;
+    }
+    String name = line.substring(0, equals);
+    if (name.equals("t") && hasType && openMessages > 1) {
+      // Another script's message begins, so the fields so far are complete.
+      result.accept(completeMessage());
+    }
+    characters += line.length();
+    if (fields.size() == FIELDS_MAX) {
+      discard("more than " + FIELDS_MAX + " fields", result);
+    } else if (characters > CHARACTERS_MAX) {
+      discard("more than " + CHARACTERS_MAX + " characters", result);
+    } else {
+      hasType |= name.equals("t");
+      fields.add(new Message.Text(name, line.substring(equals + 1)));
+    }
+  }
 
-    /** Whether a message has started but not ended. */
-    boolean isInMessage() {
-        return openMessages > 0;
+  /** Handles an end marker. Whichever script wrote it, the fields so far are complete. */
+  private void onEndMarker(Consumer<Parsed> result) {
+    if (!fields.isEmpty() || (openMessages == 1 && !messageEmitted)) {
+      result.accept(completeMessage());
     }
+    openMessages--;
+    messageEmitted &= openMessages > 0;
+  }
 
-    /** Ends an unterminated message after a timeout. */
-    Optional<Parsed> flush() {
-        Optional<Parsed> last =
-                openMessages == 0 || (fields.isEmpty() && messageEmitted)
-                        ? Optional.empty()
-                        : Optional.of(completeMessage());
-        reset();
-        return last;
-    }
+  /** Whether a message has started but not ended. */
+  boolean isInMessage() {
+    return openMessages > 0;
+  }
 
-    private Parsed completeMessage() {
-        Parsed parsed =
-                hasType
-                        ? new Parsed.Taken(fields)
-                        : new Parsed.Discarded("invalid message: it has no type (t=...)");
-        clearFields();
-        messageEmitted = true;
-        return parsed;
-    }
+  /** Ends an unterminated message after a timeout. */
+  Optional<Parsed> flush() {
+    Optional<Parsed> last =
+        openMessages == 0 || (fields.isEmpty() && messageEmitted)
+            ? Optional.empty()
+            : Optional.of(completeMessage());
+    reset();
+    return last;
+  }
 
-    void discard(String reason, Consumer<Parsed> result) {
-        reset();
-        result.accept(new Parsed.Discarded(reason));
-    }
+  private Parsed completeMessage() {
+    Parsed parsed =
+        hasType
+            ? new Parsed.Taken(fields)
+            : new Parsed.Discarded("invalid message: it has no type (t=...)");
+    clearFields();
+    messageEmitted = true;
+    return parsed;
+  }
 
-    private void reset() {
-        clearFields();
-        openMessages = 0;
-        messageEmitted = false;
-    }
+  void discard(String reason, Consumer<Parsed> result) {
+    reset();
+    result.accept(new Parsed.Discarded(reason));
+  }
 
-    private void clearFields() {
-        characters = 0;
-        hasType = false;
-        fields.clear();
-    }
+  private void reset() {
+    clearFields();
+    openMessages = 0;
+    messageEmitted = false;
+  }
 
-    private static String excerpt(String line) {
-        return line.length() <= 60 ? line : line.substring(0, 60) + "...";
-    }
+  private void clearFields() {
+    characters = 0;
+    hasType = false;
+    fields.clear();
+  }
+
+  private static String excerpt(String line) {
+    return line.length() <= 60 ? line : line.substring(0, 60) + "...";
+  }
 }

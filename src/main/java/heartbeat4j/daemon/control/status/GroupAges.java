@@ -5,7 +5,6 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.status.GroupPlacement;
 import heartbeat4j.protocol.model.status.Status.GroupState;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -16,82 +15,82 @@ import java.util.function.Function;
 
 /** Records when each group last changed its owners or its state. Used on the event loop only. */
 public final class GroupAges {
-    /** Samples cost time in proportion to the groups, so they are spaced accordingly. */
-    private static final Duration PAUSE_PER_GROUP = Duration.ofNanos(200_000);
+  /** Samples cost time in proportion to the groups, so they are spaced accordingly. */
+  private static final Duration PAUSE_PER_GROUP = Duration.ofNanos(200_000);
 
-    /** The last node to load a member list adopts its groups just after the change has ended. */
-    private static final Duration ADOPTION_DELAY_MAX = Duration.ofSeconds(5);
+  /** The last node to load a member list adopts its groups just after the change has ended. */
+  private static final Duration ADOPTION_DELAY_MAX = Duration.ofSeconds(5);
 
-    /**
-     * A placement and its beginning.
-     *
-     * @param beforeAdoption the entry that is resumed if the group has only been adopted
-     */
-    private record Entry(GroupPlacement placement, Moment since, Optional<Entry> beforeAdoption) {}
+  /**
+   * A placement and its beginning.
+   *
+   * @param beforeAdoption the entry that is resumed if the group has only been adopted
+   */
+  private record Entry(GroupPlacement placement, Moment since, Optional<Entry> beforeAdoption) {}
 
-    private Map<GroupName, Entry> entries = Map.of();
-    private Moment nextSample = Moment.LONG_AGO;
-    private Moment memberChangeAt = Moment.LONG_AGO;
+  private Map<GroupName, Entry> entries = Map.of();
+  private Moment nextSample = Moment.LONG_AGO;
+  private Moment memberChangeAt = Moment.LONG_AGO;
 
-    /**
-     * Records when the members were last changing. Each daemon then adopts its running groups,
-     * which briefly appear without an owner or as starting.
-     */
-    public void recordMemberChange(Moment at) {
-        memberChangeAt = Moment.later(memberChangeAt, at);
+  /**
+   * Records when the members were last changing. Each daemon then adopts its running groups, which
+   * briefly appear without an owner or as starting.
+   */
+  public void recordMemberChange(Moment at) {
+    memberChangeAt = Moment.later(memberChangeAt, at);
+  }
+
+  /** Samples the placements, unless the previous sample is too recent. */
+  public void sample(Moment now, Function<Moment, List<GroupPlacement>> placements) {
+    if (now.hasReached(nextSample)) {
+      update(now, placements.apply(now));
     }
+  }
 
-    /** Samples the placements, unless the previous sample is too recent. */
-    public void sample(Moment now, Function<Moment, List<GroupPlacement>> placements) {
-        if (now.hasReached(nextSample)) {
-            update(now, placements.apply(now));
-        }
+  /** Records the current placements and forgets the groups that are not among them. */
+  public void update(Moment now, List<GroupPlacement> placements) {
+    Map<GroupName, Entry> current = HashMap.newHashMap(placements.size());
+    for (GroupPlacement placement : placements) {
+      Entry before = entries.get(placement.group());
+      current.put(
+          placement.group(),
+          before == null
+              ? new Entry(placement, now, Optional.empty())
+              : next(now, before, placement));
     }
+    entries = current;
+    nextSample = now.plus(Durations.multiply(PAUSE_PER_GROUP, placements.size()));
+  }
 
-    /** Records the current placements and forgets the groups that are not among them. */
-    public void update(Moment now, List<GroupPlacement> placements) {
-        Map<GroupName, Entry> current = HashMap.newHashMap(placements.size());
-        for (GroupPlacement placement : placements) {
-            Entry before = entries.get(placement.group());
-            current.put(
-                    placement.group(),
-                    before == null
-                            ? new Entry(placement, now, Optional.empty())
-                            : next(now, before, placement));
-        }
-        entries = current;
-        nextSample = now.plus(Durations.multiply(PAUSE_PER_GROUP, placements.size()));
+  private Entry next(Moment now, Entry before, GroupPlacement placement) {
+    if (before.placement().equals(placement)) {
+      return before;
     }
+    boolean membersChange = !now.hasReached(memberChangeAt.plus(ADOPTION_DELAY_MAX));
+    Optional<Entry> earlier =
+        before.beforeAdoption().or(() -> Optional.of(before).filter(_ -> membersChange));
+    return earlier
+        .filter(it -> it.placement().equals(placement))
+        .orElseGet(
+            () ->
+                new Entry(
+                    placement,
+                    now,
+                    earlier.filter(it -> mayBeAdoption(it.placement(), placement))));
+  }
 
-    private Entry next(Moment now, Entry before, GroupPlacement placement) {
-        if (before.placement().equals(placement)) {
-            return before;
-        }
-        boolean membersChange = !now.hasReached(memberChangeAt.plus(ADOPTION_DELAY_MAX));
-        Optional<Entry> earlier =
-                before.beforeAdoption().or(() -> Optional.of(before).filter(_ -> membersChange));
-        return earlier.filter(it -> it.placement().equals(placement))
-                .orElseGet(
-                        () ->
-                                new Entry(
-                                        placement,
-                                        now,
-                                        earlier.filter(
-                                                it -> mayBeAdoption(it.placement(), placement))));
-    }
+  private static boolean mayBeAdoption(GroupPlacement from, GroupPlacement to) {
+    return from.states().equals(List.of(GroupState.RUNNING))
+        && from.owners().containsAll(to.owners())
+        && !to.disabled()
+        && to.states().stream().allMatch(GroupState.STARTING::equals);
+  }
 
-    private static boolean mayBeAdoption(GroupPlacement from, GroupPlacement to) {
-        return from.states().equals(List.of(GroupState.RUNNING))
-                && from.owners().containsAll(to.owners())
-                && !to.disabled()
-                && to.states().stream().allMatch(GroupState.STARTING::equals);
-    }
-
-    /** Absent for a group that has not been sampled. */
-    public OptionalLong ageMillis(Moment now, GroupName group) {
-        Entry entry = entries.get(group);
-        return entry == null
-                ? OptionalLong.empty()
-                : OptionalLong.of(now.since(entry.since()).toMillis());
-    }
+  /** Absent for a group that has not been sampled. */
+  public OptionalLong ageMillis(Moment now, GroupName group) {
+    Entry entry = entries.get(group);
+    return entry == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(now.since(entry.since()).toMillis());
+  }
 }

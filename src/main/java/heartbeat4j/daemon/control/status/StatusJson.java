@@ -4,11 +4,9 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblems;
-
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -17,88 +15,86 @@ import java.util.stream.Stream;
  * milliseconds, so neither may run on the event loop.
  */
 public final class StatusJson {
-    /** Incremented when a key is removed or changes its meaning, but not when one is added. */
-    public static final int SCHEMA = 1;
+  /** Incremented when a key is removed or changes its meaning, but not when one is added. */
+  public static final int SCHEMA = 1;
 
-    private StatusJson() {}
+  private StatusJson() {}
 
-    /** A parsed status, or the reason why the text is invalid. */
-    public sealed interface Read {
-        record Valid(StatusDocument document) implements Read {}
+  /** A parsed status, or the reason why the text is invalid. */
+  public sealed interface Read {
+    record Valid(StatusDocument document) implements Read {}
 
-        record Invalid(String reason) implements Read {}
+    record Invalid(String reason) implements Read {}
+  }
+
+  public static String write(StatusDocument document) {
+    JsonObject json = new JsonObject();
+    json.addProperty("schema", SCHEMA);
+    for (var entry : StatusBinding.toJson(document).getAsJsonObject().entrySet()) {
+      if (entry.getKey().equals("problems")) {
+        json.addProperty("verdict", StatusProblems.of(document).verdict().id());
+      }
+      json.add(entry.getKey(), entry.getValue());
+      if (entry.getKey().equals("addresses")) {
+        json.add("leases", inlineLeases(objects(json, "addresses")));
+      }
     }
+    return json.toString();
+  }
 
-    public static String write(StatusDocument document) {
-        JsonObject json = new JsonObject();
-        json.addProperty("schema", SCHEMA);
-        for (var entry : StatusBinding.toJson(document).getAsJsonObject().entrySet()) {
-            if (entry.getKey().equals("problems")) {
-                json.addProperty("verdict", StatusProblems.of(document).verdict().id());
-            }
-            json.add(entry.getKey(), entry.getValue());
-            if (entry.getKey().equals("addresses")) {
-                json.add("leases", inlineLeases(objects(json, "addresses")));
-            }
+  /**
+   * Moves the keys of each lease into its address, and returns those addresses. They are repeated
+   * for scripts that were written before leases became part of "addresses".
+   */
+  private static JsonArray inlineLeases(List<JsonObject> addresses) {
+    JsonArray leased = new JsonArray();
+    for (JsonObject address : addresses) {
+      if (address.remove("lease") instanceof JsonObject lease) {
+        address.asMap().putAll(lease.asMap());
+        leased.add(address);
+      }
+    }
+    return leased;
+  }
+
+  public static Read read(String text) {
+    try {
+      JsonObject json = JsonParser.parseString(text).getAsJsonObject();
+      int schema = json.get("schema").getAsInt();
+      if (schema != SCHEMA) {
+        String reason =
+            "the daemon uses status schema %d, this command %d; install the same"
+                + " version of both";
+        return new Read.Invalid(reason.formatted(schema, SCHEMA));
+      }
+      for (JsonObject address : objects(json, "addresses")) {
+        if (address.has("lost")) {
+          address.add("lease", address.deepCopy());
         }
-        return json.toString();
+      }
+      if (OlderDaemonStatus.lacksAssessment(json)) {
+        return new Read.Valid(OlderDaemonStatus.assess(json));
+      }
+      objects(json, "problems").forEach(it -> attributeUnknownProblem(it, json.get("self")));
+      return new Read.Valid(StatusBinding.toDocument(json));
+    } catch (RuntimeException e) {
+      // Gson wraps the exception of a record's constructor in a plain RuntimeException.
+      return new Read.Invalid("invalid status from the daemon: " + e.getMessage());
     }
+  }
 
-    /**
-     * Moves the keys of each lease into its address, and returns those addresses. They are repeated
-     * for scripts that were written before leases became part of "addresses".
-     */
-    private static JsonArray inlineLeases(List<JsonObject> addresses) {
-        JsonArray leased = new JsonArray();
-        for (JsonObject address : addresses) {
-            if (address.remove("lease") instanceof JsonObject lease) {
-                address.asMap().putAll(lease.asMap());
-                leased.add(address);
-            }
-        }
-        return leased;
+  /** A code of a newer daemon is read as a general problem, whose subject must be its node. */
+  private static void attributeUnknownProblem(JsonObject problem, JsonElement self) {
+    String code = problem.get("code").getAsString();
+    if (Stream.of(StatusProblem.Code.values()).noneMatch(it -> it.id().equals(code))) {
+      problem.add("subject", self);
     }
+  }
 
-    public static Read read(String text) {
-        try {
-            JsonObject json = JsonParser.parseString(text).getAsJsonObject();
-            int schema = json.get("schema").getAsInt();
-            if (schema != SCHEMA) {
-                String reason =
-                        "the daemon uses status schema %d, this command %d; install the same"
-                                + " version of both";
-                return new Read.Invalid(reason.formatted(schema, SCHEMA));
-            }
-            for (JsonObject address : objects(json, "addresses")) {
-                if (address.has("lost")) {
-                    address.add("lease", address.deepCopy());
-                }
-            }
-            if (OlderDaemonStatus.lacksAssessment(json)) {
-                return new Read.Valid(OlderDaemonStatus.assess(json));
-            }
-            objects(json, "problems").forEach(it -> attributeUnknownProblem(it, json.get("self")));
-            return new Read.Valid(StatusBinding.toDocument(json));
-        } catch (RuntimeException e) {
-            // Gson wraps the exception of a record's constructor in a plain RuntimeException.
-            return new Read.Invalid("invalid status from the daemon: " + e.getMessage());
-        }
-    }
-
-    /** A code of a newer daemon is read as a general problem, whose subject must be its node. */
-    private static void attributeUnknownProblem(JsonObject problem, JsonElement self) {
-        String code = problem.get("code").getAsString();
-        if (Stream.of(StatusProblem.Code.values()).noneMatch(it -> it.id().equals(code))) {
-            problem.add("subject", self);
-        }
-    }
-
-    /** The elements of an array; none if the key is absent. */
-    static List<JsonObject> objects(JsonObject json, String key) {
-        return json.has(key)
-                ? json.getAsJsonArray(key).asList().stream()
-                        .map(JsonElement::getAsJsonObject)
-                        .toList()
-                : List.of();
-    }
+  /** The elements of an array; none if the key is absent. */
+  static List<JsonObject> objects(JsonObject json, String key) {
+    return json.has(key)
+        ? json.getAsJsonArray(key).asList().stream().map(JsonElement::getAsJsonObject).toList()
+        : List.of();
+  }
 }

@@ -10,7 +10,7 @@ import java.util.OptionalInt;
  *     previous owner's lease has certainly expired
  */
 public record AddressReport(OptionalInt lease, boolean probes) {
-    /** The value for a node that sends no such report. */
-    public static final AddressReport NONE =
-            new AddressReport(OptionalInt.empty(), /* probes= */ false);
+  /** The value for a node that sends no such report. */
+  public static final AddressReport NONE =
+      new AddressReport(OptionalInt.empty(), /* probes= */ false);
 }

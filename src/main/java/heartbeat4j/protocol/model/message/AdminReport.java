@@ -3,7 +3,6 @@ package heartbeat4j.protocol.model.message;
 import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.SettingHistory;
 import heartbeat4j.protocol.model.status.Status;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -24,28 +23,28 @@ import java.util.TreeMap;
  * @param transitions groups whose state on the sender is not the wanted one
  */
 public record AdminReport(
-        String digest,
-        Optional<String> detailsDigest,
-        List<AdminSetting> settings,
-        SettingHistory history,
-        List<String> unprobedOwned,
-        List<String> unprobedOthers,
-        SortedMap<String, Status.GroupState> transitions) {
-    /** A report with more settings or targets is rejected. */
-    public static final int ENTRIES_MAX = 128;
+    String digest,
+    Optional<String> detailsDigest,
+    List<AdminSetting> settings,
+    SettingHistory history,
+    List<String> unprobedOwned,
+    List<String> unprobedOthers,
+    SortedMap<String, Status.GroupState> transitions) {
+  /** A report with more settings or targets is rejected. */
+  public static final int ENTRIES_MAX = 128;
 
-    /** Further groups are left out, stopped ones first. */
-    public static final int TRANSITIONS_MAX = 8;
+  /** Further groups are left out, stopped ones first. */
+  public static final int TRANSITIONS_MAX = 8;
 
-    public AdminReport {
-        settings = List.copyOf(settings);
-        unprobedOwned = List.copyOf(unprobedOwned);
-        unprobedOthers = List.copyOf(unprobedOthers);
-        transitions = Collections.unmodifiableSortedMap(new TreeMap<>(transitions));
-    }
+  public AdminReport {
+    settings = List.copyOf(settings);
+    unprobedOwned = List.copyOf(unprobedOwned);
+    unprobedOthers = List.copyOf(unprobedOthers);
+    transitions = Collections.unmodifiableSortedMap(new TreeMap<>(transitions));
+  }
 
-    /** An operator may have started resources there that its daemon does not know of. */
-    public boolean hasUnprobedTargets() {
-        return !unprobedOwned.isEmpty() || !unprobedOthers.isEmpty();
-    }
+  /** An operator may have started resources there that its daemon does not know of. */
+  public boolean hasUnprobedTargets() {
+    return !unprobedOwned.isEmpty() || !unprobedOthers.isEmpty();
+  }
 }

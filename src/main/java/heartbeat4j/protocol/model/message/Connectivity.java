@@ -2,7 +2,6 @@ package heartbeat4j.protocol.model.message;
 
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.NodeName;
-
 import java.util.List;
 
 /**
@@ -20,67 +19,60 @@ import java.util.List;
  * @param relayed reports of peers whose heartbeats reach the sender but not every other node
  */
 public record Connectivity(
-        boolean renewing,
-        boolean rejoined,
-        List<NodeName> declaredDead,
-        List<Holder> holders,
-        List<Report> relayed) {
+    boolean renewing,
+    boolean rejoined,
+    List<NodeName> declaredDead,
+    List<Holder> holders,
+    List<Report> relayed) {
 
-    public Connectivity {
-        declaredDead = List.copyOf(declaredDead);
-        holders = List.copyOf(holders);
-        relayed = List.copyOf(relayed);
+  public Connectivity {
+    declaredDead = List.copyOf(declaredDead);
+    holders = List.copyOf(holders);
+    relayed = List.copyOf(relayed);
+  }
+
+  /**
+   * A node that may run resources.
+   *
+   * @param haresources the checksum of the file that defines its groups, or {@link #UNDEFINED}
+   */
+  public record Holder(NodeName node, String haresources) {
+
+    /** Its group names do not say which resources it runs, as in the middle of a reload. */
+    public static final String UNDEFINED = "*";
+  }
+
+  /**
+   * What one heartbeat of a node reported.
+   *
+   * @param claims the groups that it requests or may run, without its votes
+   * @param haresources as in {@link Holder}
+   */
+  public record Report(
+      NodeName node,
+      Generation generation,
+      long beat,
+      String haresources,
+      List<OwnershipReport.Entry> claims) {
+    public Report {
+      claims = List.copyOf(claims);
     }
 
-    /**
-     * A node that may run resources.
-     *
-     * @param haresources the checksum of the file that defines its groups, or {@link #UNDEFINED}
-     */
-    public record Holder(NodeName node, String haresources) {
-
-        /** Its group names do not say which resources it runs, as in the middle of a reload. */
-        public static final String UNDEFINED = "*";
+    /** Whether it was sent after that heartbeat of the same node. */
+    public boolean isNewerThan(Generation otherGeneration, long otherBeat) {
+      int order = generation.compareTo(otherGeneration);
+      return order > 0 || (order == 0 && beat > otherBeat);
     }
+  }
 
-    /**
-     * What one heartbeat of a node reported.
-     *
-     * @param claims the groups that it requests or may run, without its votes
-     * @param haresources as in {@link Holder}
-     */
-    public record Report(
-            NodeName node,
-            Generation generation,
-            long beat,
-            String haresources,
-            List<OwnershipReport.Entry> claims) {
-        public Report {
-            claims = List.copyOf(claims);
-        }
-
-        /** Whether it was sent after that heartbeat of the same node. */
-        public boolean isNewerThan(Generation otherGeneration, long otherBeat) {
-            int order = generation.compareTo(otherGeneration);
-            return order > 0 || (order == 0 && beat > otherBeat);
-        }
-    }
-
-    /** Only those parts whose change is worth an extra heartbeat. */
-    Connectivity partsTriggeringHeartbeat() {
-        List<Report> reports =
-                relayed.isEmpty()
-                        ? relayed
-                        : relayed.stream()
-                                .map(
-                                        it ->
-                                                new Report(
-                                                        it.node(),
-                                                        it.generation(),
-                                                        0,
-                                                        it.haresources(),
-                                                        it.claims()))
-                                .toList();
-        return new Connectivity(/* renewing= */ false, rejoined, List.of(), holders, reports);
-    }
+  /** Only those parts whose change is worth an extra heartbeat. */
+  Connectivity partsTriggeringHeartbeat() {
+    List<Report> reports =
+        relayed.isEmpty()
+            ? relayed
+            : relayed.stream()
+                .map(it -> new Report(it.node(), it.generation(), 0, it.haresources(), it.claims()))
+                .toList();
+    return new Connectivity(/* renewing= */ false, rejoined, List.of(), holders, reports);
+  }
 }

@@ -4,7 +4,6 @@ import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.NodeName;
-
 import java.time.Duration;
 import java.util.Optional;
 
@@ -20,34 +19,34 @@ import java.util.Optional;
  * @param undecided the penalty may be about to rise: a check has begun to fail or has no result yet
  */
 public record HealthReport(
-        int health,
-        Holdings failedStarts,
-        Optional<Duration> tiebreakWait,
-        HealthPenalty penalty,
-        boolean undecided) {
-    /** A healthy node; also the value for a node that sends no report. */
-    public static final HealthReport HEALTHY =
-            new HealthReport(
-                    0, Holdings.NONE, Optional.empty(), HealthPenalty.NONE, /* undecided= */ false);
+    int health,
+    Holdings failedStarts,
+    Optional<Duration> tiebreakWait,
+    HealthPenalty penalty,
+    boolean undecided) {
+  /** A healthy node; also the value for a node that sends no report. */
+  public static final HealthReport HEALTHY =
+      new HealthReport(
+          0, Holdings.NONE, Optional.empty(), HealthPenalty.NONE, /* undecided= */ false);
 
-    /** The worst local health score. */
-    public static final int HEALTH_MAX = 4;
+  /** The worst local health score. */
+  public static final int HEALTH_MAX = 4;
 
-    /** How long a node is not offered a group that failed to start there. */
-    public static final Duration FAILED_START_TIMEOUT = Duration.ofMinutes(5);
+  /** How long a node is not offered a group that failed to start there. */
+  public static final Duration FAILED_START_TIMEOUT = Duration.ofMinutes(5);
 
-    /** Why an optional move to this report's sender must wait. */
-    public Optional<String> pendingChecksReason(NodeName node) {
-        return undecided
-                ? Optional.of("%s has health check results pending".formatted(node))
-                : Optional.empty();
-    }
+  /** Why an optional move to this report's sender must wait. */
+  public Optional<String> pendingChecksReason(NodeName node) {
+    return undecided
+        ? Optional.of("%s has health check results pending".formatted(node))
+        : Optional.empty();
+  }
 
-    public HealthReport {
-        check(0 <= health && health <= HEALTH_MAX, "health %d", health);
-        check(
-                tiebreakWait.isEmpty() || tiebreakWait.get().isPositive(),
-                "tie-breaker wait %s",
-                tiebreakWait);
-    }
+  public HealthReport {
+    check(0 <= health && health <= HEALTH_MAX, "health %d", health);
+    check(
+        tiebreakWait.isEmpty() || tiebreakWait.get().isPositive(),
+        "tie-breaker wait %s",
+        tiebreakWait);
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.protocol.model.message;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.MemberList;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,55 +20,53 @@ import java.util.TreeSet;
  * @param stopped the newest generation of each removed node that has shut down or is confirmed off
  */
 public record MemberReport(
-        MemberList members,
-        Stage stage,
-        SortedSet<NodeName> unaccounted,
-        List<OwnershipReport.Echo> echoes,
-        SortedMap<NodeName, Generation> stopped) {
-    /** How far the sender has come with the settings in its ha.cf. */
-    public enum Stage {
-        /** They are in force, and the sender knows of no difference. */
-        SETTLED,
-        /** They are in force, but the sender allows no start because of another node. */
-        HOLDING,
-        /** They are new, and the sender could still return to the former ones by itself. */
-        PROPOSED,
-        /** They are new, and the sender has stored that they may come into force. */
-        ACCEPTED;
+    MemberList members,
+    Stage stage,
+    SortedSet<NodeName> unaccounted,
+    List<OwnershipReport.Echo> echoes,
+    SortedMap<NodeName, Generation> stopped) {
+  /** How far the sender has come with the settings in its ha.cf. */
+  public enum Stage {
+    /** They are in force, and the sender knows of no difference. */
+    SETTLED,
+    /** They are in force, but the sender allows no start because of another node. */
+    HOLDING,
+    /** They are new, and the sender could still return to the former ones by itself. */
+    PROPOSED,
+    /** They are new, and the sender has stored that they may come into force. */
+    ACCEPTED;
 
-        public boolean isChanging() {
-            return this == PROPOSED || this == ACCEPTED;
-        }
+    public boolean isChanging() {
+      return this == PROPOSED || this == ACCEPTED;
     }
+  }
 
-    public MemberReport {
-        unaccounted = Collections.unmodifiableSortedSet(new TreeSet<>(unaccounted));
-        echoes = List.copyOf(echoes);
-        stopped = Collections.unmodifiableSortedMap(new TreeMap<>(stopped));
-    }
+  public MemberReport {
+    unaccounted = Collections.unmodifiableSortedSet(new TreeSet<>(unaccounted));
+    echoes = List.copyOf(echoes);
+    stopped = Collections.unmodifiableSortedMap(new TreeMap<>(stopped));
+  }
 
-    /** The report of a node that knows of no difference. */
-    public static MemberReport settled(MemberList members) {
-        return new MemberReport(
-                members, Stage.SETTLED, new TreeSet<>(), List.of(), new TreeMap<>());
-    }
+  /** The report of a node that knows of no difference. */
+  public static MemberReport settled(MemberList members) {
+    return new MemberReport(members, Stage.SETTLED, new TreeSet<>(), List.of(), new TreeMap<>());
+  }
 
-    /** Whether the sender's ha.cf does not list the node. */
-    public boolean omitsMember(NodeName node) {
-        return !members.nodes().contains(node);
-    }
+  /** Whether the sender's ha.cf does not list the node. */
+  public boolean omitsMember(NodeName node) {
+    return !members.nodes().contains(node);
+  }
 
-    /** Whether both differ at most in the sequence numbers that they acknowledge. */
-    public boolean hasSameState(MemberReport other) {
-        return stage == other.stage
-                && members.equals(other.members)
-                && unaccounted.equals(other.unaccounted)
-                && stopped.equals(other.stopped)
-                && (echoes.equals(other.echoes)
-                        || echoedGenerations().equals(other.echoedGenerations()));
-    }
+  /** Whether both differ at most in the sequence numbers that they acknowledge. */
+  public boolean hasSameState(MemberReport other) {
+    return stage == other.stage
+        && members.equals(other.members)
+        && unaccounted.equals(other.unaccounted)
+        && stopped.equals(other.stopped)
+        && (echoes.equals(other.echoes) || echoedGenerations().equals(other.echoedGenerations()));
+  }
 
-    private List<Generation> echoedGenerations() {
-        return echoes.stream().map(OwnershipReport.Echo::generation).toList();
-    }
+  private List<Generation> echoedGenerations() {
+    return echoes.stream().map(OwnershipReport.Echo::generation).toList();
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.protocol.model.message;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.NodeUuid;
-
 import java.util.List;
 import java.util.Optional;
 
@@ -13,40 +12,40 @@ import java.util.Optional;
  * @param extra text fields beyond those that header and body stand for, in their order
  */
 public record Message(Header header, Body body, List<Text> extra) {
-    public Message {
-        extra = List.copyOf(extra);
+  public Message {
+    extra = List.copyOf(extra);
+  }
+
+  /** The last value of that name, as a shell sees the fields of a message. */
+  public static Optional<String> findFieldValue(List<Text> texts, String name) {
+    for (Text field : texts.reversed()) {
+      if (field.name().equals(name)) {
+        return Optional.of(field.value());
+      }
     }
+    return Optional.empty();
+  }
 
-    /** The last value of that name, as a shell sees the fields of a message. */
-    public static Optional<String> findFieldValue(List<Text> texts, String name) {
-        for (Text field : texts.reversed()) {
-            if (field.name().equals(name)) {
-                return Optional.of(field.value());
-            }
-        }
-        return Optional.empty();
-    }
+  /** A field of a message whose value is text. */
+  public record Text(String name, String value) {}
 
-    /** A field of a message whose value is text. */
-    public record Text(String name, String value) {}
-
-    /**
-     * The fields that every message carries.
-     *
-     * @param sequence from 1 within one generation; 0 for the types that have none ("NS_...")
-     * @param sentAt Unix seconds, informational; stamped when the message leaves
-     * @param load first line of /proc/loadavg, informational; may be empty
-     * @param destination absent for a message to all nodes
-     * @param destinationUuid takes precedence over the name if known
-     */
-    public record Header(
-            NodeName source,
-            NodeUuid uuid,
-            long sequence,
-            Generation generation,
-            long sentAt,
-            String load,
-            int ttl,
-            Optional<NodeName> destination,
-            NodeUuid destinationUuid) {}
+  /**
+   * The fields that every message carries.
+   *
+   * @param sequence from 1 within one generation; 0 for the types that have none ("NS_...")
+   * @param sentAt Unix seconds, informational; stamped when the message leaves
+   * @param load first line of /proc/loadavg, informational; may be empty
+   * @param destination absent for a message to all nodes
+   * @param destinationUuid takes precedence over the name if known
+   */
+  public record Header(
+      NodeName source,
+      NodeUuid uuid,
+      long sequence,
+      Generation generation,
+      long sentAt,
+      String load,
+      int ttl,
+      Optional<NodeName> destination,
+      NodeUuid destinationUuid) {}
 }

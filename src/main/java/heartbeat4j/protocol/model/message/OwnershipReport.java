@@ -6,7 +6,6 @@ import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
-
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,210 +29,196 @@ import java.util.Set;
  * @param connectivity absent from earlier releases
  */
 public record OwnershipReport(
-        boolean ready,
-        boolean quorate,
-        Duration voteTimeout,
-        List<Echo> echoes,
-        List<Entry> entries,
-        Optional<Runs> runs,
-        Optional<Connectivity> connectivity) {
-    /** Further entries are neither sent nor read. */
-    public static final int ENTRIES_MAX = 1000;
+    boolean ready,
+    boolean quorate,
+    Duration voteTimeout,
+    List<Echo> echoes,
+    List<Entry> entries,
+    Optional<Runs> runs,
+    Optional<Connectivity> connectivity) {
+  /** Further entries are neither sent nor read. */
+  public static final int ENTRIES_MAX = 1000;
 
-    public OwnershipReport {
-        echoes = List.copyOf(echoes);
-        entries = List.copyOf(entries);
-        check(voteTimeout.isPositive(), "vote timeout %s", voteTimeout);
-        check(entries.size() <= ENTRIES_MAX, "%d group entries", entries.size());
+  public OwnershipReport {
+    echoes = List.copyOf(echoes);
+    entries = List.copyOf(entries);
+    check(voteTimeout.isPositive(), "vote timeout %s", voteTimeout);
+    check(entries.size() <= ENTRIES_MAX, "%d group entries", entries.size());
+  }
+
+  /** A report with explicit entries. */
+  public OwnershipReport(
+      boolean ready,
+      boolean quorate,
+      Duration voteTimeout,
+      List<Echo> echoes,
+      List<Entry> entries) {
+    this(ready, quorate, voteTimeout, echoes, entries, Optional.empty(), Optional.empty());
+  }
+
+  /**
+   * The run-length encoded entries for all groups of a list, in list order.
+   *
+   * @param list the checksum of the list
+   */
+  public record Runs(String list, List<Run> all) {
+    public Runs {
+      all = List.copyOf(all);
+      check(all.size() <= ENTRIES_MAX, "%d runs", all.size());
     }
 
-    /** A report with explicit entries. */
-    public OwnershipReport(
-            boolean ready,
-            boolean quorate,
-            Duration voteTimeout,
-            List<Echo> echoes,
-            List<Entry> entries) {
-        this(ready, quorate, voteTimeout, echoes, entries, Optional.empty(), Optional.empty());
+    public int groupCount() {
+      return all.stream().mapToInt(Run::groups).sum();
+    }
+  }
+
+  /** The same {@link Entry} for a number of consecutive groups. */
+  public record Run(
+      int groups, Stance stance, Optional<NodeName> vote, Optional<Handover> handover) {
+    public Run {
+      check(0 < groups && groups <= ENTRIES_MAX, "a run of %d groups", groups);
     }
 
-    /**
-     * The run-length encoded entries for all groups of a list, in list order.
-     *
-     * @param list the checksum of the list
-     */
-    public record Runs(String list, List<Run> all) {
-        public Runs {
-            all = List.copyOf(all);
-            check(all.size() <= ENTRIES_MAX, "%d runs", all.size());
-        }
+    public Entry toEntry(GroupName group) {
+      return new Entry(group, stance, vote, handover);
+    }
+  }
 
-        public int groupCount() {
-            return all.stream().mapToInt(Run::groups).sum();
-        }
+  /** Acknowledges the newest heartbeat received from a generation of a node. */
+  public record Echo(NodeName node, Generation generation, long beat) {}
+
+  /**
+   * The sender's stance and vote for one group.
+   *
+   * @param vote the node for which the sender votes; the vote stays until that node reports that it
+   *     runs nothing of the group, or has been silent for its vote timeout
+   * @param handover the node that should take the group that the sender releases
+   */
+  public record Entry(
+      GroupName group, Stance stance, Optional<NodeName> vote, Optional<Handover> handover) {
+    public static Entry idle(GroupName group) {
+      return new Entry(group, Stance.IDLE, Optional.empty(), Optional.empty());
     }
 
-    /** The same {@link Entry} for a number of consecutive groups. */
-    public record Run(
-            int groups, Stance stance, Optional<NodeName> vote, Optional<Handover> handover) {
-        public Run {
-            check(0 < groups && groups <= ENTRIES_MAX, "a run of %d groups", groups);
-        }
-
-        public Entry toEntry(GroupName group) {
-            return new Entry(group, stance, vote, handover);
-        }
+    /** Whether there is nothing to report. */
+    public boolean isEmpty() {
+      return stance == Stance.IDLE && vote.isEmpty() && handover.isEmpty();
     }
 
-    /** Acknowledges the newest heartbeat received from a generation of a node. */
-    public record Echo(NodeName node, Generation generation, long beat) {}
-
-    /**
-     * The sender's stance and vote for one group.
-     *
-     * @param vote the node for which the sender votes; the vote stays until that node reports that
-     *     it runs nothing of the group, or has been silent for its vote timeout
-     * @param handover the node that should take the group that the sender releases
-     */
-    public record Entry(
-            GroupName group, Stance stance, Optional<NodeName> vote, Optional<Handover> handover) {
-        public static Entry idle(GroupName group) {
-            return new Entry(group, Stance.IDLE, Optional.empty(), Optional.empty());
-        }
-
-        /** Whether there is nothing to report. */
-        public boolean isEmpty() {
-            return stance == Stance.IDLE && vote.isEmpty() && handover.isEmpty();
-        }
-
-        // A record's generated equals is slow under C1, the daemon's JIT compiler.
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Entry that
-                    && stance == that.stance
-                    && group.equals(that.group)
-                    && vote.equals(that.vote)
-                    && handover.equals(that.handover);
-        }
-
-        @Override
-        public int hashCode() {
-            return Objects.hash(group, stance, vote, handover);
-        }
+    // A record's generated equals is slow under C1, the daemon's JIT compiler.
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Entry that
+          && stance == that.stance
+          && group.equals(that.group)
+          && vote.equals(that.vote)
+          && handover.equals(that.handover);
     }
 
-    /**
-     * A handover of the group to a node.
-     *
-     * @param manual an operator requested it: the group stays until its owner fails or the time
-     *     expires
-     * @param left the remaining time for which the group should stay; zero means indefinitely
-     */
-    public record Handover(NodeName to, boolean manual, Duration left) {}
+    @Override
+    public int hashCode() {
+      return Objects.hash(group, stance, vote, handover);
+    }
+  }
 
-    /** A node's state with respect to a group. */
-    public enum Stance {
-        /** The node neither runs nor requests the group. */
-        IDLE,
-        /** The node runs nothing of the group and requests votes. */
-        ASKING,
-        /** The node has the required votes; the group is running or starting. */
-        OWNING,
-        /** A previous daemon left the group running; the node requests votes. */
-        FOUND,
-        /** The node is stopping the group, or cannot stop it. */
-        RELEASING,
-        /** The node runs nothing of the group and recently failed to start it. */
-        UNFIT;
+  /**
+   * A handover of the group to a node.
+   *
+   * @param manual an operator requested it: the group stays until its owner fails or the time
+   *     expires
+   * @param left the remaining time for which the group should stay; zero means indefinitely
+   */
+  public record Handover(NodeName to, boolean manual, Duration left) {}
 
-        /** Whether resources of the group may be running on the node. */
-        public boolean mayBeRunning() {
-            return this == OWNING || this == FOUND || this == RELEASING;
-        }
+  /** A node's state with respect to a group. */
+  public enum Stance {
+    /** The node neither runs nor requests the group. */
+    IDLE,
+    /** The node runs nothing of the group and requests votes. */
+    ASKING,
+    /** The node has the required votes; the group is running or starting. */
+    OWNING,
+    /** A previous daemon left the group running; the node requests votes. */
+    FOUND,
+    /** The node is stopping the group, or cannot stop it. */
+    RELEASING,
+    /** The node runs nothing of the group and recently failed to start it. */
+    UNFIT;
 
-        /**
-         * Whether voters keep their votes for the node, which includes while it stops the group.
-         */
-        public boolean holdsVotes() {
-            return this == ASKING || mayBeRunning();
-        }
+    /** Whether resources of the group may be running on the node. */
+    public boolean mayBeRunning() {
+      return this == OWNING || this == FOUND || this == RELEASING;
     }
 
-    public Optional<Entry> findEntry(GroupName group) {
-        for (Entry entry : entries) {
-            if (entry.group().equals(group)) {
-                return Optional.of(entry);
-            }
-        }
-        return Optional.empty();
+    /** Whether voters keep their votes for the node, which includes while it stops the group. */
+    public boolean holdsVotes() {
+      return this == ASKING || mayBeRunning();
     }
+  }
 
-    public Optional<Echo> findEcho(NodeName node) {
-        for (Echo echo : echoes) {
-            if (echo.node().equals(node)) {
-                return Optional.of(echo);
-            }
-        }
-        return Optional.empty();
+  public Optional<Entry> findEntry(GroupName group) {
+    for (Entry entry : entries) {
+      if (entry.group().equals(group)) {
+        return Optional.of(entry);
+      }
     }
+    return Optional.empty();
+  }
 
-    /** A copy whose vote timeout is at least this long. */
-    OwnershipReport withVoteTimeoutAtLeast(Duration silence) {
-        return new OwnershipReport(
-                ready,
-                quorate,
-                Durations.longer(silence, voteTimeout),
-                echoes,
-                entries,
-                runs,
-                connectivity);
+  public Optional<Echo> findEcho(NodeName node) {
+    for (Echo echo : echoes) {
+      if (echo.node().equals(node)) {
+        return Optional.of(echo);
+      }
     }
+    return Optional.empty();
+  }
 
-    public OwnershipReport withEntries(Runs encodedRuns) {
-        return new OwnershipReport(
-                ready,
-                quorate,
-                voteTimeout,
-                echoes,
-                List.of(),
-                Optional.of(encodedRuns),
-                connectivity);
-    }
+  /** A copy whose vote timeout is at least this long. */
+  OwnershipReport withVoteTimeoutAtLeast(Duration silence) {
+    return new OwnershipReport(
+        ready,
+        quorate,
+        Durations.longer(silence, voteTimeout),
+        echoes,
+        entries,
+        runs,
+        connectivity);
+  }
 
-    public OwnershipReport withEntries(List<Entry> explicitEntries) {
-        return new OwnershipReport(
-                ready,
-                quorate,
-                voteTimeout,
-                echoes,
-                explicitEntries,
-                Optional.empty(),
-                connectivity);
-    }
+  public OwnershipReport withEntries(Runs encodedRuns) {
+    return new OwnershipReport(
+        ready, quorate, voteTimeout, echoes, List.of(), Optional.of(encodedRuns), connectivity);
+  }
 
-    public OwnershipReport withConnectivity(Connectivity links) {
-        return new OwnershipReport(
-                ready, quorate, voteTimeout, echoes, entries, runs, Optional.of(links));
-    }
+  public OwnershipReport withEntries(List<Entry> explicitEntries) {
+    return new OwnershipReport(
+        ready, quorate, voteTimeout, echoes, explicitEntries, Optional.empty(), connectivity);
+  }
 
-    /** Drops the acknowledgements, which change with every heartbeat. */
-    OwnershipReport withoutEcho() {
-        return new OwnershipReport(
-                ready,
-                quorate,
-                voteTimeout,
-                List.of(),
-                entries,
-                runs,
-                connectivity.map(Connectivity::partsTriggeringHeartbeat));
-    }
+  public OwnershipReport withConnectivity(Connectivity links) {
+    return new OwnershipReport(
+        ready, quorate, voteTimeout, echoes, entries, runs, Optional.of(links));
+  }
 
-    /** The groups whose entries differ between two reports. */
-    public static Set<GroupName> changedGroups(
-            Map<GroupName, Entry> before, Map<GroupName, Entry> after) {
-        Set<GroupName> groups = new LinkedHashSet<>(before.keySet());
-        groups.addAll(after.keySet());
-        groups.removeIf(group -> Objects.equals(before.get(group), after.get(group)));
-        return groups;
-    }
+  /** Drops the acknowledgements, which change with every heartbeat. */
+  OwnershipReport withoutEcho() {
+    return new OwnershipReport(
+        ready,
+        quorate,
+        voteTimeout,
+        List.of(),
+        entries,
+        runs,
+        connectivity.map(Connectivity::partsTriggeringHeartbeat));
+  }
+
+  /** The groups whose entries differ between two reports. */
+  public static Set<GroupName> changedGroups(
+      Map<GroupName, Entry> before, Map<GroupName, Entry> after) {
+    Set<GroupName> groups = new LinkedHashSet<>(before.keySet());
+    groups.addAll(after.keySet());
+    groups.removeIf(group -> Objects.equals(before.get(group), after.get(group)));
+    return groups;
+  }
 }

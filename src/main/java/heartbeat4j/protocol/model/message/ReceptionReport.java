@@ -10,7 +10,7 @@ import java.util.List;
  *     generation that a live peer has used before; a peer that is not above it must rejoin
  */
 public record ReceptionReport(List<OwnershipReport.Echo> absent) {
-    public ReceptionReport {
-        absent = List.copyOf(absent);
-    }
+  public ReceptionReport {
+    absent = List.copyOf(absent);
+  }
 }

@@ -13,9 +13,9 @@ import java.time.Duration;
  *     zero: a node that holds nothing is not fenced, and neither node waits
  */
 public record FenceDevice(String name, Duration limit, Duration delay) {
-    public FenceDevice {
-        check(!name.isEmpty(), "a fence device without a name");
-        check(limit.isPositive(), "limit %s of a fencing attempt", limit);
-        check(!delay.isNegative(), "fence delay %s", delay);
-    }
+  public FenceDevice {
+    check(!name.isEmpty(), "a fence device without a name");
+    check(limit.isPositive(), "limit %s of a fencing attempt", limit);
+    check(!delay.isNegative(), "fence delay %s", delay);
+  }
 }

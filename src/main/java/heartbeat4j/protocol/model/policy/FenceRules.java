@@ -10,12 +10,12 @@ import java.util.Optional;
  * @param waitForAll {@code wait_for_all}: a starting daemon waits for its peers beyond initdead
  */
 public record FenceRules(
-        Optional<FenceDevice> device, StopFailure stopFailure, boolean waitForAll) {
-    /** No fencing. */
-    public static final FenceRules NONE = new FenceRules(Optional.empty(), StopFailure.BLOCK);
+    Optional<FenceDevice> device, StopFailure stopFailure, boolean waitForAll) {
+  /** No fencing. */
+  public static final FenceRules NONE = new FenceRules(Optional.empty(), StopFailure.BLOCK);
 
-    /** Without {@code wait_for_all}. */
-    public FenceRules(Optional<FenceDevice> device, StopFailure stopFailure) {
-        this(device, stopFailure, /* waitForAll= */ false);
-    }
+  /** Without {@code wait_for_all}. */
+  public FenceRules(Optional<FenceDevice> device, StopFailure stopFailure) {
+    this(device, stopFailure, /* waitForAll= */ false);
+  }
 }

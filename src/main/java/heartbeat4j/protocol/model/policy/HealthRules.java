@@ -3,7 +3,6 @@ package heartbeat4j.protocol.model.policy;
 import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.protocol.model.CheckName;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,37 +18,37 @@ import java.util.Optional;
  * @param nodeSpecificChecks the checks that are not compared with those of the peers
  */
 public record HealthRules(
-        List<Check> checks,
-        List<Monitor> monitors,
-        Duration preemptDelay,
-        Optional<String> failbackHours,
-        List<CheckName> nodeSpecificChecks) {
-    /** No checks or monitors, and immediate failback. */
-    public static final HealthRules NONE =
-            new HealthRules(List.of(), List.of(), Duration.ZERO, Optional.empty());
+    List<Check> checks,
+    List<Monitor> monitors,
+    Duration preemptDelay,
+    Optional<String> failbackHours,
+    List<CheckName> nodeSpecificChecks) {
+  /** No checks or monitors, and immediate failback. */
+  public static final HealthRules NONE =
+      new HealthRules(List.of(), List.of(), Duration.ZERO, Optional.empty());
 
-    public HealthRules {
-        checks = List.copyOf(checks);
-        monitors = List.copyOf(monitors);
-        nodeSpecificChecks = List.copyOf(nodeSpecificChecks);
-        check(
-                checks.stream().map(Check::name).distinct().count() == checks.size(),
-                "duplicate check name in %s",
-                checks);
-        check(!preemptDelay.isNegative(), "preempt delay %s", preemptDelay);
-    }
+  public HealthRules {
+    checks = List.copyOf(checks);
+    monitors = List.copyOf(monitors);
+    nodeSpecificChecks = List.copyOf(nodeSpecificChecks);
+    check(
+        checks.stream().map(Check::name).distinct().count() == checks.size(),
+        "duplicate check name in %s",
+        checks);
+    check(!preemptDelay.isNegative(), "preempt delay %s", preemptDelay);
+  }
 
-    /** Rules whose checks are the same on all nodes. */
-    public HealthRules(
-            List<Check> checks,
-            List<Monitor> monitors,
-            Duration preemptDelay,
-            Optional<String> failbackHours) {
-        this(checks, monitors, preemptDelay, failbackHours, List.of());
-    }
+  /** Rules whose checks are the same on all nodes. */
+  public HealthRules(
+      List<Check> checks,
+      List<Monitor> monitors,
+      Duration preemptDelay,
+      Optional<String> failbackHours) {
+    this(checks, monitors, preemptDelay, failbackHours, List.of());
+  }
 
-    /** The checks that all nodes should have. */
-    public List<Check> commonChecks() {
-        return checks.stream().filter(it -> !nodeSpecificChecks.contains(it.name())).toList();
-    }
+  /** The checks that all nodes should have. */
+  public List<Check> commonChecks() {
+    return checks.stream().filter(it -> !nodeSpecificChecks.contains(it.name())).toList();
+  }
 }

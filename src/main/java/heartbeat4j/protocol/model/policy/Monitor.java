@@ -4,7 +4,6 @@ import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -25,94 +24,85 @@ import java.util.Optional;
  *     only {@code status}
  */
 public record Monitor(
-        GroupName group,
-        Optional<Resource> resource,
-        Duration interval,
-        Duration timeout,
-        int fall,
-        int rise,
-        int restarts,
-        Duration grace,
-        Method method) {
-    /**
-     * What a check consists of. The URL or command itself is not part of the policy, which every
-     * user may read, because it can hold a password.
-     */
-    public enum Method {
-        STATUS("status"),
-        /** {@code status}, then an HTTP request. */
-        URL("url"),
-        /** {@code status}, then the operator's command. */
-        COMMAND("command");
+    GroupName group,
+    Optional<Resource> resource,
+    Duration interval,
+    Duration timeout,
+    int fall,
+    int rise,
+    int restarts,
+    Duration grace,
+    Method method) {
+  /**
+   * What a check consists of. The URL or command itself is not part of the policy, which every user
+   * may read, because it can hold a password.
+   */
+  public enum Method {
+    STATUS("status"),
+    /** {@code status}, then an HTTP request. */
+    URL("url"),
+    /** {@code status}, then the operator's command. */
+    COMMAND("command");
 
-        private final String word;
+    private final String word;
 
-        Method(String word) {
-            this.word = word;
-        }
-
-        public String word() {
-            return word;
-        }
+    Method(String word) {
+      this.word = word;
     }
 
-    public Monitor {
-        // The JSON for ha plan omits the default, as versions before 4.3.0 have no such field.
-        method = Objects.requireNonNullElse(method, Method.STATUS);
-        check(interval.isPositive(), "%s: interval %s", group, interval);
-        check(timeout.isPositive(), "%s: timeout %s", group, timeout);
-        check(1 <= fall && fall <= Check.STREAK_MAX, "%s: fall %d", group, fall);
-        check(1 <= rise && rise <= Check.STREAK_MAX, "%s: rise %d", group, rise);
-        check(0 <= restarts && restarts <= Check.STREAK_MAX, "%s: %d restarts", group, restarts);
-        check(!grace.isNegative(), "%s: grace %s", group, grace);
+    public String word() {
+      return word;
     }
+  }
 
-    /** Calls only {@code status}, without a grace period. */
-    public Monitor(
-            GroupName group,
-            Optional<Resource> resource,
-            Duration interval,
-            Duration timeout,
-            int fall,
-            int rise,
-            int restarts) {
-        this(
-                group,
-                resource,
-                interval,
-                timeout,
-                fall,
-                rise,
-                restarts,
-                Duration.ZERO,
-                Method.STATUS);
-    }
+  public Monitor {
+    // The JSON for ha plan omits the default, as versions before 4.3.0 have no such field.
+    method = Objects.requireNonNullElse(method, Method.STATUS);
+    check(interval.isPositive(), "%s: interval %s", group, interval);
+    check(timeout.isPositive(), "%s: timeout %s", group, timeout);
+    check(1 <= fall && fall <= Check.STREAK_MAX, "%s: fall %d", group, fall);
+    check(1 <= rise && rise <= Check.STREAK_MAX, "%s: rise %d", group, rise);
+    check(0 <= restarts && restarts <= Check.STREAK_MAX, "%s: %d restarts", group, restarts);
+    check(!grace.isNegative(), "%s: grace %s", group, grace);
+  }
 
-    /** A resource's own rule overrides that of its group. */
-    public static Optional<Monitor> ruleFor(
-            GroupName group, Resource resource, List<Monitor> monitors) {
-        Optional<Monitor> forWholeGroup = Optional.empty();
-        for (Monitor monitor : monitors) {
-            if (!monitor.group().equals(group)) {
-                continue;
-            }
-            if (monitor.resource().equals(Optional.of(resource))) {
-                return Optional.of(monitor);
-            }
-            if (monitor.resource().isEmpty() && forWholeGroup.isEmpty()) {
-                forWholeGroup = Optional.of(monitor);
-            }
-        }
-        return forWholeGroup;
-    }
+  /** Calls only {@code status}, without a grace period. */
+  public Monitor(
+      GroupName group,
+      Optional<Resource> resource,
+      Duration interval,
+      Duration timeout,
+      int fall,
+      int rise,
+      int restarts) {
+    this(group, resource, interval, timeout, fall, rise, restarts, Duration.ZERO, Method.STATUS);
+  }
 
-    /** Whether the rule names this resource; a group is named by its first resource. */
-    public boolean names(Resource candidate) {
-        return resource.orElseGet(() -> Resource.parse(group.text())).isSameAs(candidate);
+  /** A resource's own rule overrides that of its group. */
+  public static Optional<Monitor> ruleFor(
+      GroupName group, Resource resource, List<Monitor> monitors) {
+    Optional<Monitor> forWholeGroup = Optional.empty();
+    for (Monitor monitor : monitors) {
+      if (!monitor.group().equals(group)) {
+        continue;
+      }
+      if (monitor.resource().equals(Optional.of(resource))) {
+        return Optional.of(monitor);
+      }
+      if (monitor.resource().isEmpty() && forWholeGroup.isEmpty()) {
+        forWholeGroup = Optional.of(monitor);
+      }
     }
+    return forWholeGroup;
+  }
 
-    /** How one of the resources that the rule covers is checked. */
-    public Method methodFor(Resource covered) {
-        return method != Method.STATUS && names(covered) ? method : Method.STATUS;
-    }
+  /** Whether the rule names this resource; a group is named by its first resource. */
+  public boolean names(Resource candidate) {
+    return resource.orElseGet(() -> Resource.parse(group.text())).isSameAs(candidate);
+  }
+
+  /** How one of the resources that the rule covers is checked. */
+  public Method methodFor(Resource covered) {
+    return method != Method.STATUS && names(covered) ? method : Method.STATUS;
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.protocol.model.policy;
 import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.protocol.model.NodeName;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,32 +15,32 @@ import java.util.Optional;
  * @param ipfail groups move to the node that reaches more of them
  */
 public record PingNodes(List<PingNode> nodes, Duration deadping, boolean ipfail) {
-    public static final PingNodes NONE =
-            new PingNodes(List.of(), Duration.ofSeconds(30), /* ipfail= */ false);
+  public static final PingNodes NONE =
+      new PingNodes(List.of(), Duration.ofSeconds(30), /* ipfail= */ false);
 
-    /** The kind of a ping node, as named in Heartbeat's status messages. */
-    public static final String HOST = "ping";
+  /** The kind of a ping node, as named in Heartbeat's status messages. */
+  public static final String HOST = "ping";
 
-    public static final String GROUP = "ping_group";
+  public static final String GROUP = "ping_group";
 
-    public PingNodes {
-        nodes = List.copyOf(nodes);
-        check(deadping.isPositive(), "deadping %s", deadping);
-        check(
-                nodes.stream().map(PingNode::name).distinct().count() == nodes.size(),
-                "duplicate ping node in %s",
-                nodes);
-    }
+  public PingNodes {
+    nodes = List.copyOf(nodes);
+    check(deadping.isPositive(), "deadping %s", deadping);
+    check(
+        nodes.stream().map(PingNode::name).distinct().count() == nodes.size(),
+        "duplicate ping node in %s",
+        nodes);
+  }
 
-    /**
-     * One ping node or group.
-     *
-     * @param kind {@link #HOST} or {@link #GROUP}
-     * @param nodesBefore the number of cluster members before it in ha.cf; listings keep that order
-     */
-    public record PingNode(NodeName name, String kind, int nodesBefore) {}
+  /**
+   * One ping node or group.
+   *
+   * @param kind {@link #HOST} or {@link #GROUP}
+   * @param nodesBefore the number of cluster members before it in ha.cf; listings keep that order
+   */
+  public record PingNode(NodeName name, String kind, int nodesBefore) {}
 
-    public Optional<PingNode> find(NodeName name) {
-        return nodes.stream().filter(node -> node.name().equals(name)).findFirst();
-    }
+  public Optional<PingNode> find(NodeName name) {
+    return nodes.stream().filter(node -> node.name().equals(name)).findFirst();
+  }
 }

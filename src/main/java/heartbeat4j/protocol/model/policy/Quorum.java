@@ -1,7 +1,6 @@
 package heartbeat4j.protocol.model.policy;
 
 import heartbeat4j.protocol.model.NodeName;
-
 import java.util.List;
 
 /**
@@ -13,20 +12,20 @@ import java.util.List;
  *     watchdog
  */
 public record Quorum(boolean required, List<NodeName> witnesses, boolean selfFence) {
-    /** A majority is required, and every member may own something. */
-    public static final Quorum OF_ALL = new Quorum(/* required= */ true, List.of());
+  /** A majority is required, and every member may own something. */
+  public static final Quorum OF_ALL = new Quorum(/* required= */ true, List.of());
 
-    public Quorum {
-        witnesses = List.copyOf(witnesses);
-    }
+  public Quorum {
+    witnesses = List.copyOf(witnesses);
+  }
 
-    /** Without self-fencing. */
-    public Quorum(boolean required, List<NodeName> witnesses) {
-        this(required, witnesses, /* selfFence= */ false);
-    }
+  /** Without self-fencing. */
+  public Quorum(boolean required, List<NodeName> witnesses) {
+    this(required, witnesses, /* selfFence= */ false);
+  }
 
-    /** The smallest number that is more than half of the members. */
-    public static int majoritySize(int members) {
-        return members / 2 + 1;
-    }
+  /** The smallest number that is more than half of the members. */
+  public static int majoritySize(int members) {
+    return members / 2 + 1;
+  }
 }

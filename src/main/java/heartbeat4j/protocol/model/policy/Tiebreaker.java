@@ -1,7 +1,6 @@
 package heartbeat4j.protocol.model.policy;
 
 import heartbeat4j.protocol.model.NodeName;
-
 import java.util.List;
 
 /**
@@ -9,18 +8,18 @@ import java.util.List;
  * that have lost contact.
  */
 public record Tiebreaker(List<NodeName> addresses) {
-    public static final Tiebreaker NONE = new Tiebreaker(List.of());
+  public static final Tiebreaker NONE = new Tiebreaker(List.of());
 
-    public Tiebreaker {
-        addresses = List.copyOf(addresses);
-    }
+  public Tiebreaker {
+    addresses = List.copyOf(addresses);
+  }
 
-    public boolean isConfigured() {
-        return !addresses.isEmpty();
-    }
+  public boolean isConfigured() {
+    return !addresses.isEmpty();
+  }
 
-    /** The number of addresses that must reply: at least half, and at least one. */
-    public int repliesNeeded() {
-        return Math.max(1, (addresses.size() + 1) / 2);
-    }
+  /** The number of addresses that must reply: at least half, and at least one. */
+  public int repliesNeeded() {
+    return Math.max(1, (addresses.size() + 1) / 2);
+  }
 }

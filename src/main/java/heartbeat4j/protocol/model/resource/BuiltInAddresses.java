@@ -10,17 +10,17 @@ import java.util.List;
  * @param scriptsV6 the same for IPv6 addresses
  */
 public record BuiltInAddresses(List<String> scripts, List<String> scriptsV6) {
-    /** All addresses are handled by their scripts. */
-    public static final BuiltInAddresses NONE = new BuiltInAddresses(List.of(), List.of());
+  /** All addresses are handled by their scripts. */
+  public static final BuiltInAddresses NONE = new BuiltInAddresses(List.of(), List.of());
 
-    public BuiltInAddresses {
-        scripts = List.copyOf(scripts);
-        scriptsV6 = List.copyOf(scriptsV6);
-    }
+  public BuiltInAddresses {
+    scripts = List.copyOf(scripts);
+    scriptsV6 = List.copyOf(scriptsV6);
+  }
 
-    public boolean includes(Resource resource) {
-        return AddressArgument.of(resource)
-                .filter(it -> (it.v6() ? scriptsV6 : scripts).contains(resource.script()))
-                .isPresent();
-    }
+  public boolean includes(Resource resource) {
+    return AddressArgument.of(resource)
+        .filter(it -> (it.v6() ? scriptsV6 : scripts).contains(resource.script()))
+        .isPresent();
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.protocol.model.resource;
 import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.protocol.model.NodeName;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -17,41 +16,41 @@ import java.util.stream.Collectors;
  *     preference and excludes no other
  */
 public record Group(GroupName name, List<NodeName> order, List<Resource> resources) {
-    public Group {
-        order = List.copyOf(order);
-        resources = List.copyOf(resources);
-        check(!order.isEmpty(), "group %s has no node", name);
-        check(!resources.isEmpty(), "group %s has no resource", name);
-    }
+  public Group {
+    order = List.copyOf(order);
+    resources = List.copyOf(resources);
+    check(!order.isEmpty(), "group %s has no node", name);
+    check(!resources.isEmpty(), "group %s has no resource", name);
+  }
 
-    public Group(GroupName name, NodeName preferred, List<Resource> resources) {
-        this(name, List.of(preferred), resources);
-    }
+  public Group(GroupName name, NodeName preferred, List<Resource> resources) {
+    this(name, List.of(preferred), resources);
+  }
 
-    /** The node that should run it. */
-    public NodeName preferredNode() {
-        return order.getFirst();
-    }
+  /** The node that should run it. */
+  public NodeName preferredNode() {
+    return order.getFirst();
+  }
 
-    /** As a line of haresources. */
-    public String toHaresourcesLine() {
-        String texts = resources.stream().map(Resource::text).collect(Collectors.joining(" "));
-        return preferredNode().text() + " " + texts;
-    }
+  /** As a line of haresources. */
+  public String toHaresourcesLine() {
+    String texts = resources.stream().map(Resource::text).collect(Collectors.joining(" "));
+    return preferredNode().text() + " " + texts;
+  }
 
-    /** Parses a line of haresources; empty if it is malformed. */
-    public static Optional<Group> parse(GroupName name, String line) {
-        List<String> words = Arrays.stream(line.strip().split("\\s+")).toList();
-        boolean valid =
-                words.size() > 1
-                        && NodeName.isValid(words.getFirst())
-                        && words.stream().noneMatch(word -> word.replace(":", "").isEmpty());
-        return valid
-                ? Optional.of(
-                        new Group(
-                                name,
-                                new NodeName(words.getFirst()),
-                                words.stream().skip(1).map(Resource::parse).toList()))
-                : Optional.empty();
-    }
+  /** Parses a line of haresources; empty if it is malformed. */
+  public static Optional<Group> parse(GroupName name, String line) {
+    List<String> words = Arrays.stream(line.strip().split("\\s+")).toList();
+    boolean valid =
+        words.size() > 1
+            && NodeName.isValid(words.getFirst())
+            && words.stream().noneMatch(word -> word.replace(":", "").isEmpty());
+    return valid
+        ? Optional.of(
+            new Group(
+                name,
+                new NodeName(words.getFirst()),
+                words.stream().skip(1).map(Resource::parse).toList()))
+        : Optional.empty();
+  }
 }

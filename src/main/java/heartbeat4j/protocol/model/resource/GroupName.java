@@ -6,33 +6,33 @@ import java.util.Collection;
 
 /** The key of a resource group: the first resource of its haresources line, as written. */
 public record GroupName(String text) implements Comparable<GroupName> {
-    public GroupName {
-        check(!text.isEmpty(), "empty group name");
-    }
+  public GroupName {
+    check(!text.isEmpty(), "empty group name");
+  }
 
-    // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof GroupName that && text.equals(that.text);
-    }
+  // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof GroupName that && text.equals(that.text);
+  }
 
-    @Override
-    public int hashCode() {
-        return text.hashCode();
-    }
+  @Override
+  public int hashCode() {
+    return text.hashCode();
+  }
 
-    @Override
-    public int compareTo(GroupName other) {
-        return text.compareTo(other.text);
-    }
+  @Override
+  public int compareTo(GroupName other) {
+    return text.compareTo(other.text);
+  }
 
-    @Override
-    public String toString() {
-        return text;
-    }
+  @Override
+  public String toString() {
+    return text;
+  }
 
-    /** The error message for a group name that is not in haresources. */
-    public String notFoundMessage(Collection<GroupName> groups) {
-        return "there is no group %s; haresources has %s".formatted(this, groups);
-    }
+  /** The error message for a group name that is not in haresources. */
+  public String notFoundMessage(Collection<GroupName> groups) {
+    return "there is no group %s; haresources has %s".formatted(this, groups);
+  }
 }

@@ -8,111 +8,109 @@ import java.util.Optional;
  * device without its mount options. Two lines with an equal identity share a resource.
  */
 public record ResourceIdentity(Kind kind, String name) {
-    /** Decides whether lines of different nodes may both name the resource. */
-    public enum Kind {
-        /** Unique in the cluster. */
-        ADDRESS,
-        /** Loses data if it is active on two nodes. */
-        STORAGE,
-        /** May run once on each node. */
-        SERVICE,
-        /** Acts on every call, and holds nothing that another line could depend on. */
-        STATELESS
-    }
+  /** Decides whether lines of different nodes may both name the resource. */
+  public enum Kind {
+    /** Unique in the cluster. */
+    ADDRESS,
+    /** Loses data if it is active on two nodes. */
+    STORAGE,
+    /** May run once on each node. */
+    SERVICE,
+    /** Acts on every call, and holds nothing that another line could depend on. */
+    STATELESS
+  }
 
-    private static final List<String> ADDRESSES =
-            List.of("IPaddr", "IPaddr2", "IPv6addr", "floatip");
-    private static final List<String> CLOUD_ADDRESSES =
-            List.of(
-                    "floatip",
-                    "awseip",
-                    "awsvip",
-                    "aws-vpc-move-ip",
-                    "gcp-vpc-move-vip",
-                    "gcp-vpc-move-route");
-    private static final List<String> STATELESS = List.of("MailTo", "Delay", "SendArp");
-    private static final List<String> STORAGE =
-            List.of("Filesystem", "drbddisk", "drbd", "LVM", "LVM-activate", "Raid1");
+  private static final List<String> ADDRESSES = List.of("IPaddr", "IPaddr2", "IPv6addr", "floatip");
+  private static final List<String> CLOUD_ADDRESSES =
+      List.of(
+          "floatip",
+          "awseip",
+          "awsvip",
+          "aws-vpc-move-ip",
+          "gcp-vpc-move-vip",
+          "gcp-vpc-move-route");
+  private static final List<String> STATELESS = List.of("MailTo", "Delay", "SendArp");
+  private static final List<String> STORAGE =
+      List.of("Filesystem", "drbddisk", "drbd", "LVM", "LVM-activate", "Raid1");
 
-    public static ResourceIdentity of(Resource resource) {
-        String key = resource.key().what();
-        Optional<AddressArgument> address = AddressArgument.of(resource);
-        if (address.isPresent()) {
-            // A router has the same link-local address on each of its links.
-            String zone = key.startsWith("fe80:") ? "%" + address.get().interfaceName() : "";
-            return new ResourceIdentity(Kind.ADDRESS, key + zone);
-        }
-        String script = resource.script();
-        List<String> arguments = resource.arguments();
-        if (namesOcfAgent(resource)) {
-            // [provider] type instance: the last two select the parameter file.
-            String type = agentOf(resource);
-            return new ResourceIdentity(
-                    kindOfAgent(type), "OCF::" + type + "::" + arguments.getLast());
-        }
-        boolean device =
-                script.equals("Filesystem")
-                        && !arguments.isEmpty()
-                        && arguments.getFirst().matches("(/dev/|UUID=|LABEL=|-[LU]).+");
-        return new ResourceIdentity(kindOfAgent(script), device ? arguments.getFirst() : key);
+  public static ResourceIdentity of(Resource resource) {
+    String key = resource.key().what();
+    Optional<AddressArgument> address = AddressArgument.of(resource);
+    if (address.isPresent()) {
+      // A router has the same link-local address on each of its links.
+      String zone = key.startsWith("fe80:") ? "%" + address.get().interfaceName() : "";
+      return new ResourceIdentity(Kind.ADDRESS, key + zone);
     }
+    String script = resource.script();
+    List<String> arguments = resource.arguments();
+    if (namesOcfAgent(resource)) {
+      // [provider] type instance: the last two select the parameter file.
+      String type = agentOf(resource);
+      return new ResourceIdentity(kindOfAgent(type), "OCF::" + type + "::" + arguments.getLast());
+    }
+    boolean device =
+        script.equals("Filesystem")
+            && !arguments.isEmpty()
+            && arguments.getFirst().matches("(/dev/|UUID=|LABEL=|-[LU]).+");
+    return new ResourceIdentity(kindOfAgent(script), device ? arguments.getFirst() : key);
+  }
 
-    /** Whether the resource is neither an address nor storage, and holds a state. */
-    public static boolean isService(Resource resource) {
-        return of(resource).kind == Kind.SERVICE;
-    }
+  /** Whether the resource is neither an address nor storage, and holds a state. */
+  public static boolean isService(Resource resource) {
+    return of(resource).kind == Kind.SERVICE;
+  }
 
-    /**
-     * Whether the resources to its right in a line must stop before it does. They need not for an
-     * address or a stateless resource.
-     */
-    public static boolean isDependency(Resource resource) {
-        Kind kind = of(resource).kind;
-        return kind == Kind.STORAGE || kind == Kind.SERVICE;
-    }
+  /**
+   * Whether the resources to its right in a line must stop before it does. They need not for an
+   * address or a stateless resource.
+   */
+  public static boolean isDependency(Resource resource) {
+    Kind kind = of(resource).kind;
+    return kind == Kind.STORAGE || kind == Kind.SERVICE;
+  }
 
-    /**
-     * Whether its start directs an address at a cloud provider to this node. Such a start may be
-     * repeated while the resource runs, which is not known of any other script.
-     */
-    public static boolean isCloudAddress(Resource resource) {
-        return CLOUD_ADDRESSES.contains(agentOf(resource));
-    }
+  /**
+   * Whether its start directs an address at a cloud provider to this node. Such a start may be
+   * repeated while the resource runs, which is not known of any other script.
+   */
+  public static boolean isCloudAddress(Resource resource) {
+    return CLOUD_ADDRESSES.contains(agentOf(resource));
+  }
 
-    /** Whether its start removes and adds the address even if that already leads to this node. */
-    public static boolean isInterruptedByStart(Resource resource) {
-        return agentOf(resource).equals("gcp-vpc-move-route");
-    }
+  /** Whether its start removes and adds the address even if that already leads to this node. */
+  public static boolean isInterruptedByStart(Resource resource) {
+    return agentOf(resource).equals("gcp-vpc-move-route");
+  }
 
-    private static String agentOf(Resource resource) {
-        List<String> arguments = resource.arguments();
-        return namesOcfAgent(resource) ? arguments.get(arguments.size() - 2) : resource.script();
-    }
+  private static String agentOf(Resource resource) {
+    List<String> arguments = resource.arguments();
+    return namesOcfAgent(resource) ? arguments.get(arguments.size() - 2) : resource.script();
+  }
 
-    private static boolean namesOcfAgent(Resource resource) {
-        return resource.script().equals("OCF") && resource.arguments().size() >= 2;
-    }
+  private static boolean namesOcfAgent(Resource resource) {
+    return resource.script().equals("OCF") && resource.arguments().size() >= 2;
+  }
 
-    private static Kind kindOfAgent(String agent) {
-        if (ADDRESSES.contains(agent)) {
-            return Kind.ADDRESS;
-        }
-        if (STATELESS.contains(agent)) {
-            return Kind.STATELESS;
-        }
-        return STORAGE.contains(agent) || agent.endsWith(".mount") ? Kind.STORAGE : Kind.SERVICE;
+  private static Kind kindOfAgent(String agent) {
+    if (ADDRESSES.contains(agent)) {
+      return Kind.ADDRESS;
     }
+    if (STATELESS.contains(agent)) {
+      return Kind.STATELESS;
+    }
+    return STORAGE.contains(agent) || agent.endsWith(".mount") ? Kind.STORAGE : Kind.SERVICE;
+  }
 
-    /**
-     * Lines that have one of these keys in common need the same owner: any lines with the same
-     * address, and lines of one node with the same resource.
-     */
-    public static List<String> colocationKeys(Group line) {
-        return line.resources().stream()
-                .map(ResourceIdentity::of)
-                .filter(it -> it.kind != Kind.STATELESS)
-                .map(it -> it.kind == Kind.ADDRESS ? it.name : line.preferredNode() + " " + it.name)
-                .distinct()
-                .toList();
-    }
+  /**
+   * Lines that have one of these keys in common need the same owner: any lines with the same
+   * address, and lines of one node with the same resource.
+   */
+  public static List<String> colocationKeys(Group line) {
+    return line.resources().stream()
+        .map(ResourceIdentity::of)
+        .filter(it -> it.kind != Kind.STATELESS)
+        .map(it -> it.kind == Kind.ADDRESS ? it.name : line.preferredNode() + " " + it.name)
+        .distinct()
+        .toList();
+  }
 }

@@ -4,7 +4,6 @@ import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.ScriptText;
-
 import java.util.List;
 
 /**
@@ -19,71 +18,71 @@ import java.util.List;
  * @param errorOutput the printable lines that explain a failure; bounded by the runner
  */
 public record ScriptResult(
-        int exitCode,
-        boolean timedOut,
-        String output,
-        String errorLine,
-        String outputLine,
-        List<String> errorOutput) {
-    /** The shell's exit code for a command that could not be executed. */
-    public static final int NOT_EXECUTED = 126;
+    int exitCode,
+    boolean timedOut,
+    String output,
+    String errorLine,
+    String outputLine,
+    List<String> errorOutput) {
+  /** The shell's exit code for a command that could not be executed. */
+  public static final int NOT_EXECUTED = 126;
 
-    /** The shell's exit code for a command that does not exist. */
-    public static final int NOT_FOUND = 127;
+  /** The shell's exit code for a command that does not exist. */
+  public static final int NOT_FOUND = 127;
 
-    public ScriptResult {
-        check(exitCode >= 0 && exitCode <= 255, "exit code %d", exitCode);
-        errorOutput = List.copyOf(errorOutput);
-    }
+  public ScriptResult {
+    check(exitCode >= 0 && exitCode <= 255, "exit code %d", exitCode);
+    errorOutput = List.copyOf(errorOutput);
+  }
 
-    /** A result whose texts come from the daemon itself. */
-    public ScriptResult(int exitCode, boolean timedOut, String output, String errorLine) {
-        this(exitCode, timedOut, output, errorLine, ScriptText.lastLine(output), List.of());
-    }
+  /** A result whose texts come from the daemon itself. */
+  public ScriptResult(int exitCode, boolean timedOut, String output, String errorLine) {
+    this(exitCode, timedOut, output, errorLine, ScriptText.lastLine(output), List.of());
+  }
 
-    /**
-     * The host has refused the script a thread, process or file until the retries ended. Like any
-     * timeout, this proves nothing: a start may have taken effect, and a stop may not have.
-     */
-    public static ScriptResult notRun(String reason) {
-        return new ScriptResult(NOT_EXECUTED, true, "", reason);
-    }
+  /**
+   * The host has refused the script a thread, process or file until the retries ended. Like any
+   * timeout, this proves nothing: a start may have taken effect, and a stop may not have.
+   */
+  public static ScriptResult notRun(String reason) {
+    return new ScriptResult(NOT_EXECUTED, true, "", reason);
+  }
 
-    public boolean wasNotRun() {
-        return timedOut && exitCode == NOT_EXECUTED;
-    }
+  public boolean wasNotRun() {
+    return timedOut && exitCode == NOT_EXECUTED;
+  }
 
-    public boolean succeeded() {
-        return !timedOut && exitCode == 0;
-    }
+  public boolean succeeded() {
+    return !timedOut && exitCode == 0;
+  }
 
-    /** In LSB and OCF: invalid arguments, not installed, not configured; or no script at all. */
-    public boolean isSetupError() {
-        return switch (exitCode) {
-            case 2, 5, 6, NOT_EXECUTED, NOT_FOUND -> !timedOut;
-            default -> false;
-        };
-    }
+  /** In LSB and OCF: invalid arguments, not installed, not configured; or no script at all. */
+  public boolean isSetupError() {
+    return switch (exitCode) {
+      case 2, 5, 6, NOT_EXECUTED, NOT_FOUND -> !timedOut;
+      default -> false;
+    };
+  }
 
-    /** The error output as log messages; the run is named like "start of web". */
-    public List<Notice> errorNotices(String run) {
-        return errorOutput.stream()
-                .map(line -> new Notice(Notice.Level.WARN, "Output from " + run + ": " + line, ""))
-                .toList();
-    }
+  /** The error output as log messages; the run is named like "start of web". */
+  public List<Notice> errorNotices(String run) {
+    return errorOutput.stream()
+        .map(line -> new Notice(Notice.Level.WARN, "Output from " + run + ": " + line, ""))
+        .toList();
+  }
 
-    /** A clause such as "the start of db failed with exit code 1 (disk full)". */
-    public String describeFailure(Verb verb, Resource resource) {
-        String timeout = wasNotRun() ? "was not run" : "timed out";
-        String outcome = timedOut ? timeout : "failed with exit code " + exitCode;
-        String clause = "the %s of %s %s".formatted(verb.word(), resource, outcome);
-        return errorLine.isEmpty() ? clause : clause + " (" + errorLine + ")";
-    }
+  /** A clause such as "the start of db failed with exit code 1 (disk full)". */
+  public String describeFailure(Verb verb, Resource resource) {
+    String timeout = wasNotRun() ? "was not run" : "timed out";
+    String outcome = timedOut ? timeout : "failed with exit code " + exitCode;
+    String clause = "the %s of %s %s".formatted(verb.word(), resource, outcome);
+    return errorLine.isEmpty() ? clause : clause + " (" + errorLine + ")";
+  }
 
-    /** Describes the failure in the wording of Heartbeat's log. */
-    public String describeForLog(Verb verb) {
-        String timeout = wasNotRun() ? " was not run" : " timed out and was killed";
-        String outcome = timedOut ? verb.word() + timeout : "Return code " + exitCode;
-        return errorLine.isEmpty() ? outcome : outcome + " (" + errorLine + ")";
-    }
+  /** Describes the failure in the wording of Heartbeat's log. */
+  public String describeForLog(Verb verb) {
+    String timeout = wasNotRun() ? " was not run" : " timed out and was killed";
+    String outcome = timedOut ? verb.word() + timeout : "Return code " + exitCode;
+    return errorLine.isEmpty() ? outcome : outcome + " (" + errorLine + ")";
+  }
 }

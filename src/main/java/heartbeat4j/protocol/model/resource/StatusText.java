@@ -5,57 +5,57 @@ import java.util.regex.Pattern;
 
 /** Interprets the output of a script's {@code status} call. */
 public final class StatusText {
-    private static final Pattern NOT_RUNNING =
-            Pattern.compile("[Nn][Oo][Tt] .*[Rr]unning", Pattern.DOTALL);
-    private static final Pattern RUNNING = Pattern.compile("[Rr]unning|OK");
+  private static final Pattern NOT_RUNNING =
+      Pattern.compile("[Nn][Oo][Tt] .*[Rr]unning", Pattern.DOTALL);
+  private static final Pattern RUNNING = Pattern.compile("[Rr]unning|OK");
 
-    /**
-     * LSB: dead with a pid file, dead with a lock file, not running. OCF: not running. Any other
-     * non-zero code leaves the state unknown.
-     */
-    private static final List<Integer> STOPPED_CODES = List.of(1, 2, 3, 7);
+  /**
+   * LSB: dead with a pid file, dead with a lock file, not running. OCF: not running. Any other
+   * non-zero code leaves the state unknown.
+   */
+  private static final List<Integer> STOPPED_CODES = List.of(1, 2, 3, 7);
 
-    private static final Pattern STOPPED = Pattern.compile("\\b[Ss]topped\\b");
+  private static final Pattern STOPPED = Pattern.compile("\\b[Ss]topped\\b");
 
-    /** Other ways to report "stopped"; they must be the whole output. */
-    private static final Pattern DOWN =
-            Pattern.compile(
-                    "(?i)(\\S+ is |\\S+: )?(stopped|down|dead|inactive|unmounted|not mounted)\\.?");
+  /** Other ways to report "stopped"; they must be the whole output. */
+  private static final Pattern DOWN =
+      Pattern.compile(
+          "(?i)(\\S+ is |\\S+: )?(stopped|down|dead|inactive|unmounted|not mounted)\\.?");
 
-    /** The script systemd-resource prints this for an active unit. */
-    public static final String CONFIRMED_BY_SYSTEMD = "active according to systemd";
+  /** The script systemd-resource prints this for an active unit. */
+  public static final String CONFIRMED_BY_SYSTEMD = "active according to systemd";
 
-    private StatusText() {}
+  private StatusText() {}
 
-    /**
-     * Whether the script explicitly reports a running resource, so that no start is needed. An exit
-     * code for "stopped" overrides the output, which may quote an old log; otherwise the output
-     * decides, as in Heartbeat 3.
-     */
-    public static boolean reportsRunning(ScriptResult result) {
-        return (result.timedOut() || !STOPPED_CODES.contains(result.exitCode()))
-                && reportsRunning(result.output());
-    }
+  /**
+   * Whether the script explicitly reports a running resource, so that no start is needed. An exit
+   * code for "stopped" overrides the output, which may quote an old log; otherwise the output
+   * decides, as in Heartbeat 3.
+   */
+  public static boolean reportsRunning(ScriptResult result) {
+    return (result.timedOut() || !STOPPED_CODES.contains(result.exitCode()))
+        && reportsRunning(result.output());
+  }
 
-    private static boolean reportsRunning(String output) {
-        return !NOT_RUNNING.matcher(output).find() && RUNNING.matcher(output).find();
-    }
+  private static boolean reportsRunning(String output) {
+    return !NOT_RUNNING.matcher(output).find() && RUNNING.matcher(output).find();
+  }
 
-    /**
-     * Whether a started service is still running. The exit code decides, as in LSB, and empty
-     * output is fine; but scripts written for Heartbeat may print "stopped" and exit with 0.
-     */
-    static boolean indicatesStillRunning(ScriptResult result) {
-        return result.succeeded() && !reportsStopped(result.output());
-    }
+  /**
+   * Whether a started service is still running. The exit code decides, as in LSB, and empty output
+   * is fine; but scripts written for Heartbeat may print "stopped" and exit with 0.
+   */
+  static boolean indicatesStillRunning(ScriptResult result) {
+    return result.succeeded() && !reportsStopped(result.output());
+  }
 
-    static boolean reportsStopped(String output) {
-        return output.lines().noneMatch(StatusText::reportsRunning)
-                && (output.lines().anyMatch(StatusText::lineReportsStopped)
-                        || DOWN.matcher(output.strip()).matches());
-    }
+  static boolean reportsStopped(String output) {
+    return output.lines().noneMatch(StatusText::reportsRunning)
+        && (output.lines().anyMatch(StatusText::lineReportsStopped)
+            || DOWN.matcher(output.strip()).matches());
+  }
 
-    private static boolean lineReportsStopped(String line) {
-        return NOT_RUNNING.matcher(line).find() || STOPPED.matcher(line).find();
-    }
+  private static boolean lineReportsStopped(String line) {
+    return NOT_RUNNING.matcher(line).find() || STOPPED.matcher(line).find();
+  }
 }

@@ -2,17 +2,17 @@ package heartbeat4j.protocol.model.resource;
 
 /** The operation that a resource script is called with, as its last argument. */
 public enum Verb {
-    START("start"),
-    STOP("stop"),
-    STATUS("status");
+  START("start"),
+  STOP("stop"),
+  STATUS("status");
 
-    private final String word;
+  private final String word;
 
-    Verb(String word) {
-        this.word = word;
-    }
+  Verb(String word) {
+    this.word = word;
+  }
 
-    public String word() {
-        return word;
-    }
+  public String word() {
+    return word;
+  }
 }

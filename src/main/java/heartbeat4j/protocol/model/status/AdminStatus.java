@@ -3,7 +3,6 @@ package heartbeat4j.protocol.model.status;
 import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,48 +18,48 @@ import java.util.Optional;
  *     failed
  */
 public record AdminStatus(
-        List<Setting> settings,
-        List<NodeName> unconfirmed,
-        List<NodeName> ignoring,
-        List<GroupName> unmanaged,
-        List<GroupName> disabled,
-        boolean probing,
-        List<Transition> transitions,
-        boolean transitionsComplete) {
-    public static final AdminStatus NONE =
-            new AdminStatus(
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    /* probing= */ false,
-                    List.of(),
-                    /* transitionsComplete= */ true);
+    List<Setting> settings,
+    List<NodeName> unconfirmed,
+    List<NodeName> ignoring,
+    List<GroupName> unmanaged,
+    List<GroupName> disabled,
+    boolean probing,
+    List<Transition> transitions,
+    boolean transitionsComplete) {
+  public static final AdminStatus NONE =
+      new AdminStatus(
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          /* probing= */ false,
+          List.of(),
+          /* transitionsComplete= */ true);
 
-    /**
-     * A setting that is on.
-     *
-     * @param target a node or group as this node names it, or {@link AdminSetting#CLUSTER}
-     * @param setAt Unix seconds
-     */
-    public record Setting(
-            AdminSetting.Kind kind,
-            String target,
-            String user,
-            NodeName node,
-            long setAt,
-            Optional<Duration> left) {}
+  /**
+   * A setting that is on.
+   *
+   * @param target a node or group as this node names it, or {@link AdminSetting#CLUSTER}
+   * @param setAt Unix seconds
+   */
+  public record Setting(
+      AdminSetting.Kind kind,
+      String target,
+      String user,
+      NodeName node,
+      long setAt,
+      Optional<Duration> left) {}
 
-    /** A group is not in its wanted state on that node. */
-    public record Transition(GroupName group, NodeName node, Status.GroupState state) {}
+  /** A group is not in its wanted state on that node. */
+  public record Transition(GroupName group, NodeName node, Status.GroupState state) {}
 
-    public AdminStatus {
-        settings = List.copyOf(settings);
-        unconfirmed = List.copyOf(unconfirmed);
-        ignoring = List.copyOf(ignoring);
-        unmanaged = List.copyOf(unmanaged);
-        disabled = List.copyOf(disabled);
-        transitions = List.copyOf(transitions);
-    }
+  public AdminStatus {
+    settings = List.copyOf(settings);
+    unconfirmed = List.copyOf(unconfirmed);
+    ignoring = List.copyOf(ignoring);
+    unmanaged = List.copyOf(unmanaged);
+    disabled = List.copyOf(disabled);
+    transitions = List.copyOf(transitions);
+  }
 }

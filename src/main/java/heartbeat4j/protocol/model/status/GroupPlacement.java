@@ -2,7 +2,6 @@ package heartbeat4j.protocol.model.status;
 
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
-
 import java.util.List;
 
 /**
@@ -11,9 +10,9 @@ import java.util.List;
  * @param states its state on each owner; without an owner, on each node where it is not stopped
  */
 public record GroupPlacement(
-        GroupName group, List<NodeName> owners, List<Status.GroupState> states, boolean disabled) {
-    public GroupPlacement {
-        owners = List.copyOf(owners);
-        states = List.copyOf(states);
-    }
+    GroupName group, List<NodeName> owners, List<Status.GroupState> states, boolean disabled) {
+  public GroupPlacement {
+    owners = List.copyOf(owners);
+    states = List.copyOf(states);
+  }
 }

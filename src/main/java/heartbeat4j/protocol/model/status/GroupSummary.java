@@ -13,31 +13,30 @@ import java.util.List;
  * @param down it is known not to run, even if it has an owner
  */
 public record GroupSummary(
-        OpenEnum<GroupStatus> state,
-        List<String> nodes,
-        List<String> owners,
-        List<String> running,
-        OpenEnum<GroupStatus> local,
-        boolean down) {
-    /** Stands in until the status has been assessed. */
-    public static final GroupSummary UNKNOWN =
-            new GroupSummary(
-                    OpenEnum.of(GroupStatus.UNKNOWN),
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    OpenEnum.of(GroupStatus.UNKNOWN),
-                    /* down= */ false);
+    OpenEnum<GroupStatus> state,
+    List<String> nodes,
+    List<String> owners,
+    List<String> running,
+    OpenEnum<GroupStatus> local,
+    boolean down) {
+  /** Stands in until the status has been assessed. */
+  public static final GroupSummary UNKNOWN =
+      new GroupSummary(
+          OpenEnum.of(GroupStatus.UNKNOWN),
+          List.of(),
+          List.of(),
+          List.of(),
+          OpenEnum.of(GroupStatus.UNKNOWN),
+          /* down= */ false);
 
-    public GroupSummary {
-        nodes = List.copyOf(nodes);
-        owners = List.copyOf(owners);
-        running = List.copyOf(running);
-    }
+  public GroupSummary {
+    nodes = List.copyOf(nodes);
+    owners = List.copyOf(owners);
+    running = List.copyOf(running);
+  }
 
-    /** Whether it runs, or has an owner that leaves it alone during maintenance. */
-    public boolean isStarted() {
-        return state.is(GroupStatus.RUNNING)
-                || (state.is(GroupStatus.MAINTENANCE) && !nodes.isEmpty());
-    }
+  /** Whether it runs, or has an owner that leaves it alone during maintenance. */
+  public boolean isStarted() {
+    return state.is(GroupStatus.RUNNING) || (state.is(GroupStatus.MAINTENANCE) && !nodes.isEmpty());
+  }
 }

@@ -2,7 +2,6 @@ package heartbeat4j.protocol.model.status;
 
 import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.resource.GroupName;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,75 +23,72 @@ import java.util.OptionalLong;
  * @param nextMillis the time until the next run; absent while it is running or if unknown
  */
 public record HealthCheckStatus(
-        String name,
-        Optional<Boolean> passing,
-        OptionalLong sinceMillis,
-        int streak,
-        int fall,
-        int rise,
-        OptionalInt weight,
-        boolean required,
-        List<String> groups,
-        String lastResult,
-        OptionalLong resultAgeMillis,
-        OptionalLong nextMillis) {
-    /** Whether a check passes; unknown before its first result. */
-    public enum State {
-        PASSING,
-        FAILING,
-        UNKNOWN
-    }
+    String name,
+    Optional<Boolean> passing,
+    OptionalLong sinceMillis,
+    int streak,
+    int fall,
+    int rise,
+    OptionalInt weight,
+    boolean required,
+    List<String> groups,
+    String lastResult,
+    OptionalLong resultAgeMillis,
+    OptionalLong nextMillis) {
+  /** Whether a check passes; unknown before its first result. */
+  public enum State {
+    PASSING,
+    FAILING,
+    UNKNOWN
+  }
 
-    public HealthCheckStatus {
-        groups = List.copyOf(groups);
-    }
+  public HealthCheckStatus {
+    groups = List.copyOf(groups);
+  }
 
-    public static HealthCheckStatus of(Status.CheckView view, OptionalLong nextMillis) {
-        Check check = view.check();
-        return new HealthCheckStatus(
-                check.name().text(),
-                view.good(),
-                toMillis(view.since()),
-                view.streak(),
-                check.fall(),
-                check.rise(),
-                check.weight(),
-                check.required(),
-                check.groups().stream().map(GroupName::text).toList(),
-                view.detail(),
-                toMillis(view.resultAge()),
-                nextMillis);
-    }
+  public static HealthCheckStatus of(Status.CheckView view, OptionalLong nextMillis) {
+    Check check = view.check();
+    return new HealthCheckStatus(
+        check.name().text(),
+        view.good(),
+        toMillis(view.since()),
+        view.streak(),
+        check.fall(),
+        check.rise(),
+        check.weight(),
+        check.required(),
+        check.groups().stream().map(GroupName::text).toList(),
+        view.detail(),
+        toMillis(view.resultAge()),
+        nextMillis);
+  }
 
-    private static OptionalLong toMillis(Optional<Duration> duration) {
-        return duration.stream().mapToLong(it -> it.toMillis()).findFirst();
-    }
+  private static OptionalLong toMillis(Optional<Duration> duration) {
+    return duration.stream().mapToLong(it -> it.toMillis()).findFirst();
+  }
 
-    public boolean appliesTo(String group) {
-        return groups.isEmpty() || groups.contains(group);
-    }
+  public boolean appliesTo(String group) {
+    return groups.isEmpty() || groups.contains(group);
+  }
 
-    public boolean isFailing() {
-        return passing.equals(Optional.of(false));
-    }
+  public boolean isFailing() {
+    return passing.equals(Optional.of(false));
+  }
 
-    /** The state as {@code ha status} shows it. */
-    public State state() {
-        return passing.map(it -> it ? State.PASSING : State.FAILING).orElse(State.UNKNOWN);
-    }
+  /** The state as {@code ha status} shows it. */
+  public State state() {
+    return passing.map(it -> it ? State.PASSING : State.FAILING).orElse(State.UNKNOWN);
+  }
 
-    /** The last result, and the progress towards a state change. */
-    public String describeLastResult() {
-        String resultText =
-                lastResult.isEmpty() ? (resultAgeMillis.isEmpty() ? "none yet" : "-") : lastResult;
-        boolean changePending = streak > 0 && passing.isPresent();
-        return changePending
-                ? "%s (%s %d of %d times)"
-                        .formatted(
-                                resultText,
-                                isFailing() ? "passed" : "failed",
-                                streak,
-                                isFailing() ? rise : fall)
-                : resultText;
-    }
+  /** The last result, and the progress towards a state change. */
+  public String describeLastResult() {
+    String resultText =
+        lastResult.isEmpty() ? (resultAgeMillis.isEmpty() ? "none yet" : "-") : lastResult;
+    boolean changePending = streak > 0 && passing.isPresent();
+    return changePending
+        ? "%s (%s %d of %d times)"
+            .formatted(
+                resultText, isFailing() ? "passed" : "failed", streak, isFailing() ? rise : fall)
+        : resultText;
+  }
 }

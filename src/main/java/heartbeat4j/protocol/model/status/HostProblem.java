@@ -6,7 +6,7 @@ package heartbeat4j.protocol.model.status;
  * @param code the problem's code in the status of that node, such as watchdog_failed
  */
 public record HostProblem(String code, boolean critical) {
-    public static HostProblem warning(StatusProblem.Code code) {
-        return new HostProblem(code.id(), /* critical= */ false);
-    }
+  public static HostProblem warning(StatusProblem.Code code) {
+    return new HostProblem(code.id(), /* critical= */ false);
+  }
 }

@@ -10,9 +10,9 @@ import java.util.OptionalLong;
  * @param endedMillis how long ago it ended; absent while it runs
  */
 public record NotifyStatus(
-        String group,
-        String role,
-        String command,
-        String outcome,
-        boolean failed,
-        OptionalLong endedMillis) {}
+    String group,
+    String role,
+    String command,
+    String outcome,
+    boolean failed,
+    OptionalLong endedMillis) {}

@@ -4,15 +4,15 @@ import heartbeat4j.protocol.model.AdminSetting;
 
 /** The kind of an operator's setting in the status document. */
 public enum SettingKind {
-    MAINTENANCE,
-    STANDBY,
-    DISABLED;
+  MAINTENANCE,
+  STANDBY,
+  DISABLED;
 
-    static SettingKind of(AdminSetting.Kind kind) {
-        return switch (kind) {
-            case MAINTENANCE -> MAINTENANCE;
-            case STANDBY -> STANDBY;
-            case DISABLED -> DISABLED;
-        };
-    }
+  static SettingKind of(AdminSetting.Kind kind) {
+    return switch (kind) {
+      case MAINTENANCE -> MAINTENANCE;
+      case STANDBY -> STANDBY;
+      case DISABLED -> DISABLED;
+    };
+  }
 }

@@ -10,7 +10,6 @@ import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,260 +32,253 @@ import java.util.TreeMap;
  * @param decisions the last ones, newest last
  */
 public record Status(
-        NodeName self,
-        String state,
-        String phase,
-        boolean settled,
-        Holdings holdings,
-        Failback failback,
-        Generation generation,
-        List<StatusDocument.Node> nodes,
-        List<GroupView> groups,
-        String pings,
-        Optional<Quorate> quorum,
-        List<Fence> fences,
-        List<Overlap> overlaps,
-        Condition condition,
-        List<CheckView> checks,
-        AdminStatus admin,
-        List<Decision> decisions) {
-    public Status {
-        nodes = List.copyOf(nodes);
-        groups = List.copyOf(groups);
-        fences = List.copyOf(fences);
-        overlaps = List.copyOf(overlaps);
-        checks = List.copyOf(checks);
-        decisions = List.copyOf(decisions);
+    NodeName self,
+    String state,
+    String phase,
+    boolean settled,
+    Holdings holdings,
+    Failback failback,
+    Generation generation,
+    List<StatusDocument.Node> nodes,
+    List<GroupView> groups,
+    String pings,
+    Optional<Quorate> quorum,
+    List<Fence> fences,
+    List<Overlap> overlaps,
+    Condition condition,
+    List<CheckView> checks,
+    AdminStatus admin,
+    List<Decision> decisions) {
+  public Status {
+    nodes = List.copyOf(nodes);
+    groups = List.copyOf(groups);
+    fences = List.copyOf(fences);
+    overlaps = List.copyOf(overlaps);
+    checks = List.copyOf(checks);
+    decisions = List.copyOf(decisions);
+  }
+
+  public Status withNodes(List<StatusDocument.Node> changed) {
+    return new Status(
+        self,
+        state,
+        phase,
+        settled,
+        holdings,
+        failback,
+        generation,
+        changed,
+        groups,
+        pings,
+        quorum,
+        fences,
+        overlaps,
+        condition,
+        checks,
+        admin,
+        decisions);
+  }
+
+  /** The groups that may have an active resource on this node. */
+  public List<Group> possiblyActiveGroups() {
+    return groups.stream()
+        .filter(group -> group.state().mayBeRunning())
+        .map(GroupView::toGroup)
+        .toList();
+  }
+
+  /** The type of a listed node. */
+  public enum Kind {
+    NORMAL,
+    /** A host outside the cluster that is pinged to test connectivity. */
+    PING
+  }
+
+  /**
+   * A resource group on this node.
+   *
+   * @param claimed this node is the one that should run it
+   * @param reason why it is in this state, a sentence
+   * @param ownership its owners; absent with a peer that reports only local and foreign sets
+   * @param wanted absent while no node would take it
+   */
+  public record GroupView(
+      GroupName name,
+      NodeName preferred,
+      boolean claimed,
+      GroupState state,
+      String reason,
+      Optional<Ownership> ownership,
+      Optional<Wanted> wanted,
+      List<ResourceView> resources) {
+    public GroupView {
+      resources = List.copyOf(resources);
     }
 
-    public Status withNodes(List<StatusDocument.Node> changed) {
-        return new Status(
-                self,
-                state,
-                phase,
-                settled,
-                holdings,
-                failback,
-                generation,
-                changed,
-                groups,
-                pings,
-                quorum,
-                fences,
-                overlaps,
-                condition,
-                checks,
-                admin,
-                decisions);
+    /** The resources that may be active here, as a line of haresources. */
+    Group toGroup() {
+      List<Resource> all = resources.stream().map(r -> Resource.parse(r.text())).toList();
+      return new Group(name, preferred, all);
     }
 
-    /** The groups that may have an active resource on this node. */
-    public List<Group> possiblyActiveGroups() {
-        return groups.stream()
-                .filter(group -> group.state().mayBeRunning())
-                .map(GroupView::toGroup)
-                .toList();
+    public GroupView withReason(String newReason) {
+      return new GroupView(
+          name, preferred, claimed, state, newReason, ownership, wanted, resources);
     }
 
-    /** The type of a listed node. */
-    public enum Kind {
-        NORMAL,
-        /** A host outside the cluster that is pinged to test connectivity. */
-        PING
+    public GroupView withPlacement(Optional<Ownership> newOwnership, Optional<Wanted> newWanted) {
+      return new GroupView(
+          name, preferred, claimed, state, reason, newOwnership, newWanted, resources);
+    }
+  }
+
+  /** The node that placement has chosen for a group, and the reason as a sentence. */
+  public record Wanted(NodeName node, String reason) {}
+
+  /**
+   * The owners of a group, according to the nodes' reports.
+   *
+   * @param detail this node's pending action on the group, and its votes; may be empty
+   * @param failedStart this node refuses the group because its start has recently failed here
+   * @param damped flap damping on this node suppresses the group's optional moves
+   */
+  public record Ownership(
+      List<NodeName> owners, String detail, boolean failedStart, boolean damped) {
+    public Ownership {
+      owners = List.copyOf(owners);
+    }
+  }
+
+  /** Whether this node has quorum, and the vote counts as text. */
+  public record Quorate(boolean present, String detail) {}
+
+  /**
+   * One resource of a group.
+   *
+   * @param lastRun the last script run: the operation, the result and any error text
+   * @param monitor how it is checked while it runs; absent without a monitor
+   * @param stateUnknown its last status call or application check could not determine its state
+   */
+  public record ResourceView(
+      String text, String lastRun, Optional<Monitor.Method> monitor, boolean stateUnknown) {}
+
+  /** The state of a group's resources on this node. */
+  public enum GroupState {
+    /** Not probed since the daemon started. */
+    UNKNOWN,
+    STOPPED,
+    STARTING,
+    RUNNING,
+    STOPPING,
+    /** A start failed, and the whole group was stopped again. */
+    FAILED,
+    /** A stop failed and the resource still runs: the group must not start anywhere else. */
+    BLOCKED;
+
+    /** A resource of the group may be active. */
+    public boolean mayBeRunning() {
+      return switch (this) {
+        case STARTING, RUNNING, STOPPING, BLOCKED -> true;
+        case UNKNOWN, STOPPED, FAILED -> false;
+      };
+    }
+  }
+
+  /**
+   * A node that must be fenced before its groups are taken over.
+   *
+   * @param device the fence device, or the node that has one
+   * @param attempt the number of the present attempt, or of the next one
+   * @param lastFailure why the previous attempt failed; empty for the first
+   * @param next the time until the next attempt; absent while one is running
+   * @param waitsFor what the next attempt waits for, a clause; may be empty
+   */
+  public record Fence(
+      NodeName node,
+      String device,
+      long attempt,
+      String lastFailure,
+      Optional<Duration> next,
+      String waitsFor) {
+    /** Describes the progress, without a final full stop. */
+    public String describe() {
+      String progress =
+          next.map(Duration::toMillis)
+              .map(it -> "attempt %d in %d.%d s".formatted(attempt, it / 1000, it % 1000 / 100))
+              .orElse("attempt %d in progress".formatted(attempt));
+      return progress
+          + (waitsFor.isEmpty() ? "" : ", as " + waitsFor)
+          + (lastFailure.isEmpty() ? "" : "; the last one failed: " + lastFailure);
+    }
+  }
+
+  /**
+   * How long two nodes can hold the same address after a failure.
+   *
+   * @param failure the kind of failure, a clause
+   * @param atMost absent: as long as the failure lasts
+   * @param local the failure is a stall of this node, so the bound depends on its own leases
+   */
+  public record Overlap(String failure, Optional<Duration> atMost, String reason, boolean local) {
+    public Overlap(String failure, Optional<Duration> atMost, String reason) {
+      this(failure, atMost, reason, /* local= */ false);
     }
 
-    /**
-     * A resource group on this node.
-     *
-     * @param claimed this node is the one that should run it
-     * @param reason why it is in this state, a sentence
-     * @param ownership its owners; absent with a peer that reports only local and foreign sets
-     * @param wanted absent while no node would take it
-     */
-    public record GroupView(
-            GroupName name,
-            NodeName preferred,
-            boolean claimed,
-            GroupState state,
-            String reason,
-            Optional<Ownership> ownership,
-            Optional<Wanted> wanted,
-            List<ResourceView> resources) {
-        public GroupView {
-            resources = List.copyOf(resources);
-        }
-
-        /** The resources that may be active here, as a line of haresources. */
-        Group toGroup() {
-            List<Resource> all = resources.stream().map(r -> Resource.parse(r.text())).toList();
-            return new Group(name, preferred, all);
-        }
-
-        public GroupView withReason(String newReason) {
-            return new GroupView(
-                    name, preferred, claimed, state, newReason, ownership, wanted, resources);
-        }
-
-        public GroupView withPlacement(
-                Optional<Ownership> newOwnership, Optional<Wanted> newWanted) {
-            return new GroupView(
-                    name, preferred, claimed, state, reason, newOwnership, newWanted, resources);
-        }
+    public Overlap asLocal() {
+      return new Overlap(failure, atMost, reason, /* local= */ true);
     }
+  }
 
-    /** The node that placement has chosen for a group, and the reason as a sentence. */
-    public record Wanted(NodeName node, String reason) {}
+  /**
+   * This node's assessment of itself.
+   *
+   * @param health 0 is healthy, 4 is worst
+   * @param detail the cause and effect of degraded health; empty if healthy
+   * @param tiebreaker how many tie-breakers this node reaches; empty if none is configured
+   * @param waits the pending decisions with their reasons, and configuration mismatches with peers
+   * @param diagnoses by node, the likely cause of missing heartbeats in either direction, if known
+   * @param memberObstacles why no group starts while the cluster settings differ between nodes
+   * @param findings the differences between the wanted and the actual state
+   */
+  public record Condition(
+      int health,
+      String detail,
+      String tiebreaker,
+      List<String> waits,
+      SortedMap<String, String> diagnoses,
+      List<MemberObstacle> memberObstacles,
+      List<Finding> findings) {
+    /** The condition of a node with nothing to report. */
+    public static final Condition HEALTHY =
+        new Condition(0, "", "", List.of(), new TreeMap<>(), List.of(), List.of());
 
-    /**
-     * The owners of a group, according to the nodes' reports.
-     *
-     * @param detail this node's pending action on the group, and its votes; may be empty
-     * @param failedStart this node refuses the group because its start has recently failed here
-     * @param damped flap damping on this node suppresses the group's optional moves
-     */
-    public record Ownership(
-            List<NodeName> owners, String detail, boolean failedStart, boolean damped) {
-        public Ownership {
-            owners = List.copyOf(owners);
-        }
+    public Condition {
+      waits = List.copyOf(waits);
+      diagnoses = new TreeMap<>(diagnoses);
+      memberObstacles = List.copyOf(memberObstacles);
+      findings = List.copyOf(findings);
     }
+  }
 
-    /** Whether this node has quorum, and the vote counts as text. */
-    public record Quorate(boolean present, String detail) {}
+  /**
+   * The state of a health check or monitor.
+   *
+   * @param check the check's definition; for a monitor it is derived, and named after the resource
+   * @param good absent before the first result
+   * @param since the time in that state
+   * @param streak consecutive results that contradict the state, which changes at {@code fall} or
+   *     {@code rise}
+   * @param detail the details of the last result; may be empty
+   * @param resultAge the age of the last result; absent before the first
+   */
+  public record CheckView(
+      Check check,
+      Optional<Boolean> good,
+      Optional<Duration> since,
+      int streak,
+      String detail,
+      Optional<Duration> resultAge) {}
 
-    /**
-     * One resource of a group.
-     *
-     * @param lastRun the last script run: the operation, the result and any error text
-     * @param monitor how it is checked while it runs; absent without a monitor
-     * @param stateUnknown its last status call or application check could not determine its state
-     */
-    public record ResourceView(
-            String text, String lastRun, Optional<Monitor.Method> monitor, boolean stateUnknown) {}
-
-    /** The state of a group's resources on this node. */
-    public enum GroupState {
-        /** Not probed since the daemon started. */
-        UNKNOWN,
-        STOPPED,
-        STARTING,
-        RUNNING,
-        STOPPING,
-        /** A start failed, and the whole group was stopped again. */
-        FAILED,
-        /** A stop failed and the resource still runs: the group must not start anywhere else. */
-        BLOCKED;
-
-        /** A resource of the group may be active. */
-        public boolean mayBeRunning() {
-            return switch (this) {
-                case STARTING, RUNNING, STOPPING, BLOCKED -> true;
-                case UNKNOWN, STOPPED, FAILED -> false;
-            };
-        }
-    }
-
-    /**
-     * A node that must be fenced before its groups are taken over.
-     *
-     * @param device the fence device, or the node that has one
-     * @param attempt the number of the present attempt, or of the next one
-     * @param lastFailure why the previous attempt failed; empty for the first
-     * @param next the time until the next attempt; absent while one is running
-     * @param waitsFor what the next attempt waits for, a clause; may be empty
-     */
-    public record Fence(
-            NodeName node,
-            String device,
-            long attempt,
-            String lastFailure,
-            Optional<Duration> next,
-            String waitsFor) {
-        /** Describes the progress, without a final full stop. */
-        public String describe() {
-            String progress =
-                    next.map(Duration::toMillis)
-                            .map(
-                                    it ->
-                                            "attempt %d in %d.%d s"
-                                                    .formatted(attempt, it / 1000, it % 1000 / 100))
-                            .orElse("attempt %d in progress".formatted(attempt));
-            return progress
-                    + (waitsFor.isEmpty() ? "" : ", as " + waitsFor)
-                    + (lastFailure.isEmpty() ? "" : "; the last one failed: " + lastFailure);
-        }
-    }
-
-    /**
-     * How long two nodes can hold the same address after a failure.
-     *
-     * @param failure the kind of failure, a clause
-     * @param atMost absent: as long as the failure lasts
-     * @param local the failure is a stall of this node, so the bound depends on its own leases
-     */
-    public record Overlap(String failure, Optional<Duration> atMost, String reason, boolean local) {
-        public Overlap(String failure, Optional<Duration> atMost, String reason) {
-            this(failure, atMost, reason, /* local= */ false);
-        }
-
-        public Overlap asLocal() {
-            return new Overlap(failure, atMost, reason, /* local= */ true);
-        }
-    }
-
-    /**
-     * This node's assessment of itself.
-     *
-     * @param health 0 is healthy, 4 is worst
-     * @param detail the cause and effect of degraded health; empty if healthy
-     * @param tiebreaker how many tie-breakers this node reaches; empty if none is configured
-     * @param waits the pending decisions with their reasons, and configuration mismatches with
-     *     peers
-     * @param diagnoses by node, the likely cause of missing heartbeats in either direction, if
-     *     known
-     * @param memberObstacles why no group starts while the cluster settings differ between nodes
-     * @param findings the differences between the wanted and the actual state
-     */
-    public record Condition(
-            int health,
-            String detail,
-            String tiebreaker,
-            List<String> waits,
-            SortedMap<String, String> diagnoses,
-            List<MemberObstacle> memberObstacles,
-            List<Finding> findings) {
-        /** The condition of a node with nothing to report. */
-        public static final Condition HEALTHY =
-                new Condition(0, "", "", List.of(), new TreeMap<>(), List.of(), List.of());
-
-        public Condition {
-            waits = List.copyOf(waits);
-            diagnoses = new TreeMap<>(diagnoses);
-            memberObstacles = List.copyOf(memberObstacles);
-            findings = List.copyOf(findings);
-        }
-    }
-
-    /**
-     * The state of a health check or monitor.
-     *
-     * @param check the check's definition; for a monitor it is derived, and named after the
-     *     resource
-     * @param good absent before the first result
-     * @param since the time in that state
-     * @param streak consecutive results that contradict the state, which changes at {@code fall} or
-     *     {@code rise}
-     * @param detail the details of the last result; may be empty
-     * @param resultAge the age of the last result; absent before the first
-     */
-    public record CheckView(
-            Check check,
-            Optional<Boolean> good,
-            Optional<Duration> since,
-            int streak,
-            String detail,
-            Optional<Duration> resultAge) {}
-
-    /** What was decided, and why. */
-    public record Decision(Moment at, String what, String reason) {}
+  /** What was decided, and why. */
+  public record Decision(Moment at, String what, String reason) {}
 }

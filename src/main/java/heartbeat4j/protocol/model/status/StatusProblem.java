@@ -15,302 +15,293 @@ import java.util.function.UnaryOperator;
  * @param nextStep what the operator should do; depends only on the code and the subject
  */
 public record StatusProblem(
-        Code code, Severity severity, String subject, String text, String nextStep) {
-    public StatusProblem(Code code, Severity severity, String subject, String text) {
-        this(code, severity, subject, text, code.nextStep.replace("%s", subject));
+    Code code, Severity severity, String subject, String text, String nextStep) {
+  public StatusProblem(Code code, Severity severity, String subject, String text) {
+    this(code, severity, subject, text, code.nextStep.replace("%s", subject));
+  }
+
+  /** A warning means reduced redundancy; critical means that a service or its data is affected. */
+  public enum Severity {
+    WARNING,
+    CRITICAL;
+
+    /** The value in JSON. */
+    public String id() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** What the subject of a problem names. */
+  public enum SubjectType {
+    /** A cluster member or ping node. */
+    NODE,
+    /** A group; its name is its first resource, with arguments. */
+    GROUP,
+    /** A health check; a monitor is named after its resource, with arguments. */
+    CHECK,
+    /** A virtual IP. */
+    ADDRESS,
+    /** A virtual service of the load balancer. */
+    SERVICE
+  }
+
+  /** The kinds of problem. Monitoring rules depend on the names: add, but never rename. */
+  public enum Code {
+    NODE_DEAD(
+        SubjectType.NODE,
+        "node %s is dead",
+        "check the power, network and heartbeat service of %s"),
+    NODE_STARTING(
+        SubjectType.NODE,
+        "node %s has not joined the cluster yet",
+        "wait for its startup to finish, or run ha explain %s"),
+    PING_NODE_DEAD(SubjectType.NODE, "ping node %s does not reply", "check %s and the route to it"),
+    LINK_DEAD(
+        SubjectType.NODE,
+        "a heartbeat link to %s is dead",
+        "check the cable, switch and firewall between this node and %s"),
+    HEARTBEATS_LOST(
+        SubjectType.NODE,
+        "heartbeats to or from %s are lost",
+        "check the firewall, ha.cf and authkeys here and on %s"),
+    STOP_UNSAFE(
+        SubjectType.NODE,
+        "a stop of %s would cause an outage, because other nodes have lost contact",
+        "check the firewall and the links between the other nodes; until then, do not"
+            + " stop or reboot %s"),
+    NO_QUORUM(
+        SubjectType.NODE,
+        "node %s has no quorum",
+        "start or reconnect nodes until more than half are in contact"),
+    FENCING_PENDING(
+        SubjectType.NODE,
+        "node %s is being fenced",
+        "wait, or if %s is definitely off, run ha fence-confirm %s"),
+    FENCING_FAILED(
+        SubjectType.NODE,
+        "fencing of %s has failed",
+        "repair the device, or power %s off and run ha fence-confirm %s"),
+    TAKEOVER_PENDING(
+        SubjectType.NODE,
+        "the groups of dead node %s have not been taken over",
+        "run ha explain to see what the takeover waits for"),
+    FENCE_DEVICE_FAILED(
+        SubjectType.NODE,
+        "a fence device of %s is not operational",
+        "check the device and its credentials; test it with ha fence --dry-run"),
+    WATCHDOG_FAILED(
+        SubjectType.NODE,
+        "the watchdog of %s needs attention",
+        "check the watchdog device and the log of %s"),
+    RESPAWN_FAILED(
+        SubjectType.NODE,
+        "a respawned program on %s keeps failing",
+        "find the cause in the log of %s, fix it and restart heartbeat"),
+    TAKEOVER_AT_RISK(
+        SubjectType.NODE,
+        "a takeover by %s could fail",
+        "run ha check on %s and fix what it reports"),
+    METRICS_NOT_LISTENING(
+        SubjectType.NODE,
+        "the metrics listener of %s cannot use its address",
+        "free the port, or change metrics in ha.cf and reload"),
+    CONFIGURATION_INVALID(
+        SubjectType.NODE,
+        "the configuration files of %s cannot be loaded",
+        "run ha check as root on %s, correct the files and run ha reload"),
+    STATE_UNWRITABLE(
+        SubjectType.NODE,
+        "the state directory of %s is full or not writable",
+        "free space in the state directory of %s, or make it writable"),
+    SCRIPTS_NOT_RUN(
+        SubjectType.NODE,
+        "%s cannot run scripts",
+        "on %s, free processes, file descriptors, memory or space in /run"),
+    MEMBERS_NOT_LOADED(
+        SubjectType.NODE,
+        "%s would start with other cluster settings than it has loaded",
+        "on %s, complete the change with ha node or ha apply, or undo the edit; until"
+            + " then, a reboot may prevent all starts"),
+    KEYS_NOT_LOADED(
+        SubjectType.NODE,
+        "%s would start with other keys than it has loaded",
+        "if ha key rotate was interrupted, run it again; otherwise run ha apply on %s, or"
+            + " undo the edit"),
+    KEY_ROTATION_UNFINISHED(SubjectType.NODE, "%s still accepts the old key", "run ha key rotate"),
+    SETTINGS_IGNORED(
+        SubjectType.NODE, "node %s ignores maintenance, standby and disabled groups", "upgrade %s"),
+    MEMBERS_DIFFER(
+        SubjectType.NODE,
+        "no group starts, because %s has other cluster settings",
+        "on this node (unless a member change was interrupted: repeat that)," + " run ha apply"),
+    REMOVED_NODE_ALIVE(
+        SubjectType.NODE,
+        "no group starts, because the removed node %s is alive",
+        "stop and disable heartbeat on %s"),
+    REMOVED_NODE_SILENT(
+        SubjectType.NODE,
+        "a group may run twice, because the removed node %s has not reported a stop",
+        "power %s off, then on this node run ha fence-confirm %s"),
+    NODE_UNACCOUNTED(
+        SubjectType.NODE,
+        "no group starts, because %s may run groups under other cluster settings",
+        "reconnect %s, or power it off and run ha fence-confirm %s"),
+    OMITTED_BY_PEER(
+        SubjectType.NODE,
+        "no group starts, because the ha.cf of %s does not list this node",
+        "start %s with this node in its ha.cf, or disable heartbeat here; if that node"
+            + " is gone for good, see ha accept-members --help"),
+    MEMBER_CHANGE_PENDING(
+        SubjectType.NODE,
+        "no group starts, because too few nodes have the new cluster settings of %s",
+        "start the missing nodes with the new ha.cf; if they are"
+            + " gone for good, see ha accept-members --help"),
+    PEER_HOLDS_STARTS(
+        SubjectType.NODE,
+        "no group starts, because %s reports a difference in the cluster settings",
+        "run ha status on %s"),
+    PROTECTION_DIFFERS(
+        SubjectType.NODE,
+        "%s lacks the fence device that another node has",
+        "add a fence device to ha.cf on %s and run ha reload there, or remove it from"
+            + " all nodes"),
+    PROTECTION_MISSING(
+        SubjectType.NODE,
+        "a takeover waits, because %s relied on a protection that this node lacks",
+        "load the ha.cf of %s on this node, or power it off and run ha fence-confirm %s"),
+    PEER_KEY_DIFFERS(
+        SubjectType.NODE,
+        "no group starts, because the packets of %s fail authentication",
+        "if this node was removed, disable heartbeat here; otherwise give both nodes the"
+            + " same authkeys or, if %s is off, run ha fence-confirm %s"),
+    WAITING_FOR_ALL(
+        SubjectType.NODE,
+        "no group starts, because wait_for_all waits for %s",
+        "start heartbeat on %s, or power it off and run ha fence-confirm %s"),
+    ADDRESS_IN_USE(
+        SubjectType.GROUP,
+        "group %s waits for an address that another host uses",
+        "if that host still runs keepalived, stop keepalived there, and the"
+            + " group starts here; otherwise check the heartbeat links and the"
+            + " firewall"),
+    GROUP_FAILED(
+        SubjectType.GROUP,
+        "group %s has failed on this node",
+        "fix the cause, then run ha clear %s"),
+    GROUP_BLOCKED(
+        SubjectType.GROUP,
+        "group %s could not be stopped",
+        "on that node, stop the resource that ha explain %s names"),
+    GROUP_NOT_RUNNING(SubjectType.GROUP, "group %s runs nowhere", "run ha explain %s"),
+    GROUP_MULTIPLE_OWNERS(
+        SubjectType.GROUP,
+        "group %s runs on several nodes",
+        "stop heartbeat on all but one of them, then check the data"),
+    MONITOR_FAILED(
+        SubjectType.GROUP,
+        "a monitored resource of group %s has failed on this node",
+        "fix the cause, then run ha clear %s"),
+    RESOURCE_UNKNOWN(
+        SubjectType.GROUP,
+        "the state of a resource of group %s is unknown",
+        "check the status operation of its resource script"),
+    NOTIFY_FAILED(
+        SubjectType.GROUP,
+        "a notify command failed for group %s",
+        "fix the command; it runs again at the group's next change"),
+    CHECK_FAILING(
+        SubjectType.CHECK,
+        "check %s is failing",
+        "repair what it tests; ha status --verbose shows its effect"),
+    ADDRESS_FAILED(
+        SubjectType.ADDRESS,
+        "address %s needs attention",
+        "check its interface, and whether another host uses %s"),
+    SERVICE_WITHOUT_SERVER(
+        SubjectType.SERVICE,
+        "service %s has no server",
+        "repair its real servers; ha director shows their health checks"),
+    LOAD_BALANCER_FAILED(
+        SubjectType.NODE, "the load balancer on %s needs attention", "run ha director"),
+    OBSERVER_DIFFERENCE(
+        SubjectType.NODE,
+        "the cluster differs from what heartbeat4j would do, as observed on %s",
+        "run ha explain --observe before you migrate"),
+    GROUP_INCOMPLETE(
+        SubjectType.GROUP,
+        "group %s is not running completely",
+        "on the node that has it, run ha explain %s"),
+    GROUP_NOT_STOPPED(
+        SubjectType.GROUP,
+        "group %s is disabled, but has not stopped",
+        "on the node that has it, run ha explain %s"),
+    GROUP_UNMANAGED(
+        SubjectType.GROUP,
+        "group %s is in maintenance",
+        "when the work is done, run ha maintenance --off %s, or omit the group if the"
+            + " whole cluster is in maintenance"),
+    STRAY_RESOURCE(
+        SubjectType.GROUP,
+        "a resource of group %s runs outside the cluster's control",
+        "stop that copy manually, then check the data; the log of its node names it"),
+    STANDBY_FAILED(
+        SubjectType.GROUP,
+        "group %s has failed on a node that should be able to take it over",
+        "fix the cause on that node, and there run ha clear %s"),
+    GROUP_UNCONFIRMED(
+        SubjectType.GROUP,
+        "group %s is not confirmed to run",
+        "check that the daemon runs on every node, then run ha explain %s"),
+    NO_STANDBY(
+        SubjectType.GROUP,
+        "no node is ready to take over group %s",
+        "bring another node online, or fix what its own status reports"),
+    CONFIGURATION_DIFFERS(
+        SubjectType.NODE,
+        "the configuration of %s differs",
+        "on this node (or on %s, to keep a manual edit there), run ha apply"),
+    RELOAD_INCOMPLETE(
+        SubjectType.NODE,
+        "the resources on %s do not match its haresources",
+        "reload all nodes, or find the resource that does not start or stop with" + " ha explain"),
+    PEER_PROBLEM(SubjectType.NODE, "node %s reports a problem of its own", "run ha status on %s");
+
+    private final SubjectType subjectType;
+    private final String summary;
+    private final String nextStep;
+
+    Code(SubjectType subjectType, String summary, String nextStep) {
+      this.subjectType = subjectType;
+      this.summary = summary;
+      this.nextStep = nextStep;
     }
 
-    /**
-     * A warning means reduced redundancy; critical means that a service or its data is affected.
-     */
-    public enum Severity {
-        WARNING,
-        CRITICAL;
-
-        /** The value in JSON. */
-        public String id() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+    public SubjectType subjectType() {
+      return subjectType;
     }
 
-    /** What the subject of a problem names. */
-    public enum SubjectType {
-        /** A cluster member or ping node. */
-        NODE,
-        /** A group; its name is its first resource, with arguments. */
-        GROUP,
-        /** A health check; a monitor is named after its resource, with arguments. */
-        CHECK,
-        /** A virtual IP. */
-        ADDRESS,
-        /** A virtual service of the load balancer. */
-        SERVICE
+    /** The value in JSON and in metric labels, such as node_dead. */
+    public String id() {
+      return name().toLowerCase(Locale.ROOT);
     }
+  }
 
-    /** The kinds of problem. Monitoring rules depend on the names: add, but never rename. */
-    public enum Code {
-        NODE_DEAD(
-                SubjectType.NODE,
-                "node %s is dead",
-                "check the power, network and heartbeat service of %s"),
-        NODE_STARTING(
-                SubjectType.NODE,
-                "node %s has not joined the cluster yet",
-                "wait for its startup to finish, or run ha explain %s"),
-        PING_NODE_DEAD(
-                SubjectType.NODE, "ping node %s does not reply", "check %s and the route to it"),
-        LINK_DEAD(
-                SubjectType.NODE,
-                "a heartbeat link to %s is dead",
-                "check the cable, switch and firewall between this node and %s"),
-        HEARTBEATS_LOST(
-                SubjectType.NODE,
-                "heartbeats to or from %s are lost",
-                "check the firewall, ha.cf and authkeys here and on %s"),
-        STOP_UNSAFE(
-                SubjectType.NODE,
-                "a stop of %s would cause an outage, because other nodes have lost contact",
-                "check the firewall and the links between the other nodes; until then, do not"
-                        + " stop or reboot %s"),
-        NO_QUORUM(
-                SubjectType.NODE,
-                "node %s has no quorum",
-                "start or reconnect nodes until more than half are in contact"),
-        FENCING_PENDING(
-                SubjectType.NODE,
-                "node %s is being fenced",
-                "wait, or if %s is definitely off, run ha fence-confirm %s"),
-        FENCING_FAILED(
-                SubjectType.NODE,
-                "fencing of %s has failed",
-                "repair the device, or power %s off and run ha fence-confirm %s"),
-        TAKEOVER_PENDING(
-                SubjectType.NODE,
-                "the groups of dead node %s have not been taken over",
-                "run ha explain to see what the takeover waits for"),
-        FENCE_DEVICE_FAILED(
-                SubjectType.NODE,
-                "a fence device of %s is not operational",
-                "check the device and its credentials; test it with ha fence --dry-run"),
-        WATCHDOG_FAILED(
-                SubjectType.NODE,
-                "the watchdog of %s needs attention",
-                "check the watchdog device and the log of %s"),
-        RESPAWN_FAILED(
-                SubjectType.NODE,
-                "a respawned program on %s keeps failing",
-                "find the cause in the log of %s, fix it and restart heartbeat"),
-        TAKEOVER_AT_RISK(
-                SubjectType.NODE,
-                "a takeover by %s could fail",
-                "run ha check on %s and fix what it reports"),
-        METRICS_NOT_LISTENING(
-                SubjectType.NODE,
-                "the metrics listener of %s cannot use its address",
-                "free the port, or change metrics in ha.cf and reload"),
-        CONFIGURATION_INVALID(
-                SubjectType.NODE,
-                "the configuration files of %s cannot be loaded",
-                "run ha check as root on %s, correct the files and run ha reload"),
-        STATE_UNWRITABLE(
-                SubjectType.NODE,
-                "the state directory of %s is full or not writable",
-                "free space in the state directory of %s, or make it writable"),
-        SCRIPTS_NOT_RUN(
-                SubjectType.NODE,
-                "%s cannot run scripts",
-                "on %s, free processes, file descriptors, memory or space in /run"),
-        MEMBERS_NOT_LOADED(
-                SubjectType.NODE,
-                "%s would start with other cluster settings than it has loaded",
-                "on %s, complete the change with ha node or ha apply, or undo the edit; until"
-                        + " then, a reboot may prevent all starts"),
-        KEYS_NOT_LOADED(
-                SubjectType.NODE,
-                "%s would start with other keys than it has loaded",
-                "if ha key rotate was interrupted, run it again; otherwise run ha apply on %s, or"
-                        + " undo the edit"),
-        KEY_ROTATION_UNFINISHED(
-                SubjectType.NODE, "%s still accepts the old key", "run ha key rotate"),
-        SETTINGS_IGNORED(
-                SubjectType.NODE,
-                "node %s ignores maintenance, standby and disabled groups",
-                "upgrade %s"),
-        MEMBERS_DIFFER(
-                SubjectType.NODE,
-                "no group starts, because %s has other cluster settings",
-                "on this node (unless a member change was interrupted: repeat that),"
-                        + " run ha apply"),
-        REMOVED_NODE_ALIVE(
-                SubjectType.NODE,
-                "no group starts, because the removed node %s is alive",
-                "stop and disable heartbeat on %s"),
-        REMOVED_NODE_SILENT(
-                SubjectType.NODE,
-                "a group may run twice, because the removed node %s has not reported a stop",
-                "power %s off, then on this node run ha fence-confirm %s"),
-        NODE_UNACCOUNTED(
-                SubjectType.NODE,
-                "no group starts, because %s may run groups under other cluster settings",
-                "reconnect %s, or power it off and run ha fence-confirm %s"),
-        OMITTED_BY_PEER(
-                SubjectType.NODE,
-                "no group starts, because the ha.cf of %s does not list this node",
-                "start %s with this node in its ha.cf, or disable heartbeat here; if that node"
-                        + " is gone for good, see ha accept-members --help"),
-        MEMBER_CHANGE_PENDING(
-                SubjectType.NODE,
-                "no group starts, because too few nodes have the new cluster settings of %s",
-                "start the missing nodes with the new ha.cf; if they are"
-                        + " gone for good, see ha accept-members --help"),
-        PEER_HOLDS_STARTS(
-                SubjectType.NODE,
-                "no group starts, because %s reports a difference in the cluster settings",
-                "run ha status on %s"),
-        PROTECTION_DIFFERS(
-                SubjectType.NODE,
-                "%s lacks the fence device that another node has",
-                "add a fence device to ha.cf on %s and run ha reload there, or remove it from"
-                        + " all nodes"),
-        PROTECTION_MISSING(
-                SubjectType.NODE,
-                "a takeover waits, because %s relied on a protection that this node lacks",
-                "load the ha.cf of %s on this node, or power it off and run ha fence-confirm %s"),
-        PEER_KEY_DIFFERS(
-                SubjectType.NODE,
-                "no group starts, because the packets of %s fail authentication",
-                "if this node was removed, disable heartbeat here; otherwise give both nodes the"
-                        + " same authkeys or, if %s is off, run ha fence-confirm %s"),
-        WAITING_FOR_ALL(
-                SubjectType.NODE,
-                "no group starts, because wait_for_all waits for %s",
-                "start heartbeat on %s, or power it off and run ha fence-confirm %s"),
-        ADDRESS_IN_USE(
-                SubjectType.GROUP,
-                "group %s waits for an address that another host uses",
-                "if that host still runs keepalived, stop keepalived there, and the"
-                        + " group starts here; otherwise check the heartbeat links and the"
-                        + " firewall"),
-        GROUP_FAILED(
-                SubjectType.GROUP,
-                "group %s has failed on this node",
-                "fix the cause, then run ha clear %s"),
-        GROUP_BLOCKED(
-                SubjectType.GROUP,
-                "group %s could not be stopped",
-                "on that node, stop the resource that ha explain %s names"),
-        GROUP_NOT_RUNNING(SubjectType.GROUP, "group %s runs nowhere", "run ha explain %s"),
-        GROUP_MULTIPLE_OWNERS(
-                SubjectType.GROUP,
-                "group %s runs on several nodes",
-                "stop heartbeat on all but one of them, then check the data"),
-        MONITOR_FAILED(
-                SubjectType.GROUP,
-                "a monitored resource of group %s has failed on this node",
-                "fix the cause, then run ha clear %s"),
-        RESOURCE_UNKNOWN(
-                SubjectType.GROUP,
-                "the state of a resource of group %s is unknown",
-                "check the status operation of its resource script"),
-        NOTIFY_FAILED(
-                SubjectType.GROUP,
-                "a notify command failed for group %s",
-                "fix the command; it runs again at the group's next change"),
-        CHECK_FAILING(
-                SubjectType.CHECK,
-                "check %s is failing",
-                "repair what it tests; ha status --verbose shows its effect"),
-        ADDRESS_FAILED(
-                SubjectType.ADDRESS,
-                "address %s needs attention",
-                "check its interface, and whether another host uses %s"),
-        SERVICE_WITHOUT_SERVER(
-                SubjectType.SERVICE,
-                "service %s has no server",
-                "repair its real servers; ha director shows their health checks"),
-        LOAD_BALANCER_FAILED(
-                SubjectType.NODE, "the load balancer on %s needs attention", "run ha director"),
-        OBSERVER_DIFFERENCE(
-                SubjectType.NODE,
-                "the cluster differs from what heartbeat4j would do, as observed on %s",
-                "run ha explain --observe before you migrate"),
-        GROUP_INCOMPLETE(
-                SubjectType.GROUP,
-                "group %s is not running completely",
-                "on the node that has it, run ha explain %s"),
-        GROUP_NOT_STOPPED(
-                SubjectType.GROUP,
-                "group %s is disabled, but has not stopped",
-                "on the node that has it, run ha explain %s"),
-        GROUP_UNMANAGED(
-                SubjectType.GROUP,
-                "group %s is in maintenance",
-                "when the work is done, run ha maintenance --off %s, or omit the group if the"
-                        + " whole cluster is in maintenance"),
-        STRAY_RESOURCE(
-                SubjectType.GROUP,
-                "a resource of group %s runs outside the cluster's control",
-                "stop that copy manually, then check the data; the log of its node names it"),
-        STANDBY_FAILED(
-                SubjectType.GROUP,
-                "group %s has failed on a node that should be able to take it over",
-                "fix the cause on that node, and there run ha clear %s"),
-        GROUP_UNCONFIRMED(
-                SubjectType.GROUP,
-                "group %s is not confirmed to run",
-                "check that the daemon runs on every node, then run ha explain %s"),
-        NO_STANDBY(
-                SubjectType.GROUP,
-                "no node is ready to take over group %s",
-                "bring another node online, or fix what its own status reports"),
-        CONFIGURATION_DIFFERS(
-                SubjectType.NODE,
-                "the configuration of %s differs",
-                "on this node (or on %s, to keep a manual edit there), run ha apply"),
-        RELOAD_INCOMPLETE(
-                SubjectType.NODE,
-                "the resources on %s do not match its haresources",
-                "reload all nodes, or find the resource that does not start or stop with"
-                        + " ha explain"),
-        PEER_PROBLEM(
-                SubjectType.NODE, "node %s reports a problem of its own", "run ha status on %s");
+  /** A sentence that depends only on the code and the subject. */
+  public String summary() {
+    return code.summary.replace("%s", subject);
+  }
 
-        private final SubjectType subjectType;
-        private final String summary;
-        private final String nextStep;
-
-        Code(SubjectType subjectType, String summary, String nextStep) {
-            this.subjectType = subjectType;
-            this.summary = summary;
-            this.nextStep = nextStep;
-        }
-
-        public SubjectType subjectType() {
-            return subjectType;
-        }
-
-        /** The value in JSON and in metric labels, such as node_dead. */
-        public String id() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
-    /** A sentence that depends only on the code and the subject. */
-    public String summary() {
-        return code.summary.replace("%s", subject);
-    }
-
-    /**
-     * This problem without resource arguments and script output: its text is its summary.
-     *
-     * @param label maps the name of a group or health check to one without arguments
-     */
-    public StatusProblem redacted(UnaryOperator<String> label) {
-        String name =
-                switch (code.subjectType) {
-                    case GROUP, CHECK -> label.apply(subject);
-                    case NODE, ADDRESS, SERVICE -> subject;
-                };
-        return new StatusProblem(code, severity, name, code.summary.replace("%s", name));
-    }
+  /**
+   * This problem without resource arguments and script output: its text is its summary.
+   *
+   * @param label maps the name of a group or health check to one without arguments
+   */
+  public StatusProblem redacted(UnaryOperator<String> label) {
+    String name =
+        switch (code.subjectType) {
+          case GROUP, CHECK -> label.apply(subject);
+          case NODE, ADDRESS, SERVICE -> subject;
+        };
+    return new StatusProblem(code, severity, name, code.summary.replace("%s", name));
+  }
 }

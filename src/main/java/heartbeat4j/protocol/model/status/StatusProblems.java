@@ -5,7 +5,6 @@ import static heartbeat4j.protocol.model.status.StatusProblem.Severity.CRITICAL;
 import heartbeat4j.protocol.model.status.StatusDocument.GroupView;
 import heartbeat4j.protocol.model.status.StatusProblem.Code;
 import heartbeat4j.protocol.model.status.StatusProblem.Severity;
-
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -14,89 +13,84 @@ import java.util.Set;
 
 /** The problems of a status document or of one of its groups, critical ones first. */
 public record StatusProblems(List<StatusProblem> list) {
-    private static final Set<Code> AFFECT_ALL_GROUPS =
-            EnumSet.of(
-                    Code.NO_QUORUM,
-                    Code.OBSERVER_DIFFERENCE,
-                    Code.CONFIGURATION_DIFFERS,
-                    Code.MEMBERS_DIFFER,
-                    Code.REMOVED_NODE_ALIVE,
-                    Code.REMOVED_NODE_SILENT,
-                    Code.NODE_UNACCOUNTED,
-                    Code.OMITTED_BY_PEER,
-                    Code.MEMBER_CHANGE_PENDING,
-                    Code.PEER_HOLDS_STARTS,
-                    Code.PROTECTION_DIFFERS,
-                    Code.PROTECTION_MISSING,
-                    Code.PEER_KEY_DIFFERS,
-                    Code.WAITING_FOR_ALL);
+  private static final Set<Code> AFFECT_ALL_GROUPS =
+      EnumSet.of(
+          Code.NO_QUORUM,
+          Code.OBSERVER_DIFFERENCE,
+          Code.CONFIGURATION_DIFFERS,
+          Code.MEMBERS_DIFFER,
+          Code.REMOVED_NODE_ALIVE,
+          Code.REMOVED_NODE_SILENT,
+          Code.NODE_UNACCOUNTED,
+          Code.OMITTED_BY_PEER,
+          Code.MEMBER_CHANGE_PENDING,
+          Code.PEER_HOLDS_STARTS,
+          Code.PROTECTION_DIFFERS,
+          Code.PROTECTION_MISSING,
+          Code.PEER_KEY_DIFFERS,
+          Code.WAITING_FOR_ALL);
 
-    /** The overall state: that of the most severe problem. */
-    public enum Verdict {
-        OK,
-        WARNING,
-        CRITICAL;
+  /** The overall state: that of the most severe problem. */
+  public enum Verdict {
+    OK,
+    WARNING,
+    CRITICAL;
 
-        /** The value in JSON. */
-        public String id() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+    /** The value in JSON. */
+    public String id() {
+      return name().toLowerCase(Locale.ROOT);
     }
+  }
 
-    public StatusProblems {
-        list = List.copyOf(list);
-    }
+  public StatusProblems {
+    list = List.copyOf(list);
+  }
 
-    public static StatusProblems of(StatusDocument document) {
-        return new StatusProblems(document.problems());
-    }
+  public static StatusProblems of(StatusDocument document) {
+    return new StatusProblems(document.problems());
+  }
 
-    public Verdict verdict() {
-        if (list.isEmpty()) {
-            return Verdict.OK;
-        }
-        return count(CRITICAL) > 0 ? Verdict.CRITICAL : Verdict.WARNING;
+  public Verdict verdict() {
+    if (list.isEmpty()) {
+      return Verdict.OK;
     }
+    return count(CRITICAL) > 0 ? Verdict.CRITICAL : Verdict.WARNING;
+  }
 
-    public long count(Severity severity) {
-        return list.stream().filter(problem -> problem.severity() == severity).count();
-    }
+  public long count(Severity severity) {
+    return list.stream().filter(problem -> problem.severity() == severity).count();
+  }
 
-    /** Selects the problems that affect one group of the document. */
-    public StatusProblems forGroup(StatusDocument document, GroupView group) {
-        List<StatusProblem> selected = new ArrayList<>(list);
-        selected.removeIf(it -> !affectsGroup(it, document, group));
-        // A dead standby node is not a problem of the group. Its effect, that no node can take the
-        // group over, is listed instead.
-        if (selected.stream()
-                .noneMatch(it -> it.code() == Code.NODE_DEAD || it.code() == Code.NO_STANDBY)) {
-            document.findings(Finding.Kind.NO_STANDBY).stream()
-                    .filter(it -> it.subject().equals(group.name()))
-                    .forEach(it -> it.toProblem().ifPresent(selected::add));
-        }
-        return new StatusProblems(selected);
+  /** Selects the problems that affect one group of the document. */
+  public StatusProblems forGroup(StatusDocument document, GroupView group) {
+    List<StatusProblem> selected = new ArrayList<>(list);
+    selected.removeIf(it -> !affectsGroup(it, document, group));
+    // A dead standby node is not a problem of the group. Its effect, that no node can take the
+    // group over, is listed instead.
+    if (selected.stream()
+        .noneMatch(it -> it.code() == Code.NODE_DEAD || it.code() == Code.NO_STANDBY)) {
+      document.findings(Finding.Kind.NO_STANDBY).stream()
+          .filter(it -> it.subject().equals(group.name()))
+          .forEach(it -> it.toProblem().ifPresent(selected::add));
     }
+    return new StatusProblems(selected);
+  }
 
-    private static boolean affectsGroup(
-            StatusProblem problem, StatusDocument document, GroupView group) {
-        String subject = problem.subject();
-        return switch (problem.code().subjectType()) {
-            case GROUP -> subject.equals(group.name());
-            case CHECK ->
-                    document.checks().stream()
-                            .anyMatch(
-                                    it -> it.name().equals(subject) && it.appliesTo(group.name()));
-            case ADDRESS ->
-                    document.addresses().stream()
-                            .anyMatch(
-                                    it ->
-                                            it.address().equals(subject)
-                                                    && it.group().equals(group.name()));
-            case NODE ->
-                    AFFECT_ALL_GROUPS.contains(problem.code())
-                            || (document.isDead(subject)
-                                    && group.cluster().owners().contains(subject));
-            case SERVICE -> false;
-        };
-    }
+  private static boolean affectsGroup(
+      StatusProblem problem, StatusDocument document, GroupView group) {
+    String subject = problem.subject();
+    return switch (problem.code().subjectType()) {
+      case GROUP -> subject.equals(group.name());
+      case CHECK ->
+          document.checks().stream()
+              .anyMatch(it -> it.name().equals(subject) && it.appliesTo(group.name()));
+      case ADDRESS ->
+          document.addresses().stream()
+              .anyMatch(it -> it.address().equals(subject) && it.group().equals(group.name()));
+      case NODE ->
+          AFFECT_ALL_GROUPS.contains(problem.code())
+              || (document.isDead(subject) && group.cluster().owners().contains(subject));
+      case SERVICE -> false;
+    };
+  }
 }

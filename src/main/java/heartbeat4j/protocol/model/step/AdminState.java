@@ -3,7 +3,6 @@ package heartbeat4j.protocol.model.step;
 import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.SettingHistory;
-
 import java.time.Duration;
 import java.util.List;
 
@@ -14,40 +13,36 @@ import java.util.List;
  * @param known checksums of the resources in haresources, while a group is disabled
  */
 public record AdminState(
-        List<AdminSetting> settings,
-        List<String> unprobed,
-        SettingHistory history,
-        List<String> known) {
-    public static final AdminState NONE = new AdminState(List.of(), List.of());
+    List<AdminSetting> settings,
+    List<String> unprobed,
+    SettingHistory history,
+    List<String> known) {
+  public static final AdminState NONE = new AdminState(List.of(), List.of());
 
-    /** The state as release 4.1.0 stores it. */
-    public AdminState(List<AdminSetting> settings, List<String> unprobed) {
-        this(settings, unprobed, SettingHistory.NONE, List.of());
-    }
+  /** The state as release 4.1.0 stores it. */
+  public AdminState(List<AdminSetting> settings, List<String> unprobed) {
+    this(settings, unprobed, SettingHistory.NONE, List.of());
+  }
 
-    public AdminState {
-        known = List.copyOf(known);
-        settings = List.copyOf(settings);
-        unprobed = List.copyOf(unprobed);
-    }
+  public AdminState {
+    known = List.copyOf(known);
+    settings = List.copyOf(settings);
+    unprobed = List.copyOf(unprobed);
+  }
 
-    /** The state after that many seconds. A clock that was set back extends no setting. */
-    public AdminState afterElapsedSeconds(long seconds) {
-        Duration passed = Duration.ofSeconds(Math.max(0, seconds));
-        return new AdminState(
-                settings.stream()
-                        .map(
-                                it ->
-                                        it.withTimeLeft(
-                                                it.left()
-                                                        .map(left -> remainingAfter(left, passed))))
-                        .toList(),
-                unprobed,
-                history,
-                known);
-    }
+  /** The state after that many seconds. A clock that was set back extends no setting. */
+  public AdminState afterElapsedSeconds(long seconds) {
+    Duration passed = Duration.ofSeconds(Math.max(0, seconds));
+    return new AdminState(
+        settings.stream()
+            .map(it -> it.withTimeLeft(it.left().map(left -> remainingAfter(left, passed))))
+            .toList(),
+        unprobed,
+        history,
+        known);
+  }
 
-    private static Duration remainingAfter(Duration left, Duration passed) {
-        return Durations.longer(Duration.ZERO, left.minus(passed));
-    }
+  private static Duration remainingAfter(Duration left, Duration passed) {
+    return Durations.longer(Duration.ZERO, left.minus(passed));
+  }
 }

@@ -5,7 +5,6 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.MemberList;
 import heartbeat4j.protocol.model.policy.Protection;
 import heartbeat4j.protocol.model.policy.ProtectionLevel;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -25,76 +24,76 @@ import java.util.TreeSet;
  *     has a tie-breaker, so that the next daemon notices its removal.
  */
 public record MemberState(
-        List<MemberList> lists,
-        SortedSet<Protection> protections,
-        SortedMap<NodeName, PeerRecord> peers,
-        SortedSet<NodeName> omittingPeers,
-        SortedMap<NodeName, PeerProfile> profiles) {
-    public static final MemberState NONE =
-            new MemberState(List.of(), new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
+    List<MemberList> lists,
+    SortedSet<Protection> protections,
+    SortedMap<NodeName, PeerRecord> peers,
+    SortedSet<NodeName> omittingPeers,
+    SortedMap<NodeName, PeerProfile> profiles) {
+  public static final MemberState NONE =
+      new MemberState(List.of(), new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
 
-    /** Whether a peer may run groups, as far as this node knows. */
-    public enum Activity {
-        /** It may, under the same settings, so that votes and fencing protect them. */
-        ACTIVE,
-        /** It may, and it has other settings or is changing them. */
-        FOREIGN,
-        /** It timed out without any fencing; it becomes foreign if this node adds a protection. */
-        SILENT,
-        /**
-         * It may have run groups when it was last heard, after its removal from ha.cf. Like a
-         * silent node, it is not waited for, but the status reports it.
-         */
-        ORPHANED,
-        /** It has reported that it holds nothing, or was silent long enough to prove that. */
-        IDLE,
-        /** Its generation has shut down cleanly or is confirmed off. */
-        STOPPED;
-
-        public boolean mayRunGroups() {
-            return this == ACTIVE || this == FOREIGN;
-        }
-    }
-
+  /** Whether a peer may run groups, as far as this node knows. */
+  public enum Activity {
+    /** It may, under the same settings, so that votes and fencing protect them. */
+    ACTIVE,
+    /** It may, and it has other settings or is changing them. */
+    FOREIGN,
+    /** It timed out without any fencing; it becomes foreign if this node adds a protection. */
+    SILENT,
     /**
-     * The stored knowledge about one peer.
-     *
-     * @param guarded it has a fence device or self-fencing, so its silence proves nothing
+     * It may have run groups when it was last heard, after its removal from ha.cf. Like a silent
+     * node, it is not waited for, but the status reports it.
      */
-    public record PeerRecord(Activity activity, Generation generation, boolean guarded) {
-        public PeerRecord withActivity(Activity changed) {
-            return new PeerRecord(changed, generation, guarded);
-        }
-    }
+    ORPHANED,
+    /** It has reported that it holds nothing, or was silent long enough to prove that. */
+    IDLE,
+    /** Its generation has shut down cleanly or is confirmed off. */
+    STOPPED;
 
-    /**
-     * What a daemon must know about a peer before it has had a heartbeat from it.
-     *
-     * @param protection what the peer relies on when it runs groups
-     * @param addresses the sources of its heartbeats
-     */
-    public record PeerProfile(ProtectionLevel protection, List<String> addresses) {
-        public static final PeerProfile UNKNOWN = new PeerProfile(ProtectionLevel.NONE, List.of());
-
-        public PeerProfile {
-            addresses = List.copyOf(addresses);
-        }
+    public boolean mayRunGroups() {
+      return this == ACTIVE || this == FOREIGN;
     }
+  }
 
-    /** Without profiles, as version 4.2.0 stored it. */
-    public MemberState(
-            List<MemberList> lists,
-            SortedSet<Protection> protections,
-            SortedMap<NodeName, PeerRecord> peers,
-            SortedSet<NodeName> omittingPeers) {
-        this(lists, protections, peers, omittingPeers, new TreeMap<>());
+  /**
+   * The stored knowledge about one peer.
+   *
+   * @param guarded it has a fence device or self-fencing, so its silence proves nothing
+   */
+  public record PeerRecord(Activity activity, Generation generation, boolean guarded) {
+    public PeerRecord withActivity(Activity changed) {
+      return new PeerRecord(changed, generation, guarded);
     }
+  }
 
-    public MemberState {
-        lists = List.copyOf(lists);
-        protections = Collections.unmodifiableSortedSet(new TreeSet<>(protections));
-        peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
-        omittingPeers = Collections.unmodifiableSortedSet(new TreeSet<>(omittingPeers));
-        profiles = Collections.unmodifiableSortedMap(new TreeMap<>(profiles));
+  /**
+   * What a daemon must know about a peer before it has had a heartbeat from it.
+   *
+   * @param protection what the peer relies on when it runs groups
+   * @param addresses the sources of its heartbeats
+   */
+  public record PeerProfile(ProtectionLevel protection, List<String> addresses) {
+    public static final PeerProfile UNKNOWN = new PeerProfile(ProtectionLevel.NONE, List.of());
+
+    public PeerProfile {
+      addresses = List.copyOf(addresses);
     }
+  }
+
+  /** Without profiles, as version 4.2.0 stored it. */
+  public MemberState(
+      List<MemberList> lists,
+      SortedSet<Protection> protections,
+      SortedMap<NodeName, PeerRecord> peers,
+      SortedSet<NodeName> omittingPeers) {
+    this(lists, protections, peers, omittingPeers, new TreeMap<>());
+  }
+
+  public MemberState {
+    lists = List.copyOf(lists);
+    protections = Collections.unmodifiableSortedSet(new TreeSet<>(protections));
+    peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
+    omittingPeers = Collections.unmodifiableSortedSet(new TreeSet<>(omittingPeers));
+    profiles = Collections.unmodifiableSortedMap(new TreeMap<>(profiles));
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.protocol.model.step;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.status.Status;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,81 +10,81 @@ import java.util.List;
 
 /** Collects the actions of one step in order, and the recent decisions with their reasons. */
 public final class Outbox {
-    /** Beyond this limit the oldest decision is dropped. */
-    static final int DECISIONS_MAX = 50;
+  /** Beyond this limit the oldest decision is dropped. */
+  static final int DECISIONS_MAX = 50;
 
-    private final List<Action> actions = new ArrayList<>();
-    private final Deque<Status.Decision> decisions = new ArrayDeque<>();
-    private final List<StateChange> changes = new ArrayList<>();
-    private Moment now = new Moment(0);
+  private final List<Action> actions = new ArrayList<>();
+  private final Deque<Status.Decision> decisions = new ArrayDeque<>();
+  private final List<StateChange> changes = new ArrayList<>();
+  private Moment now = new Moment(0);
 
-    public void beginStep(Moment moment) {
-        now = moment;
-        changes.clear();
+  public void beginStep(Moment moment) {
+    now = moment;
+    changes.clear();
+  }
+
+  /** The time of the present step. */
+  public Moment now() {
+    return now;
+  }
+
+  public void add(Action action) {
+    actions.add(action);
+  }
+
+  /** Adds an action ahead of any exit or rejoin that this step has already queued. */
+  public void addBeforeExitOrRejoin(Action action) {
+    int end = 0;
+    while (end < actions.size() && !endsGeneration(actions.get(end))) {
+      end++;
     }
+    actions.add(end, action);
+  }
 
-    /** The time of the present step. */
-    public Moment now() {
-        return now;
-    }
+  private static boolean endsGeneration(Action action) {
+    return action instanceof Action.Exit
+        || action instanceof Action.LeaveRunning
+        || action instanceof Action.Rejoin;
+  }
 
-    public void add(Action action) {
-        actions.add(action);
-    }
+  /** Logs a message that is not a decision. */
+  public void log(Notice.Level level, String line) {
+    add(new Action.Announce(new Notice(level, line, "")));
+  }
 
-    /** Adds an action ahead of any exit or rejoin that this step has already queued. */
-    public void addBeforeExitOrRejoin(Action action) {
-        int end = 0;
-        while (end < actions.size() && !endsGeneration(actions.get(end))) {
-            end++;
-        }
-        actions.add(end, action);
+  /** Logs a decision and keeps it, with its reason, for {@code ha status}. */
+  public void logDecision(Notice.Level level, String line, String reason) {
+    add(new Action.Announce(new Notice(level, line, reason)));
+    if (decisions.size() == DECISIONS_MAX) {
+      decisions.removeFirst();
     }
+    decisions.addLast(new Status.Decision(now, line, reason));
+  }
 
-    private static boolean endsGeneration(Action action) {
-        return action instanceof Action.Exit
-                || action instanceof Action.LeaveRunning
-                || action instanceof Action.Rejoin;
-    }
+  /** Notes a change for the history. */
+  public void recordStateChange(StateChange change) {
+    changes.add(change);
+  }
 
-    /** Logs a message that is not a decision. */
-    public void log(Notice.Level level, String line) {
-        add(new Action.Announce(new Notice(level, line, "")));
-    }
+  /** The changes of the last step. */
+  public List<StateChange> lastStepChanges() {
+    return changes.isEmpty() ? List.of() : List.copyOf(changes);
+  }
 
-    /** Logs a decision and keeps it, with its reason, for {@code ha status}. */
-    public void logDecision(Notice.Level level, String line, String reason) {
-        add(new Action.Announce(new Notice(level, line, reason)));
-        if (decisions.size() == DECISIONS_MAX) {
-            decisions.removeFirst();
-        }
-        decisions.addLast(new Status.Decision(now, line, reason));
-    }
+  /** Whether the last action ends the process, so that no other may follow. */
+  public boolean isProcessEnding() {
+    return !actions.isEmpty()
+        && (actions.getLast() instanceof Action.Exit
+            || actions.getLast() instanceof Action.LeaveRunning);
+  }
 
-    /** Notes a change for the history. */
-    public void recordStateChange(StateChange change) {
-        changes.add(change);
-    }
+  public List<Action> drainActions() {
+    List<Action> drained = List.copyOf(actions);
+    actions.clear();
+    return drained;
+  }
 
-    /** The changes of the last step. */
-    public List<StateChange> lastStepChanges() {
-        return changes.isEmpty() ? List.of() : List.copyOf(changes);
-    }
-
-    /** Whether the last action ends the process, so that no other may follow. */
-    public boolean isProcessEnding() {
-        return !actions.isEmpty()
-                && (actions.getLast() instanceof Action.Exit
-                        || actions.getLast() instanceof Action.LeaveRunning);
-    }
-
-    public List<Action> drainActions() {
-        List<Action> drained = List.copyOf(actions);
-        actions.clear();
-        return drained;
-    }
-
-    public List<Status.Decision> recentDecisions() {
-        return List.copyOf(decisions);
-    }
+  public List<Status.Decision> recentDecisions() {
+    return List.copyOf(decisions);
+  }
 }

@@ -1,7 +1,6 @@
 package heartbeat4j.protocol.model.step;
 
 import heartbeat4j.protocol.model.NodeName;
-
 import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -14,15 +13,15 @@ import java.util.TreeMap;
  * @param shorter the peers to which it has promised less, such as those that are not restarting
  */
 public record TakeoverWaits(Duration longest, SortedMap<NodeName, Duration> shorter) {
-    public static final TakeoverWaits NONE = new TakeoverWaits(Duration.ZERO, new TreeMap<>());
+  public static final TakeoverWaits NONE = new TakeoverWaits(Duration.ZERO, new TreeMap<>());
 
-    public TakeoverWaits {
-        SortedMap<NodeName, Duration> copy = new TreeMap<>(shorter);
-        copy.values().removeIf(it -> it.toMillis() >= longest.toMillis());
-        shorter = Collections.unmodifiableSortedMap(copy);
-    }
+  public TakeoverWaits {
+    SortedMap<NodeName, Duration> copy = new TreeMap<>(shorter);
+    copy.values().removeIf(it -> it.toMillis() >= longest.toMillis());
+    shorter = Collections.unmodifiableSortedMap(copy);
+  }
 
-    public Duration forPeer(NodeName peer) {
-        return shorter.getOrDefault(peer, longest);
-    }
+  public Duration forPeer(NodeName peer) {
+    return shorter.getOrDefault(peer, longest);
+  }
 }

@@ -12,18 +12,18 @@ import heartbeat4j.protocol.model.Moment;
  * @param certain the wait lasts until then; otherwise an event may end it earlier
  */
 public record Wait(String what, String reason, Moment until, boolean certain) {
-    public static Wait until(Moment end, String what, String reason) {
-        return new Wait(what, reason, end, /* certain= */ true);
-    }
+  public static Wait until(Moment end, String what, String reason) {
+    return new Wait(what, reason, end, /* certain= */ true);
+  }
 
-    public static Wait atMostUntil(Moment end, String what, String reason) {
-        return new Wait(what, reason, end, /* certain= */ false);
-    }
+  public static Wait atMostUntil(Moment end, String what, String reason) {
+    return new Wait(what, reason, end, /* certain= */ false);
+  }
 
-    /** The reason, with the remaining time. */
-    public String describe(Moment now) {
-        return until.equals(Moment.NEVER) || now.hasReached(until)
-                ? reason
-                : reason + " in " + Formats.roundedDuration(until.since(now));
-    }
+  /** The reason, with the remaining time. */
+  public String describe(Moment now) {
+    return until.equals(Moment.NEVER) || now.hasReached(until)
+        ? reason
+        : reason + " in " + Formats.roundedDuration(until.since(now));
+  }
 }

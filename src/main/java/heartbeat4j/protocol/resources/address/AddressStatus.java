@@ -1,7 +1,6 @@
 package heartbeat4j.protocol.resources.address;
 
 import heartbeat4j.protocol.model.Moment;
-
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -14,9 +13,9 @@ import java.util.OptionalInt;
  * @param skipped why its group runs without it
  */
 public record AddressStatus(
-        boolean managed,
-        OptionalInt leaseSeconds,
-        Optional<Moment> renewedAt,
-        long losses,
-        Optional<String> renewalError,
-        Optional<String> skipped) {}
+    boolean managed,
+    OptionalInt leaseSeconds,
+    Optional<Moment> renewedAt,
+    long losses,
+    Optional<String> renewalError,
+    Optional<String> skipped) {}

@@ -9,16 +9,16 @@ import heartbeat4j.protocol.model.resource.Resource;
  * @param address the canonical text of the IP address
  */
 public record Vip(String id, Resource resource, String address) {
-    public static Vip of(Resource resource, String address) {
-        return new Vip(resource.key().what() + "/" + resource.key().place(), resource, address);
-    }
+  public static Vip of(Resource resource, String address) {
+    return new Vip(resource.key().what() + "/" + resource.key().place(), resource, address);
+  }
 
-    boolean isIpv6() {
-        return address.contains(":");
-    }
+  boolean isIpv6() {
+    return address.contains(":");
+  }
 
-    @Override
-    public String toString() {
-        return address;
-    }
+  @Override
+  public String toString() {
+    return address;
+  }
 }

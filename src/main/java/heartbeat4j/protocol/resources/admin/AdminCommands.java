@@ -10,7 +10,6 @@ import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupFinder;
 import heartbeat4j.protocol.model.step.Event.OperatorCommand.Administer;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,187 +23,178 @@ import java.util.TreeSet;
  */
 public record AdminCommands(Policy policy, boolean sameFiles, Administration admin) {
 
-    /** The text is what the command has done, or why it is refused. */
-    public record Answer(boolean accepted, String text) {}
+  /** The text is what the command has done, or why it is refused. */
+  public record Answer(boolean accepted, String text) {}
 
-    /**
-     * Applies the command unless it is refused.
-     *
-     * @param heartbeat3 the other node is, or was last, addressed in Heartbeat 3's protocol
-     */
-    public Answer run(Moment now, Administer command, boolean heartbeat3) {
-        Optional<SettingKey> key = resolveSettingKey(now, command);
-        if (key.isEmpty()) {
-            return new Answer(/* accepted= */ false, describeUnknownTarget(command));
-        }
-        Optional<String> refusal =
-                command.on() ? switchOnRefusal(now, key.get(), heartbeat3) : Optional.empty();
-        if (refusal.isPresent()) {
-            return new Answer(/* accepted= */ false, refusal.get());
-        }
-        Optional<Group> line = settingScopes().targets().findGroup(key.get());
-        AdminSetting setting =
-                newSetting(key.get(), command)
-                        .withResources(admin.resourcesStillCovered(key.get()))
-                        .withMoreResources(
-                                line.map(it -> settingScopes().resourcesInScope(command.kind(), it))
-                                        .orElseGet(TreeSet::new));
-        if (command.on()) {
-            admin.applyLocalSetting(now, setting);
-        } else {
-            endSetting(now, setting, line, command);
-        }
-        return new Answer(/* accepted= */ true, admin.describeSetting(key.get(), command.on()));
+  /**
+   * Applies the command unless it is refused.
+   *
+   * @param heartbeat3 the other node is, or was last, addressed in Heartbeat 3's protocol
+   */
+  public Answer run(Moment now, Administer command, boolean heartbeat3) {
+    Optional<SettingKey> key = resolveSettingKey(now, command);
+    if (key.isEmpty()) {
+      return new Answer(/* accepted= */ false, describeUnknownTarget(command));
     }
+    Optional<String> refusal =
+        command.on() ? switchOnRefusal(now, key.get(), heartbeat3) : Optional.empty();
+    if (refusal.isPresent()) {
+      return new Answer(/* accepted= */ false, refusal.get());
+    }
+    Optional<Group> line = settingScopes().targets().findGroup(key.get());
+    AdminSetting setting =
+        newSetting(key.get(), command)
+            .withResources(admin.resourcesStillCovered(key.get()))
+            .withMoreResources(
+                line.map(it -> settingScopes().resourcesInScope(command.kind(), it))
+                    .orElseGet(TreeSet::new));
+    if (command.on()) {
+      admin.applyLocalSetting(now, setting);
+    } else {
+      endSetting(now, setting, line, command);
+    }
+    return new Answer(/* accepted= */ true, admin.describeSetting(key.get(), command.on()));
+  }
 
-    /** {@link Administration#applyLocalSetting} assigns the version. */
-    private AdminSetting newSetting(SettingKey key, Administer command) {
-        return new AdminSetting(
-                key,
-                command.on(),
-                0,
-                policy.self(),
-                command.user(),
-                command.setAt(),
-                command.time(),
-                List.of());
-    }
+  /** {@link Administration#applyLocalSetting} assigns the version. */
+  private AdminSetting newSetting(SettingKey key, Administer command) {
+    return new AdminSetting(
+        key,
+        command.on(),
+        0,
+        policy.self(),
+        command.user(),
+        command.setAt(),
+        command.time(),
+        List.of());
+  }
 
-    /**
-     * Ends the setting. After a reload, settings of other lines may cover resources of this line
-     * too; they are reduced to their remaining lines, or ended.
-     */
-    private void endSetting(
-            Moment now, AdminSetting off, Optional<Group> line, Administer command) {
-        List<AdminSetting> active = activeSettings(now, command.kind());
-        List<AdminSetting> covering =
-                active.stream()
-                        .filter(it -> line.isPresent() && isEndedWithLine(it, line.get()))
-                        .toList();
-        // A remainder may replace one of these, so the line's own setting takes over the probes.
-        List<String> covered = covering.stream().flatMap(it -> it.resources().stream()).toList();
-        // Store "off" even if it is already off here: a node that is down may have it on.
-        admin.applyLocalSetting(now, off.withMoreResources(covered));
-        List<AdminSetting> remainders =
-                covering.stream()
-                        .flatMap(
-                                it ->
-                                        settingScopes()
-                                                .settingWithoutLine(it, line.orElseThrow())
-                                                .stream())
-                        .toList();
-        Set<SettingKey> replaced = new TreeSet<>(List.of(off.key()));
-        for (AdminSetting remainder : remainders) {
-            boolean replaces = covering.stream().anyMatch(it -> it.key().equals(remainder.key()));
-            admin.applyLocalSetting(
-                    now,
-                    replaced.add(remainder.key()) && replaces
-                            ? remainder
-                            : mergeWithExisting(now, remainder));
-        }
-        for (AdminSetting other : active) {
-            // Settings of groups that a reload has removed would otherwise be listed forever.
-            boolean orphan =
-                    sameFiles
-                            && other.key().isForGroup()
-                            && settingScopes().targets().linesCoveredBy(other).isEmpty();
-            if ((orphan || covering.contains(other)) && !replaced.contains(other.key())) {
-                admin.applyLocalSetting(now, newSetting(other.key(), command));
-            }
-        }
+  /**
+   * Ends the setting. After a reload, settings of other lines may cover resources of this line too;
+   * they are reduced to their remaining lines, or ended.
+   */
+  private void endSetting(Moment now, AdminSetting off, Optional<Group> line, Administer command) {
+    List<AdminSetting> active = activeSettings(now, command.kind());
+    List<AdminSetting> covering =
+        active.stream().filter(it -> line.isPresent() && isEndedWithLine(it, line.get())).toList();
+    // A remainder may replace one of these, so the line's own setting takes over the probes.
+    List<String> covered = covering.stream().flatMap(it -> it.resources().stream()).toList();
+    // Store "off" even if it is already off here: a node that is down may have it on.
+    admin.applyLocalSetting(now, off.withMoreResources(covered));
+    List<AdminSetting> remainders =
+        covering.stream()
+            .flatMap(it -> settingScopes().settingWithoutLine(it, line.orElseThrow()).stream())
+            .toList();
+    Set<SettingKey> replaced = new TreeSet<>(List.of(off.key()));
+    for (AdminSetting remainder : remainders) {
+      boolean replaces = covering.stream().anyMatch(it -> it.key().equals(remainder.key()));
+      admin.applyLocalSetting(
+          now,
+          replaced.add(remainder.key()) && replaces
+              ? remainder
+              : mergeWithExisting(now, remainder));
     }
+    for (AdminSetting other : active) {
+      // Settings of groups that a reload has removed would otherwise be listed forever.
+      boolean orphan =
+          sameFiles
+              && other.key().isForGroup()
+              && settingScopes().targets().linesCoveredBy(other).isEmpty();
+      if ((orphan || covering.contains(other)) && !replaced.contains(other.key())) {
+        admin.applyLocalSetting(now, newSetting(other.key(), command));
+      }
+    }
+  }
 
-    /** Maintenance that was set for a line which shares a resource with this one continues. */
-    private boolean isEndedWithLine(AdminSetting setting, Group line) {
-        List<Group> unit = settingScopes().linesInScope(setting.key().kind(), line);
-        Optional<Group> named = settingScopes().targets().findGroup(setting.key());
-        return settingScopes().targets().linesCoveredBy(setting).stream().anyMatch(unit::contains)
-                && named.filter(it -> unit.contains(it) && !it.equals(line)).isEmpty();
-    }
+  /** Maintenance that was set for a line which shares a resource with this one continues. */
+  private boolean isEndedWithLine(AdminSetting setting, Group line) {
+    List<Group> unit = settingScopes().linesInScope(setting.key().kind(), line);
+    Optional<Group> named = settingScopes().targets().findGroup(setting.key());
+    return settingScopes().targets().linesCoveredBy(setting).stream().anyMatch(unit::contains)
+        && named.filter(it -> unit.contains(it) && !it.equals(line)).isEmpty();
+  }
 
-    /**
-     * If the remainder's line already has a setting, merges the two; the result expires at the
-     * later of their two times.
-     */
-    private AdminSetting mergeWithExisting(Moment now, AdminSetting remainder) {
-        Optional<Duration> left = remainder.left();
-        for (AdminSetting other : activeSettings(now, remainder.key().kind())) {
-            if (other.key().equals(remainder.key())) {
-                left = left.flatMap(one -> other.left().map(it -> Durations.longer(one, it)));
-            }
-        }
-        List<String> present =
-                admin.settingStore()
-                        .findActive(remainder.key())
-                        .map(AdminSetting::resources)
-                        .orElse(List.of());
-        return remainder.withTimeLeft(left).withMoreResources(present);
+  /**
+   * If the remainder's line already has a setting, merges the two; the result expires at the later
+   * of their two times.
+   */
+  private AdminSetting mergeWithExisting(Moment now, AdminSetting remainder) {
+    Optional<Duration> left = remainder.left();
+    for (AdminSetting other : activeSettings(now, remainder.key().kind())) {
+      if (other.key().equals(remainder.key())) {
+        left = left.flatMap(one -> other.left().map(it -> Durations.longer(one, it)));
+      }
     }
+    List<String> present =
+        admin
+            .settingStore()
+            .findActive(remainder.key())
+            .map(AdminSetting::resources)
+            .orElse(List.of());
+    return remainder.withTimeLeft(left).withMoreResources(present);
+  }
 
-    private SettingScopes settingScopes() {
-        return admin.settingScopes();
-    }
+  private SettingScopes settingScopes() {
+    return admin.settingScopes();
+  }
 
-    private Optional<SettingKey> resolveSettingKey(Moment now, Administer command) {
-        String name = command.target();
-        if (command.kind() == Kind.STANDBY) {
-            Optional<NodeName> node =
-                    name.isEmpty()
-                            ? Optional.of(policy.self())
-                            : policy.nodes().stream()
-                                    .filter(it -> it.text().equalsIgnoreCase(name))
-                                    .findFirst();
-            return node.map(it -> new SettingKey(Kind.STANDBY, it.text()))
-                    .or(() -> findOrphanedKey(now, command));
-        }
-        if (name.isEmpty()) {
-            return Optional.of(new SettingKey(Kind.MAINTENANCE, AdminSetting.CLUSTER))
-                    .filter(it -> it.kind() == command.kind());
-        }
-        List<Group> found = GroupFinder.findMatches(policy.groups(), name);
-        return found.size() == 1
-                ? Optional.of(
-                        new SettingKey(
-                                command.kind(),
-                                settingScopes().targets().targetOf(found.getFirst().name())))
-                : findOrphanedKey(now, command);
+  private Optional<SettingKey> resolveSettingKey(Moment now, Administer command) {
+    String name = command.target();
+    if (command.kind() == Kind.STANDBY) {
+      Optional<NodeName> node =
+          name.isEmpty()
+              ? Optional.of(policy.self())
+              : policy.nodes().stream().filter(it -> it.text().equalsIgnoreCase(name)).findFirst();
+      return node.map(it -> new SettingKey(Kind.STANDBY, it.text()))
+          .or(() -> findOrphanedKey(now, command));
     }
+    if (name.isEmpty()) {
+      return Optional.of(new SettingKey(Kind.MAINTENANCE, AdminSetting.CLUSTER))
+          .filter(it -> it.kind() == command.kind());
+    }
+    List<Group> found = GroupFinder.findMatches(policy.groups(), name);
+    return found.size() == 1
+        ? Optional.of(
+            new SettingKey(
+                command.kind(), settingScopes().targets().targetOf(found.getFirst().name())))
+        : findOrphanedKey(now, command);
+  }
 
-    private Optional<SettingKey> findOrphanedKey(Moment now, Administer command) {
-        return activeSettings(now, command.kind()).stream()
-                .map(AdminSetting::key)
-                .filter(it -> !command.on() && admin.targetName(it).equals(command.target()))
-                .findFirst();
-    }
+  private Optional<SettingKey> findOrphanedKey(Moment now, Administer command) {
+    return activeSettings(now, command.kind()).stream()
+        .map(AdminSetting::key)
+        .filter(it -> !command.on() && admin.targetName(it).equals(command.target()))
+        .findFirst();
+  }
 
-    private List<AdminSetting> activeSettings(Moment now, Kind kind) {
-        return admin.settingStore().activeSettings(now).stream()
-                .filter(it -> it.key().kind() == kind)
-                .toList();
-    }
+  private List<AdminSetting> activeSettings(Moment now, Kind kind) {
+    return admin.settingStore().activeSettings(now).stream()
+        .filter(it -> it.key().kind() == kind)
+        .toList();
+  }
 
-    private String describeUnknownTarget(Administer command) {
-        if (command.kind() == Kind.STANDBY) {
-            return "unknown node %s; ha.cf lists %s".formatted(command.target(), policy.nodes());
-        }
-        return command.target().isEmpty()
-                ? "no group specified"
-                : GroupFinder.noUniqueMatchMessage(policy.groups(), command.target());
+  private String describeUnknownTarget(Administer command) {
+    if (command.kind() == Kind.STANDBY) {
+      return "unknown node %s; ha.cf lists %s".formatted(command.target(), policy.nodes());
     }
+    return command.target().isEmpty()
+        ? "no group specified"
+        : GroupFinder.noUniqueMatchMessage(policy.groups(), command.target());
+  }
 
-    private Optional<String> switchOnRefusal(Moment now, SettingKey key, boolean heartbeat3) {
-        List<NodeName> unsupportedPeers = heartbeat3 ? policy.peers() : admin.unsupportedPeers();
-        if (!unsupportedPeers.isEmpty()) {
-            return Optional.of(
-                    "%s runs Heartbeat 3 or an earlier heartbeat4j, which would ignore this"
-                                    .formatted(unsupportedPeers.getFirst())
-                            + " command; upgrade that node first");
-        }
-        boolean full = admin.settingStore().activeSettings(now).size() >= SettingStore.ON_MAX;
-        return full && !admin.settingStore().isOn(key)
-                ? Optional.of(
-                        "the limit of %d active settings is reached; end one first"
-                                .formatted(SettingStore.ON_MAX))
-                : Optional.empty();
+  private Optional<String> switchOnRefusal(Moment now, SettingKey key, boolean heartbeat3) {
+    List<NodeName> unsupportedPeers = heartbeat3 ? policy.peers() : admin.unsupportedPeers();
+    if (!unsupportedPeers.isEmpty()) {
+      return Optional.of(
+          "%s runs Heartbeat 3 or an earlier heartbeat4j, which would ignore this"
+                  .formatted(unsupportedPeers.getFirst())
+              + " command; upgrade that node first");
     }
+    boolean full = admin.settingStore().activeSettings(now).size() >= SettingStore.ON_MAX;
+    return full && !admin.settingStore().isOn(key)
+        ? Optional.of(
+            "the limit of %d active settings is reached; end one first"
+                .formatted(SettingStore.ON_MAX))
+        : Optional.empty();
+  }
 }

@@ -2,6 +2,7 @@ package heartbeat4j.protocol.resources.admin;
 
 import static heartbeat4j.protocol.model.Notice.Level.INFO;
 
+import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.AdminSetting.Kind;
 import heartbeat4j.protocol.model.AdminSetting.SettingKey;
@@ -9,9 +10,6 @@ import heartbeat4j.protocol.model.Formats;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.SettingHistory;
-import heartbeat4j.protocol.resources.admin.Maintenance.PeerReport;
-import heartbeat4j.protocol.resources.ResourceTable;
-import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.message.AdminReport;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
@@ -23,7 +21,8 @@ import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.AdminState;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.Wait;
-
+import heartbeat4j.protocol.resources.ResourceTable;
+import heartbeat4j.protocol.resources.admin.Maintenance.PeerReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,467 +45,451 @@ import java.util.stream.Collectors;
  * agreeing on them.
  */
 public final class Administration {
-    /** The inputs of the restrictions and of the report. */
-    private record Inputs(
-            long revision,
-            List<String> unprobedOwned,
-            List<String> unprobedOthers,
-            SortedSet<String> unprobedAnywhere) {}
+  /** The inputs of the restrictions and of the report. */
+  private record Inputs(
+      long revision,
+      List<String> unprobedOwned,
+      List<String> unprobedOthers,
+      SortedSet<String> unprobedAnywhere) {}
 
-    private final ResourceTable resources;
-    private final List<Peer> peers;
-    private final Outbox outbox;
-    private final SettingStore store = new SettingStore();
-    private final Maintenance maintenance;
-    private Policy policy;
-    private SettingScopes scopes;
+  private final ResourceTable resources;
+  private final List<Peer> peers;
+  private final Outbox outbox;
+  private final SettingStore store = new SettingStore();
+  private final Maintenance maintenance;
+  private Policy policy;
+  private SettingScopes scopes;
 
-    /** The resources of haresources when it was last compared with the disabled groups. */
-    private Set<String> knownResources = new TreeSet<>();
+  /** The resources of haresources when it was last compared with the disabled groups. */
+  private Set<String> knownResources = new TreeSet<>();
 
-    /** The peers' settings whose end the last heartbeat has reported. */
-    private List<AdminSetting> corrected = List.of();
+  /** The peers' settings whose end the last heartbeat has reported. */
+  private List<AdminSetting> corrected = List.of();
 
-    private Inputs inputs = new Inputs(store.revision(), List.of(), List.of(), new TreeSet<>());
-    private Restrictions restrictions = Restrictions.NONE;
-    private SortedSet<NodeName> awaitedNodes = new TreeSet<>();
-    private Moment stepAt = Moment.NEVER;
-    private boolean reloaded;
-    private boolean unsent;
+  private Inputs inputs = new Inputs(store.revision(), List.of(), List.of(), new TreeSet<>());
+  private Restrictions restrictions = Restrictions.NONE;
+  private SortedSet<NodeName> awaitedNodes = new TreeSet<>();
+  private Moment stepAt = Moment.NEVER;
+  private boolean reloaded;
+  private boolean unsent;
 
-    public Administration(Policy policy, List<Peer> peers, ResourceTable resources, Outbox outbox) {
-        this.policy = policy;
-        this.peers = peers;
-        this.resources = resources;
-        this.outbox = outbox;
-        this.scopes = new SettingScopes(new GroupTargets(policy.groups()), store);
-        this.maintenance = new Maintenance(scopes, resources);
+  public Administration(Policy policy, List<Peer> peers, ResourceTable resources, Outbox outbox) {
+    this.policy = policy;
+    this.peers = peers;
+    this.resources = resources;
+    this.outbox = outbox;
+    this.scopes = new SettingScopes(new GroupTargets(policy.groups()), store);
+    this.maintenance = new Maintenance(scopes, resources);
+  }
+
+  /** Restores the last {@link Action.StoreAdminState}; called before the first step. */
+  public void restore(Moment now, AdminState stored) {
+    stored.unprobed().forEach(maintenance::switchOff);
+    stored.settings().forEach(it -> store.merge(now, it));
+    store.mergeHistory(stored.history());
+    if (stored.history().equals(SettingHistory.NONE) && !stored.settings().isEmpty()) {
+      // Release 4.1.0 does not record whose commands its settings have overridden.
+      long newest = store.history().highestVersion();
+      policy
+          .nodes()
+          .forEach(it -> store.mergeHistory(SettingHistory.NONE.withSeenVersion(it, newest)));
     }
+    knownResources = new TreeSet<>(stored.known());
+    store.activeSettings(now).stream()
+        .filter(it -> it.key().kind() == Kind.MAINTENANCE)
+        .forEach(it -> maintenance.switchOn(targetId(it)));
+  }
 
-    /** Restores the last {@link Action.StoreAdminState}; called before the first step. */
-    public void restore(Moment now, AdminState stored) {
-        stored.unprobed().forEach(maintenance::switchOff);
-        stored.settings().forEach(it -> store.merge(now, it));
-        store.mergeHistory(stored.history());
-        if (stored.history().equals(SettingHistory.NONE) && !stored.settings().isEmpty()) {
-            // Release 4.1.0 does not record whose commands its settings have overridden.
-            long newest = store.history().highestVersion();
-            policy.nodes()
-                    .forEach(
-                            it ->
-                                    store.mergeHistory(
-                                            SettingHistory.NONE.withSeenVersion(it, newest)));
-        }
-        knownResources = new TreeSet<>(stored.known());
-        store.activeSettings(now).stream()
-                .filter(it -> it.key().kind() == Kind.MAINTENANCE)
-                .forEach(it -> maintenance.switchOn(targetId(it)));
+  public void setPolicy(Moment now, Policy changed) {
+    policy = changed;
+    scopes = new SettingScopes(new GroupTargets(changed.groups()), store);
+    maintenance.setScopes(scopes);
+    reloaded = true;
+    addNewResourcesToSettings(now);
+  }
+
+  /** Extends the settings by the resources that this node's haresources adds to them. */
+  private void addNewResourcesToSettings(Moment now) {
+    List<AdminSetting> active = store.activeSettings(now);
+    boolean disabled = active.stream().anyMatch(it -> it.key().kind() == Kind.DISABLED);
+    Set<String> current = disabled ? scopes.targets().allResourceChecksums() : new TreeSet<>();
+    for (AdminSetting setting : active) {
+      Set<String> joining =
+          scopes.resourcesToAdd(setting, knownResources.isEmpty() ? current : knownResources);
+      mergeSetting(now, setting.withMoreResources(joining));
     }
+    knownResources = current;
+  }
 
-    public void setPolicy(Moment now, Policy changed) {
-        policy = changed;
-        scopes = new SettingScopes(new GroupTargets(changed.groups()), store);
-        maintenance.setScopes(scopes);
-        reloaded = true;
+  /** Applies a command given on this node, and gives it the next version. */
+  void applyLocalSetting(Moment now, AdminSetting command) {
+    mergeSetting(
+        now, command.withVersionAndIssuer(store.nextVersion(command.setAt()), policy.self()));
+  }
+
+  /** The resources of the setting with that key, while it is on or its probes are missing. */
+  List<String> resourcesStillCovered(SettingKey key) {
+    return store
+        .find(key)
+        .filter(it -> it.on() || inputs.unprobedAnywhere().contains(targetId(it)))
+        .map(AdminSetting::resources)
+        .orElse(List.of());
+  }
+
+  /** Merges the settings from a peer's newest heartbeat. */
+  public void mergePeerSettings(Moment now, AdminReport report) {
+    if (!report.settings().isEmpty()) {
+      store.withOutdatedSwitchedOff(report.settings()).forEach(it -> mergeSetting(now, it));
+      store.mergeHistory(report.history());
+      unsent |= !corrected.containsAll(outdatedPeerSettings());
+    }
+  }
+
+  /** The settings that live peers have on, although they have ended. */
+  private List<AdminSetting> outdatedPeerSettings() {
+    return peers.stream()
+        .filter(Peer::isAlive)
+        .flatMap(peer -> peer.adminReport().stream())
+        .flatMap(report -> report.settings().stream())
+        .filter(store::isOutdated)
+        .map(it -> it.withTimeLeft(Optional.empty()))
+        .distinct()
+        .toList();
+  }
+
+  private void mergeSetting(Moment now, AdminSetting setting) {
+    SettingKey key = setting.key();
+    Optional<AdminSetting> before = store.findActive(key);
+    boolean timed = store.hasExpiry(key);
+    if (!store.merge(now, setting)) {
+      return;
+    }
+    Optional<AdminSetting> after = store.findActive(key);
+    if (key.kind() == Kind.MAINTENANCE) {
+      if (after.isPresent()) {
+        maintenance.switchOn(targetId(setting));
+      } else {
+        maintenance.switchOff(targetId(setting));
+      }
+    }
+    if (!before.map(AdminSetting::formatRow).equals(after.map(AdminSetting::formatRow))) {
+      boolean expired =
+          before.map(it -> it.asExpired().formatRow()).equals(Optional.of(setting.formatRow()));
+      outbox.logDecision(
+          INFO,
+          describeSetting(key, setting.on()),
+          expired ? endReason(timed) : describeOrigin(setting));
+    }
+  }
+
+  /** A peer corrects an outdated setting by sending its expired form. */
+  private static String endReason(boolean timed) {
+    return timed ? "the setting has expired" : "it was ended while this node was away";
+  }
+
+  private static String describeOrigin(AdminSetting setting) {
+    String time =
+        setting
+            .left()
+            .map(it -> Duration.ofSeconds(Math.round(it.toMillis() / 1000.0)))
+            .map(it -> " for " + Formats.minutesOrSeconds(it))
+            .orElse("");
+    return "requested by %s on %s%s".formatted(setting.user(), setting.node(), time);
+  }
+
+  /** As in "Node bob is in standby". */
+  String describeSetting(SettingKey key, boolean on) {
+    String subject =
+        key.kind() == Kind.STANDBY
+            ? "Node " + key.target()
+            : key.isForGroup() ? "Group " + targetName(key) : "The cluster";
+    return subject
+        + switch (key.kind()) {
+          case MAINTENANCE -> on ? " is in maintenance" : " leaves maintenance";
+          case STANDBY -> on ? " is in standby" : " is online";
+          case DISABLED -> on ? " is disabled" : " is enabled";
+        };
+  }
+
+  /** The target as operators know it. */
+  String targetName(SettingKey key) {
+    return scopes
+        .targets()
+        .findGroup(key)
+        .map(it -> it.name().text())
+        .orElse(GroupTargets.displayName(key.target()));
+  }
+
+  SettingScopes settingScopes() {
+    return scopes;
+  }
+
+  private static String targetId(AdminSetting setting) {
+    return GroupTargets.targetId(setting.key().target());
+  }
+
+  /** All stored settings, including those that are off. */
+  public List<AdminSetting> settings(Moment now) {
+    return store.allSettings(now);
+  }
+
+  SettingStore settingStore() {
+    return store;
+  }
+
+  /**
+   * Returns the current restrictions; called before the groups are evaluated.
+   *
+   * @param gone that peer runs nothing any more, so its probes are not waited for
+   * @param leaving this node stops everything; its next generation probes
+   */
+  public Restrictions evaluate(Moment now, Predicate<Peer> gone, boolean leaving) {
+    if (now.hasReached(store.wakeAt())) {
+      store.expiredSettings(now).forEach(it -> mergeSetting(now, it));
+    }
+    if (!canSkipEvaluation()) {
+      if (inputs.revision() != store.revision()) {
         addNewResourcesToSettings(now);
+        maintenance.probeAllIfSettingDropped();
+      }
+      List<PeerReport> reports = peerReports(now, gone);
+      if (leaving) {
+        maintenance.restartProbes();
+      } else {
+        maintenance.advanceProbeStages(reports);
+      }
+      stepAt = maintenance.canAdvanceProbeStage(reports) ? now : Moment.NEVER;
+      awaitedNodes = maintenance.nodesYetToProbe(policy.self(), reports);
+      updateRestrictionsAndPersist(now, maintenance.unprobedTargets(reports));
     }
+    return restrictions;
+  }
 
-    /** Extends the settings by the resources that this node's haresources adds to them. */
-    private void addNewResourcesToSettings(Moment now) {
-        List<AdminSetting> active = store.activeSettings(now);
-        boolean disabled = active.stream().anyMatch(it -> it.key().kind() == Kind.DISABLED);
-        Set<String> current = disabled ? scopes.targets().allResourceChecksums() : new TreeSet<>();
-        for (AdminSetting setting : active) {
-            Set<String> joining =
-                    scopes.resourcesToAdd(
-                            setting, knownResources.isEmpty() ? current : knownResources);
-            mergeSetting(now, setting.withMoreResources(joining));
+  /** The result of the last {@link #evaluate}. */
+  public Restrictions currentRestrictions() {
+    return restrictions;
+  }
+
+  /** Stops the disabled resources of lines that also have enabled ones. */
+  public void applyDisabledResources(Restrictions applied) {
+    resources.setFirstDisabledResources(applied.firstDisabled());
+  }
+
+  /**
+   * Whether nothing has changed and no maintenance is active or ending, so that evaluation can be
+   * skipped. This is true in nearly every step.
+   */
+  private boolean canSkipEvaluation() {
+    for (Peer peer : peers) {
+      if (peer.adminReport().filter(AdminReport::hasUnprobedTargets).isPresent()) {
+        return false;
+      }
+    }
+    return !reloaded
+        && maintenance.hasNoTargets()
+        && inputs.unprobedAnywhere().isEmpty()
+        && inputs.revision() == store.revision();
+  }
+
+  private List<PeerReport> peerReports(Moment now, Predicate<Peer> gone) {
+    Duration oneWayTimeout = policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS);
+    List<PeerReport> reports = new ArrayList<>();
+    for (Peer peer : peers) {
+      if (peer.adminReport().isPresent() && !gone.test(peer)) {
+        boolean behind =
+            hasDifferentSettings(peer)
+                && peer.isAlive()
+                && !peer.hasOneWayLinkFor(now, oneWayTimeout);
+        reports.add(new PeerReport(peer.name(), peer.adminReport().get(), behind));
+      }
+    }
+    return reports;
+  }
+
+  private boolean hasDifferentSettings(Peer peer) {
+    return peer.adminReport().filter(it -> !store.hasSameSettingsAs(it)).isPresent();
+  }
+
+  private void updateRestrictionsAndPersist(Moment now, SortedSet<String> unprobed) {
+    Inputs before = inputs;
+    inputs =
+        new Inputs(
+            store.revision(),
+            maintenance.targetsAwaitingOwnerProbe(),
+            maintenance.targetsAwaitingNonOwnerProbe(),
+            unprobed);
+    if (inputs.equals(before) && !reloaded) {
+      return;
+    }
+    boolean changed =
+        !inputs.equals(
+            new Inputs(before.revision, before.unprobedOwned, before.unprobedOthers, unprobed));
+    if (changed || (reloaded && !knownResources.isEmpty())) {
+      outbox.addBeforeExitOrRejoin(
+          new Action.StoreAdminState(
+              new AdminState(
+                  store.allSettings(now),
+                  maintenance.unprobedTargets(),
+                  store.history(),
+                  List.copyOf(knownResources))));
+    }
+    unsent |= changed;
+    reloaded = false;
+    Restrictions next = computeRestrictions(now);
+    // A reload alone can also change the unmanaged groups, by renaming or removing one.
+    if (!unprobed.containsAll(before.unprobedAnywhere)
+        && !next.unmanaged().containsAll(restrictions.unmanaged())) {
+      outbox.logDecision(INFO, "Maintenance has ended", "all reachable nodes have been probed");
+    }
+    restrictions = next;
+  }
+
+  private Restrictions computeRestrictions(Moment now) {
+    SortedSet<NodeName> standby = new TreeSet<>();
+    SortedSet<GroupName> disabled = new TreeSet<>();
+    Map<GroupName, Resource> firstDisabled = new TreeMap<>();
+    for (AdminSetting setting : store.activeSettings(now)) {
+      SettingKey key = setting.key();
+      if (key.kind() == Kind.STANDBY && NodeName.isValid(key.target())) {
+        standby.add(NodeName.of(key.target()));
+      } else if (key.kind() == Kind.DISABLED) {
+        for (Group line : scopes.targets().linesCoveredBy(setting)) {
+          scopes
+              .firstDisabledResource(setting, line)
+              .ifPresentOrElse(
+                  it -> firstDisabled.merge(line.name(), it, leftmostResourceSelector(line)),
+                  () -> disabled.add(line.name()));
         }
-        knownResources = current;
+      }
     }
+    SortedSet<GroupName> unmanaged = scopes.affectedGroups(inputs.unprobedAnywhere());
+    // The probes after maintenance must cover the whole line.
+    firstDisabled.keySet().removeAll(unmanaged);
+    firstDisabled.keySet().removeAll(disabled);
+    return new Restrictions(
+        standby,
+        disabled,
+        firstDisabled,
+        unmanaged,
+        scopes.affectedGroups(inputs.unprobedOwned()),
+        store.isOn(new SettingKey(Kind.MAINTENANCE, AdminSetting.CLUSTER)));
+  }
 
-    /** Applies a command given on this node, and gives it the next version. */
-    void applyLocalSetting(Moment now, AdminSetting command) {
-        mergeSetting(
-                now,
-                command.withVersionAndIssuer(store.nextVersion(command.setAt()), policy.self()));
-    }
+  private static BinaryOperator<Resource> leftmostResourceSelector(Group line) {
+    return BinaryOperator.minBy(Comparator.comparingInt(line.resources()::indexOf));
+  }
 
-    /** The resources of the setting with that key, while it is on or its probes are missing. */
-    List<String> resourcesStillCovered(SettingKey key) {
-        return store.find(key)
-                .filter(it -> it.on() || inputs.unprobedAnywhere().contains(targetId(it)))
-                .map(AdminSetting::resources)
-                .orElse(List.of());
-    }
+  public Moment wakeAt() {
+    return Moment.earlier(stepAt, store.wakeAt());
+  }
 
-    /** Merges the settings from a peer's newest heartbeat. */
-    public void mergePeerSettings(Moment now, AdminReport report) {
-        if (!report.settings().isEmpty()) {
-            store.withOutdatedSwitchedOff(report.settings()).forEach(it -> mergeSetting(now, it));
-            store.mergeHistory(report.history());
-            unsent |= !corrected.containsAll(outdatedPeerSettings());
-        }
+  /** What ending maintenance waits for. */
+  public Optional<Wait> maintenanceEndWait() {
+    if (awaitedNodes.isEmpty()) {
+      return Optional.empty();
     }
+    String nodes = awaitedNodes.stream().map(NodeName::text).collect(Collectors.joining(", "));
+    return Optional.of(
+        Wait.atMostUntil(
+            Moment.NEVER,
+            "Maintenance has not ended",
+            "the resources on %s have not been probed".formatted(nodes)));
+  }
 
-    /** The settings that live peers have on, although they have ended. */
-    private List<AdminSetting> outdatedPeerSettings() {
-        return peers.stream()
-                .filter(Peer::isAlive)
-                .flatMap(peer -> peer.adminReport().stream())
-                .flatMap(report -> report.settings().stream())
-                .filter(store::isOutdated)
-                .map(it -> it.withTimeLeft(Optional.empty()))
-                .distinct()
-                .toList();
-    }
+  /** The report has changed in a way that peers should learn before the next keepalive. */
+  public boolean hasUnsentChanges() {
+    return unsent;
+  }
 
-    private void mergeSetting(Moment now, AdminSetting setting) {
-        SettingKey key = setting.key();
-        Optional<AdminSetting> before = store.findActive(key);
-        boolean timed = store.hasExpiry(key);
-        if (!store.merge(now, setting)) {
-            return;
-        }
-        Optional<AdminSetting> after = store.findActive(key);
-        if (key.kind() == Kind.MAINTENANCE) {
-            if (after.isPresent()) {
-                maintenance.switchOn(targetId(setting));
-            } else {
-                maintenance.switchOff(targetId(setting));
-            }
-        }
-        if (!before.map(AdminSetting::formatRow).equals(after.map(AdminSetting::formatRow))) {
-            boolean expired =
-                    before.map(it -> it.asExpired().formatRow())
-                            .equals(Optional.of(setting.formatRow()));
-            outbox.logDecision(
-                    INFO,
-                    describeSetting(key, setting.on()),
-                    expired ? endReason(timed) : describeOrigin(setting));
-        }
-    }
+  /** The report for a heartbeat that is being sent now. */
+  public AdminReport takeHeartbeatReport(Moment now) {
+    unsent = false;
+    SortedMap<String, GroupState> transitions = new TreeMap<>();
+    resources.groupsInTransition().entrySet().stream()
+        .sorted(Comparator.comparing(it -> it.getValue() == GroupState.STOPPED))
+        .limit(AdminReport.TRANSITIONS_MAX)
+        .forEach(it -> transitions.put(targetId(it.getKey()), it.getValue()));
+    boolean confirmed = peersWithOtherSettings().isEmpty();
+    corrected = confirmed ? List.of() : outdatedPeerSettings();
+    return new AdminReport(
+        store.digest(),
+        store.detailsDigest(),
+        confirmed ? List.of() : store.settingsToAdvertise(now, corrected),
+        confirmed ? SettingHistory.NONE : store.history(),
+        maintenance.targetsAwaitingOwnerProbe(),
+        maintenance.targetsAwaitingNonOwnerProbe(),
+        transitions);
+  }
 
-    /** A peer corrects an outdated setting by sending its expired form. */
-    private static String endReason(boolean timed) {
-        return timed ? "the setting has expired" : "it was ended while this node was away";
-    }
+  private String targetId(GroupName group) {
+    return GroupTargets.targetId(scopes.targets().targetOf(group));
+  }
 
-    private static String describeOrigin(AdminSetting setting) {
-        String time =
-                setting.left()
-                        .map(it -> Duration.ofSeconds(Math.round(it.toMillis() / 1000.0)))
-                        .map(it -> " for " + Formats.minutesOrSeconds(it))
-                        .orElse("");
-        return "requested by %s on %s%s".formatted(setting.user(), setting.node(), time);
-    }
+  private List<NodeName> peersWithOtherSettings() {
+    return livePeersMatching(this::hasDifferentSettings);
+  }
 
-    /** As in "Node bob is in standby". */
-    String describeSetting(SettingKey key, boolean on) {
-        String subject =
-                key.kind() == Kind.STANDBY
-                        ? "Node " + key.target()
-                        : key.isForGroup() ? "Group " + targetName(key) : "The cluster";
-        return subject
-                + switch (key.kind()) {
-                    case MAINTENANCE -> on ? " is in maintenance" : " leaves maintenance";
-                    case STANDBY -> on ? " is in standby" : " is online";
-                    case DISABLED -> on ? " is disabled" : " is enabled";
-                };
-    }
+  /** Live peers whose version has no administrative settings. */
+  List<NodeName> unsupportedPeers() {
+    return livePeersMatching(it -> it.adminReport().isEmpty());
+  }
 
-    /** The target as operators know it. */
-    String targetName(SettingKey key) {
-        return scopes.targets()
-                .findGroup(key)
-                .map(it -> it.name().text())
-                .orElse(GroupTargets.displayName(key.target()));
-    }
+  private List<NodeName> livePeersMatching(Predicate<Peer> filter) {
+    return peers.stream()
+        .filter(it -> it.isAlive() && !it.isShuttingDown() && filter.test(it))
+        .map(Peer::name)
+        .toList();
+  }
 
-    SettingScopes settingScopes() {
-        return scopes;
+  public AdminStatus status(Moment now) {
+    List<AdminStatus.Transition> transitions = new ArrayList<>();
+    resources
+        .groupsInTransition()
+        .forEach(
+            (group, state) ->
+                transitions.add(new AdminStatus.Transition(group, policy.self(), state)));
+    boolean complete = true;
+    for (Peer peer : peers) {
+      if (peer.isAlive() && !peer.isShuttingDown() && peer.adminReport().isPresent()) {
+        SortedMap<String, GroupState> reported = peer.adminReport().get().transitions();
+        complete &=
+            reported.size() < AdminReport.TRANSITIONS_MAX
+                || reported.containsValue(GroupState.STOPPED);
+        reported.forEach(
+            (id, state) -> peerTransition(id, peer, state).ifPresent(transitions::add));
+      }
     }
+    return new AdminStatus(
+        activeSettingViews(now),
+        peersWithOtherSettings(),
+        unsupportedPeers(),
+        List.copyOf(restrictions.unmanaged()),
+        List.copyOf(restrictions.disabled()),
+        !awaitedNodes.isEmpty(),
+        transitions,
+        complete);
+  }
 
-    private static String targetId(AdminSetting setting) {
-        return GroupTargets.targetId(setting.key().target());
-    }
+  private Optional<AdminStatus.Transition> peerTransition(String id, Peer peer, GroupState state) {
+    return scopes
+        .targets()
+        .findGroup(id)
+        .map(it -> new AdminStatus.Transition(it.name(), peer.name(), state));
+  }
 
-    /** All stored settings, including those that are off. */
-    public List<AdminSetting> settings(Moment now) {
-        return store.allSettings(now);
+  /** A setting whose resources are now in several lines is listed for each of them. */
+  private List<AdminStatus.Setting> activeSettingViews(Moment now) {
+    Map<List<String>, AdminStatus.Setting> views = new LinkedHashMap<>();
+    for (AdminSetting it : store.activeSettings(now)) {
+      List<String> names =
+          scopes.independentLines(it).stream().map(line -> line.name().text()).toList();
+      for (String name : names.isEmpty() ? List.of(targetName(it.key())) : names) {
+        views.putIfAbsent(
+            List.of(it.key().kind().word(), name),
+            new AdminStatus.Setting(
+                it.key().kind(), name, it.user(), it.node(), it.setAt(), it.left()));
+      }
     }
-
-    SettingStore settingStore() {
-        return store;
-    }
-
-    /**
-     * Returns the current restrictions; called before the groups are evaluated.
-     *
-     * @param gone that peer runs nothing any more, so its probes are not waited for
-     * @param leaving this node stops everything; its next generation probes
-     */
-    public Restrictions evaluate(Moment now, Predicate<Peer> gone, boolean leaving) {
-        if (now.hasReached(store.wakeAt())) {
-            store.expiredSettings(now).forEach(it -> mergeSetting(now, it));
-        }
-        if (!canSkipEvaluation()) {
-            if (inputs.revision() != store.revision()) {
-                addNewResourcesToSettings(now);
-                maintenance.probeAllIfSettingDropped();
-            }
-            List<PeerReport> reports = peerReports(now, gone);
-            if (leaving) {
-                maintenance.restartProbes();
-            } else {
-                maintenance.advanceProbeStages(reports);
-            }
-            stepAt = maintenance.canAdvanceProbeStage(reports) ? now : Moment.NEVER;
-            awaitedNodes = maintenance.nodesYetToProbe(policy.self(), reports);
-            updateRestrictionsAndPersist(now, maintenance.unprobedTargets(reports));
-        }
-        return restrictions;
-    }
-
-    /** The result of the last {@link #evaluate}. */
-    public Restrictions currentRestrictions() {
-        return restrictions;
-    }
-
-    /** Stops the disabled resources of lines that also have enabled ones. */
-    public void applyDisabledResources(Restrictions applied) {
-        resources.setFirstDisabledResources(applied.firstDisabled());
-    }
-
-    /**
-     * Whether nothing has changed and no maintenance is active or ending, so that evaluation can be
-     * skipped. This is true in nearly every step.
-     */
-    private boolean canSkipEvaluation() {
-        for (Peer peer : peers) {
-            if (peer.adminReport().filter(AdminReport::hasUnprobedTargets).isPresent()) {
-                return false;
-            }
-        }
-        return !reloaded
-                && maintenance.hasNoTargets()
-                && inputs.unprobedAnywhere().isEmpty()
-                && inputs.revision() == store.revision();
-    }
-
-    private List<PeerReport> peerReports(Moment now, Predicate<Peer> gone) {
-        Duration oneWayTimeout = policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS);
-        List<PeerReport> reports = new ArrayList<>();
-        for (Peer peer : peers) {
-            if (peer.adminReport().isPresent() && !gone.test(peer)) {
-                boolean behind =
-                        hasDifferentSettings(peer)
-                                && peer.isAlive()
-                                && !peer.hasOneWayLinkFor(now, oneWayTimeout);
-                reports.add(new PeerReport(peer.name(), peer.adminReport().get(), behind));
-            }
-        }
-        return reports;
-    }
-
-    private boolean hasDifferentSettings(Peer peer) {
-        return peer.adminReport().filter(it -> !store.hasSameSettingsAs(it)).isPresent();
-    }
-
-    private void updateRestrictionsAndPersist(Moment now, SortedSet<String> unprobed) {
-        Inputs before = inputs;
-        inputs =
-                new Inputs(
-                        store.revision(),
-                        maintenance.targetsAwaitingOwnerProbe(),
-                        maintenance.targetsAwaitingNonOwnerProbe(),
-                        unprobed);
-        if (inputs.equals(before) && !reloaded) {
-            return;
-        }
-        boolean changed =
-                !inputs.equals(
-                        new Inputs(
-                                before.revision,
-                                before.unprobedOwned,
-                                before.unprobedOthers,
-                                unprobed));
-        if (changed || (reloaded && !knownResources.isEmpty())) {
-            outbox.addBeforeExitOrRejoin(
-                    new Action.StoreAdminState(
-                            new AdminState(
-                                    store.allSettings(now),
-                                    maintenance.unprobedTargets(),
-                                    store.history(),
-                                    List.copyOf(knownResources))));
-        }
-        unsent |= changed;
-        reloaded = false;
-        Restrictions next = computeRestrictions(now);
-        // A reload alone can also change the unmanaged groups, by renaming or removing one.
-        if (!unprobed.containsAll(before.unprobedAnywhere)
-                && !next.unmanaged().containsAll(restrictions.unmanaged())) {
-            outbox.logDecision(
-                    INFO, "Maintenance has ended", "all reachable nodes have been probed");
-        }
-        restrictions = next;
-    }
-
-    private Restrictions computeRestrictions(Moment now) {
-        SortedSet<NodeName> standby = new TreeSet<>();
-        SortedSet<GroupName> disabled = new TreeSet<>();
-        Map<GroupName, Resource> firstDisabled = new TreeMap<>();
-        for (AdminSetting setting : store.activeSettings(now)) {
-            SettingKey key = setting.key();
-            if (key.kind() == Kind.STANDBY && NodeName.isValid(key.target())) {
-                standby.add(NodeName.of(key.target()));
-            } else if (key.kind() == Kind.DISABLED) {
-                for (Group line : scopes.targets().linesCoveredBy(setting)) {
-                    scopes.firstDisabledResource(setting, line)
-                            .ifPresentOrElse(
-                                    it ->
-                                            firstDisabled.merge(
-                                                    line.name(),
-                                                    it,
-                                                    leftmostResourceSelector(line)),
-                                    () -> disabled.add(line.name()));
-                }
-            }
-        }
-        SortedSet<GroupName> unmanaged = scopes.affectedGroups(inputs.unprobedAnywhere());
-        // The probes after maintenance must cover the whole line.
-        firstDisabled.keySet().removeAll(unmanaged);
-        firstDisabled.keySet().removeAll(disabled);
-        return new Restrictions(
-                standby,
-                disabled,
-                firstDisabled,
-                unmanaged,
-                scopes.affectedGroups(inputs.unprobedOwned()),
-                store.isOn(new SettingKey(Kind.MAINTENANCE, AdminSetting.CLUSTER)));
-    }
-
-    private static BinaryOperator<Resource> leftmostResourceSelector(Group line) {
-        return BinaryOperator.minBy(Comparator.comparingInt(line.resources()::indexOf));
-    }
-
-    public Moment wakeAt() {
-        return Moment.earlier(stepAt, store.wakeAt());
-    }
-
-    /** What ending maintenance waits for. */
-    public Optional<Wait> maintenanceEndWait() {
-        if (awaitedNodes.isEmpty()) {
-            return Optional.empty();
-        }
-        String nodes = awaitedNodes.stream().map(NodeName::text).collect(Collectors.joining(", "));
-        return Optional.of(
-                Wait.atMostUntil(
-                        Moment.NEVER,
-                        "Maintenance has not ended",
-                        "the resources on %s have not been probed".formatted(nodes)));
-    }
-
-    /** The report has changed in a way that peers should learn before the next keepalive. */
-    public boolean hasUnsentChanges() {
-        return unsent;
-    }
-
-    /** The report for a heartbeat that is being sent now. */
-    public AdminReport takeHeartbeatReport(Moment now) {
-        unsent = false;
-        SortedMap<String, GroupState> transitions = new TreeMap<>();
-        resources.groupsInTransition().entrySet().stream()
-                .sorted(Comparator.comparing(it -> it.getValue() == GroupState.STOPPED))
-                .limit(AdminReport.TRANSITIONS_MAX)
-                .forEach(it -> transitions.put(targetId(it.getKey()), it.getValue()));
-        boolean confirmed = peersWithOtherSettings().isEmpty();
-        corrected = confirmed ? List.of() : outdatedPeerSettings();
-        return new AdminReport(
-                store.digest(),
-                store.detailsDigest(),
-                confirmed ? List.of() : store.settingsToAdvertise(now, corrected),
-                confirmed ? SettingHistory.NONE : store.history(),
-                maintenance.targetsAwaitingOwnerProbe(),
-                maintenance.targetsAwaitingNonOwnerProbe(),
-                transitions);
-    }
-
-    private String targetId(GroupName group) {
-        return GroupTargets.targetId(scopes.targets().targetOf(group));
-    }
-
-    private List<NodeName> peersWithOtherSettings() {
-        return livePeersMatching(this::hasDifferentSettings);
-    }
-
-    /** Live peers whose version has no administrative settings. */
-    List<NodeName> unsupportedPeers() {
-        return livePeersMatching(it -> it.adminReport().isEmpty());
-    }
-
-    private List<NodeName> livePeersMatching(Predicate<Peer> filter) {
-        return peers.stream()
-                .filter(it -> it.isAlive() && !it.isShuttingDown() && filter.test(it))
-                .map(Peer::name)
-                .toList();
-    }
-
-    public AdminStatus status(Moment now) {
-        List<AdminStatus.Transition> transitions = new ArrayList<>();
-        resources
-                .groupsInTransition()
-                .forEach(
-                        (group, state) ->
-                                transitions.add(
-                                        new AdminStatus.Transition(group, policy.self(), state)));
-        boolean complete = true;
-        for (Peer peer : peers) {
-            if (peer.isAlive() && !peer.isShuttingDown() && peer.adminReport().isPresent()) {
-                SortedMap<String, GroupState> reported = peer.adminReport().get().transitions();
-                complete &=
-                        reported.size() < AdminReport.TRANSITIONS_MAX
-                                || reported.containsValue(GroupState.STOPPED);
-                reported.forEach(
-                        (id, state) -> peerTransition(id, peer, state).ifPresent(transitions::add));
-            }
-        }
-        return new AdminStatus(
-                activeSettingViews(now),
-                peersWithOtherSettings(),
-                unsupportedPeers(),
-                List.copyOf(restrictions.unmanaged()),
-                List.copyOf(restrictions.disabled()),
-                !awaitedNodes.isEmpty(),
-                transitions,
-                complete);
-    }
-
-    private Optional<AdminStatus.Transition> peerTransition(
-            String id, Peer peer, GroupState state) {
-        return scopes.targets()
-                .findGroup(id)
-                .map(it -> new AdminStatus.Transition(it.name(), peer.name(), state));
-    }
-
-    /** A setting whose resources are now in several lines is listed for each of them. */
-    private List<AdminStatus.Setting> activeSettingViews(Moment now) {
-        Map<List<String>, AdminStatus.Setting> views = new LinkedHashMap<>();
-        for (AdminSetting it : store.activeSettings(now)) {
-            List<String> names =
-                    scopes.independentLines(it).stream().map(line -> line.name().text()).toList();
-            for (String name : names.isEmpty() ? List.of(targetName(it.key())) : names) {
-                views.putIfAbsent(
-                        List.of(it.key().kind().word(), name),
-                        new AdminStatus.Setting(
-                                it.key().kind(),
-                                name,
-                                it.user(),
-                                it.node(),
-                                it.setAt(),
-                                it.left()));
-            }
-        }
-        return List.copyOf(views.values());
-    }
+    return List.copyOf(views.values());
+  }
 }

@@ -3,7 +3,6 @@ package heartbeat4j.protocol.resources.admin;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
-
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
@@ -19,26 +18,26 @@ import java.util.TreeSet;
  * @param wholeCluster maintenance is on for all groups, so nothing is gained by fencing
  */
 public record Restrictions(
-        Set<NodeName> standby,
-        Set<GroupName> disabled,
-        Map<GroupName, Resource> firstDisabled,
-        Set<GroupName> unmanaged,
-        Set<GroupName> unprobed,
-        boolean wholeCluster) {
-    public static final Restrictions NONE =
-            new Restrictions(
-                    new TreeSet<>(),
-                    new TreeSet<>(),
-                    new TreeMap<>(),
-                    new TreeSet<>(),
-                    new TreeSet<>(),
-                    /* wholeCluster= */ false);
+    Set<NodeName> standby,
+    Set<GroupName> disabled,
+    Map<GroupName, Resource> firstDisabled,
+    Set<GroupName> unmanaged,
+    Set<GroupName> unprobed,
+    boolean wholeCluster) {
+  public static final Restrictions NONE =
+      new Restrictions(
+          new TreeSet<>(),
+          new TreeSet<>(),
+          new TreeMap<>(),
+          new TreeSet<>(),
+          new TreeSet<>(),
+          /* wholeCluster= */ false);
 
-    public Restrictions {
-        standby = Collections.unmodifiableSet(standby);
-        disabled = Collections.unmodifiableSet(disabled);
-        firstDisabled = Collections.unmodifiableMap(firstDisabled);
-        unmanaged = Collections.unmodifiableSet(unmanaged);
-        unprobed = Collections.unmodifiableSet(unprobed);
-    }
+  public Restrictions {
+    standby = Collections.unmodifiableSet(standby);
+    disabled = Collections.unmodifiableSet(disabled);
+    firstDisabled = Collections.unmodifiableMap(firstDisabled);
+    unmanaged = Collections.unmodifiableSet(unmanaged);
+    unprobed = Collections.unmodifiableSet(unprobed);
+  }
 }

@@ -1,11 +1,10 @@
 package heartbeat4j.protocol.safety.fencing;
 
+import heartbeat4j.protocol.membership.LocalHealth;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Moment;
-import heartbeat4j.protocol.membership.LocalHealth;
 import heartbeat4j.protocol.model.policy.FenceDevice;
 import heartbeat4j.protocol.safety.voting.OnlyPeer;
-
 import java.time.Duration;
 
 /**
@@ -20,102 +19,98 @@ import java.time.Duration;
  * before a planned restart. Unknown values are assumed to be the worst case.
  */
 final class FenceDelay {
-    /** The rank offset for a suspected local fault; healthy nodes have ranks 0 to 3. */
-    private static final int LOCAL_FAULT_RANK_OFFSET = 4;
+  /** The rank offset for a suspected local fault; healthy nodes have ranks 0 to 3. */
+  private static final int LOCAL_FAULT_RANK_OFFSET = 4;
 
-    private final boolean first;
-    private final LocalHealth health;
-    private Moment groupsChangedAt;
-    private Duration advertisedDeadtime = Duration.ZERO;
-    private Duration earlierDeadtimeMax = Duration.ZERO;
-    private Moment shortenedAt = Moment.NEVER;
+  private final boolean first;
+  private final LocalHealth health;
+  private Moment groupsChangedAt;
+  private Duration advertisedDeadtime = Duration.ZERO;
+  private Duration earlierDeadtimeMax = Duration.ZERO;
+  private Moment shortenedAt = Moment.NEVER;
 
-    /** Updated while the peer is alive: both nodes have the same haresources. */
-    private boolean sameHaresources = true;
+  /** Updated while the peer is alive: both nodes have the same haresources. */
+  private boolean sameHaresources = true;
 
-    /**
-     * Created once per generation.
-     *
-     * @param first this node precedes the peer in ha.cf
-     */
-    FenceDelay(boolean first, LocalHealth health, Moment now) {
-        this.first = first;
-        this.health = health;
-        this.groupsChangedAt = now;
+  /**
+   * Created once per generation.
+   *
+   * @param first this node precedes the peer in ha.cf
+   */
+  FenceDelay(boolean first, LocalHealth health, Moment now) {
+    this.first = first;
+    this.health = health;
+    this.groupsChangedAt = now;
+  }
+
+  /** Records that this node's heartbeats report different groups from now on. */
+  void onGroupsChanged(Moment now) {
+    groupsChangedAt = now;
+  }
+
+  /** With different haresources, each node can count more groups for itself than for its peer. */
+  void setSameHaresources(boolean same) {
+    sameHaresources = same;
+  }
+
+  /** Records the deadtime that this node's heartbeats advertise from now on. */
+  void onDeadtimeAdvertised(Moment now, Duration deadtime) {
+    if (deadtime.compareTo(advertisedDeadtime) < 0) {
+      earlierDeadtimeMax = Durations.longer(earlierDeadtimeMax, advertisedDeadtime);
+      shortenedAt = now;
     }
+    advertisedDeadtime = deadtime;
+  }
 
-    /** Records that this node's heartbeats report different groups from now on. */
-    void onGroupsChanged(Moment now) {
-        groupsChangedAt = now;
+  /**
+   * The delay before this node fences the peer, whose heartbeats have stopped.
+   *
+   * @param ours the number of groups that this node has reported
+   * @param theirs the number that the peer has reported
+   */
+  Duration compute(Moment now, FenceDevice device, OnlyPeer other, int ours, int theirs) {
+    int rank = fencingOrderRank(other, ours, theirs);
+    if (rank == 0 || device.delay().isZero()) {
+      return Duration.ZERO;
     }
+    return Durations.multiply(device.delay(), rank).plus(detectionLag(now, other, rank));
+  }
 
-    /** With different haresources, each node can count more groups for itself than for its peer. */
-    void setSameHaresources(boolean same) {
-        sameHaresources = same;
-    }
+  /** With incomplete knowledge, both count from the latest time either could declare a death. */
+  private Duration detectionLag(Moment now, OnlyPeer other, int rank) {
+    Duration deadtimeHere = other.peer().deadtime();
+    Duration deadtimeOnPeer = deadtimeAppliedByPeer(now, other);
+    return rank == 1
+        ? health.detectionLag(deadtimeHere, deadtimeOnPeer, other.peer().healthReport().health())
+        : health.detectionLag(
+            deadtimeHere, Durations.longer(deadtimeHere, deadtimeOnPeer), LocalHealth.WORST);
+  }
 
-    /** Records the deadtime that this node's heartbeats advertise from now on. */
-    void onDeadtimeAdvertised(Moment now, Duration deadtime) {
-        if (deadtime.compareTo(advertisedDeadtime) < 0) {
-            earlierDeadtimeMax = Durations.longer(earlierDeadtimeMax, advertisedDeadtime);
-            shortenedAt = now;
-        }
-        advertisedDeadtime = deadtime;
-    }
+  /** The deadtime that the peer may apply to this node, before its local health extends it. */
+  private Duration deadtimeAppliedByPeer(Moment now, OnlyPeer other) {
+    // A peer that has missed every heartbeat since then has declared this node dead by now.
+    boolean earlierHasExpired =
+        earlierDeadtimeMax.isPositive()
+            && now.hasReached(shortenedAt.plus(LocalHealth.longestTimeout(earlierDeadtimeMax)));
+    return earlierHasExpired || other.hasAcknowledgedSince(shortenedAt)
+        ? advertisedDeadtime
+        : Durations.longer(advertisedDeadtime, earlierDeadtimeMax);
+  }
 
-    /**
-     * The delay before this node fences the peer, whose heartbeats have stopped.
-     *
-     * @param ours the number of groups that this node has reported
-     * @param theirs the number that the peer has reported
-     */
-    Duration compute(Moment now, FenceDevice device, OnlyPeer other, int ours, int theirs) {
-        int rank = fencingOrderRank(other, ours, theirs);
-        if (rank == 0 || device.delay().isZero()) {
-            return Duration.ZERO;
-        }
-        return Durations.multiply(device.delay(), rank).plus(detectionLag(now, other, rank));
+  private int fencingOrderRank(OnlyPeer other, int ours, int theirs) {
+    boolean reportsCurrent =
+        sameHaresources
+            && other.hasReportedToThisGeneration()
+            && other.hasAcknowledgedSince(groupsChangedAt);
+    if (!reportsCurrent) {
+      return first ? 2 : 3;
     }
+    boolean goesFirst = ours == theirs ? first : ours > theirs;
+    return (goesFirst ? 0 : 1) + (isLocalFaultSuspected(other) ? LOCAL_FAULT_RANK_OFFSET : 0);
+  }
 
-    /** With incomplete knowledge, both count from the latest time either could declare a death. */
-    private Duration detectionLag(Moment now, OnlyPeer other, int rank) {
-        Duration deadtimeHere = other.peer().deadtime();
-        Duration deadtimeOnPeer = deadtimeAppliedByPeer(now, other);
-        return rank == 1
-                ? health.detectionLag(
-                        deadtimeHere, deadtimeOnPeer, other.peer().healthReport().health())
-                : health.detectionLag(
-                        deadtimeHere,
-                        Durations.longer(deadtimeHere, deadtimeOnPeer),
-                        LocalHealth.WORST);
-    }
-
-    /** The deadtime that the peer may apply to this node, before its local health extends it. */
-    private Duration deadtimeAppliedByPeer(Moment now, OnlyPeer other) {
-        // A peer that has missed every heartbeat since then has declared this node dead by now.
-        boolean earlierHasExpired =
-                earlierDeadtimeMax.isPositive()
-                        && now.hasReached(
-                                shortenedAt.plus(LocalHealth.longestTimeout(earlierDeadtimeMax)));
-        return earlierHasExpired || other.hasAcknowledgedSince(shortenedAt)
-                ? advertisedDeadtime
-                : Durations.longer(advertisedDeadtime, earlierDeadtimeMax);
-    }
-
-    private int fencingOrderRank(OnlyPeer other, int ours, int theirs) {
-        boolean reportsCurrent =
-                sameHaresources
-                        && other.hasReportedToThisGeneration()
-                        && other.hasAcknowledgedSince(groupsChangedAt);
-        if (!reportsCurrent) {
-            return first ? 2 : 3;
-        }
-        boolean goesFirst = ours == theirs ? first : ours > theirs;
-        return (goesFirst ? 0 : 1) + (isLocalFaultSuspected(other) ? LOCAL_FAULT_RANK_OFFSET : 0);
-    }
-
-    /** Whether the peer is unaware of this node's latest sign of a local fault. */
-    private boolean isLocalFaultSuspected(OnlyPeer other) {
-        return !other.hasAcknowledgedSince(health.lastFaultAt());
-    }
+  /** Whether the peer is unaware of this node's latest sign of a local fault. */
+  private boolean isLocalFaultSuspected(OnlyPeer other) {
+    return !other.hasAcknowledgedSince(health.lastFaultAt());
+  }
 }

@@ -7,7 +7,6 @@ import static heartbeat4j.protocol.model.Notice.Level.INFO;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.resources.ResourceTable;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.message.SelfFenceState;
 import heartbeat4j.protocol.model.policy.Policy;
@@ -17,11 +16,11 @@ import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.TakeoverWaits;
+import heartbeat4j.protocol.resources.ResourceTable;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 import heartbeat4j.protocol.safety.voting.WatchdogGuard;
-
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -43,351 +42,335 @@ import java.util.Optional;
  * majority has answered a heartbeat that advertised it.
  */
 public final class SelfFence implements WatchdogGuard {
-    private static final int FEEDS_PER_TIMEOUT = 8;
+  private static final int FEEDS_PER_TIMEOUT = 8;
 
-    /**
-     * A watchdog timing, and the time after which all heartbeats have advertised it.
-     *
-     * @param enabled false once the directive has been removed
-     */
-    private record Advertised(WatchdogTiming timing, boolean enabled, Moment since) {}
+  /**
+   * A watchdog timing, and the time after which all heartbeats have advertised it.
+   *
+   * @param enabled false once the directive has been removed
+   */
+  private record Advertised(WatchdogTiming timing, boolean enabled, Moment since) {}
 
-    private final ResourceTable resources;
-    private final Outbox outbox;
-    private final HeldGroups heldGroups;
-    private final PeerWatchdogs peerWatchdogs;
-    private Policy policy;
+  private final ResourceTable resources;
+  private final Outbox outbox;
+  private final HeldGroups heldGroups;
+  private final PeerWatchdogs peerWatchdogs;
+  private Policy policy;
 
-    /** Set by the directive; cleared once the voters know that it was removed. */
-    private boolean active;
+  /** Set by the directive; cleared once the voters know that it was removed. */
+  private boolean active;
 
-    /** A reload has added the directive, and the device has not been fed since. */
-    private boolean arming;
+  /** A reload has added the directive, and the device has not been fed since. */
+  private boolean arming;
 
-    private int restartSeconds;
-    private Optional<Advertised> wanted = Optional.empty();
-    private Optional<Advertised> applied = Optional.empty();
+  private int restartSeconds;
+  private Optional<Advertised> wanted = Optional.empty();
+  private Optional<Advertised> applied = Optional.empty();
 
-    /** The timeout that the device reported last; 0 before it has been opened. */
-    private int deviceTimeoutSeconds;
+  /** The timeout that the device reported last; 0 before it has been opened. */
+  private int deviceTimeoutSeconds;
 
-    private Optional<String> fault = Optional.empty();
-    private Moment fedAt = Moment.LONG_AGO;
-    private Moment feedWithheldSince = Moment.NEVER;
+  private Optional<String> fault = Optional.empty();
+  private Moment fedAt = Moment.LONG_AGO;
+  private Moment feedWithheldSince = Moment.NEVER;
 
-    /** Set for good when this class requests a reboot, so that it does so only once. */
-    private boolean rebooting;
+  /** Set for good when this class requests a reboot, so that it does so only once. */
+  private boolean rebooting;
 
-    public SelfFence(Moment now, Policy policy, ResourceTable resources, Outbox outbox) {
-        this.policy = policy;
-        this.resources = resources;
-        this.outbox = outbox;
-        this.heldGroups = new HeldGroups(resources);
-        this.peerWatchdogs = new PeerWatchdogs(now, outbox);
-        this.active = isEnabled();
+  public SelfFence(Moment now, Policy policy, ResourceTable resources, Outbox outbox) {
+    this.policy = policy;
+    this.resources = resources;
+    this.outbox = outbox;
+    this.heldGroups = new HeldGroups(resources);
+    this.peerWatchdogs = new PeerWatchdogs(now, outbox);
+    this.active = isEnabled();
+  }
+
+  /** Takes over from the former daemon or generation; called before the rules are built. */
+  public void restorePreviousState(List<Group> leftRunning, TakeoverWaits storedWait) {
+    heldGroups.addLeftRunning(leftRunning);
+    peerWatchdogs.restoreTakeoverWait(storedWait);
+  }
+
+  public void setPolicy(Policy changed) {
+    policy = changed;
+    if (isEnabled() && !active) {
+      active = true;
+      arming = true;
+      heldGroups.adoptRunning();
     }
+  }
 
-    /** Takes over from the former daemon or generation; called before the rules are built. */
-    public void restorePreviousState(List<Group> leftRunning, TakeoverWaits storedWait) {
-        heldGroups.addLeftRunning(leftRunning);
-        peerWatchdogs.restoreTakeoverWait(storedWait);
+  private boolean isEnabled() {
+    return policy.quorum().selfFence() && !policy.quorum().witnesses().contains(policy.self());
+  }
+
+  // ---- the device ----
+
+  /** Applies the result of a feed. */
+  public void onWatchdogReport(Event.WatchdogReport report) {
+    Optional<String> before = fault;
+    boolean wasArmed = isArmed();
+    arming = false;
+    switch (report) {
+      case Event.WatchdogFailed(String reason) -> fault = Optional.of(reason);
+      case Event.WatchdogFed(int requested, int actual) -> {
+        // A device that cannot follow a reload keeps a timeout that the voters wait for.
+        boolean covered = actual <= requested || (wasArmed && actual <= deviceTimeoutSeconds);
+        fault = covered ? Optional.empty() : Optional.of(describeExcessTimeout(requested, actual));
+        deviceTimeoutSeconds = actual;
+      }
     }
-
-    public void setPolicy(Policy changed) {
-        policy = changed;
-        if (isEnabled() && !active) {
-            active = true;
-            arming = true;
-            heldGroups.adoptRunning();
-        }
+    if (fault.isPresent() && before.isEmpty()) {
+      outbox.logDecision(ERROR, "No armed watchdog: this node cannot own groups", fault.get());
+    } else if (isArmed() && !wasArmed) {
+      outbox.log(INFO, "The watchdog is armed for self-fencing.");
     }
+  }
 
-    private boolean isEnabled() {
-        return policy.quorum().selfFence() && !policy.quorum().witnesses().contains(policy.self());
+  private static String describeExcessTimeout(int requested, int actual) {
+    return "the device keeps a timeout of %d s instead of %d s; set deadtime to %d"
+        .formatted(actual, requested, actual);
+  }
+
+  private boolean isArmed() {
+    return deviceTimeoutSeconds > 0 && fault.isEmpty();
+  }
+
+  /** Feeds the device when that is due and permitted; called after the scripts were started. */
+  public void evaluate(Moment now, Electorate electorate, Collection<ClaimState> claims) {
+    if (active) {
+      heldGroups.syncWithClaims(electorate, claims);
+      updateAdvertisedTiming(now);
+      if (now.hasReached(nextFeedAt()) || !wanted.equals(applied)) {
+        heldGroups.updateRenewalTimes(electorate, claims);
+        feedIfPermitted(now);
+      }
     }
+    peerWatchdogs.updateStoredTakeoverWait(now, policy, electorate, advertisedTakeoverWait());
+  }
 
-    // ---- the device ----
+  private WatchdogTiming wantedTiming() {
+    WatchdogTiming timing = WatchdogTiming.of(policy.timing());
+    return heldGroups.holdsAny()
+        ? timing.withTimeoutAtLeast(timing.timeoutSeconds() + restartSeconds)
+        : timing;
+  }
 
-    /** Applies the result of a feed. */
-    public void onWatchdogReport(Event.WatchdogReport report) {
-        Optional<String> before = fault;
-        boolean wasArmed = isArmed();
-        arming = false;
-        switch (report) {
-            case Event.WatchdogFailed(String reason) -> fault = Optional.of(reason);
-            case Event.WatchdogFed(int requested, int actual) -> {
-                // A device that cannot follow a reload keeps a timeout that the voters wait for.
-                boolean covered =
-                        actual <= requested || (wasArmed && actual <= deviceTimeoutSeconds);
-                fault =
-                        covered
-                                ? Optional.empty()
-                                : Optional.of(describeExcessTimeout(requested, actual));
-                deviceTimeoutSeconds = actual;
-            }
-        }
-        if (fault.isPresent() && before.isEmpty()) {
-            outbox.logDecision(
-                    ERROR, "No armed watchdog: this node cannot own groups", fault.get());
-        } else if (isArmed() && !wasArmed) {
-            outbox.log(INFO, "The watchdog is armed for self-fencing.");
-        }
+  private void updateAdvertisedTiming(Moment now) {
+    WatchdogTiming timing = wantedTiming();
+    boolean same =
+        wanted.filter(it -> it.timing().equals(timing) && it.enabled() == isEnabled()).isPresent();
+    // Until the first probes have ended, heartbeats carry no vote timeout.
+    if (!same && (wanted.isPresent() || resources.isInitialProbeDone())) {
+      wanted = Optional.of(new Advertised(timing, isEnabled(), now));
     }
+  }
 
-    private static String describeExcessTimeout(int requested, int actual) {
-        return "the device keeps a timeout of %d s instead of %d s; set deadtime to %d"
-                .formatted(actual, requested, actual);
+  private void feedIfPermitted(Moment now) {
+    Moment renewedAt = heldGroups.oldestRenewal();
+    if (wanted.filter(it -> permitsFeed(it, now, renewedAt)).isPresent()
+        && !wanted.equals(applied)) {
+      applied = wanted;
+    } else if (!now.hasReached(nextFeedAt())) {
+      return;
     }
-
-    private boolean isArmed() {
-        return deviceTimeoutSeconds > 0 && fault.isEmpty();
+    if (heldGroups.holdsAny() && applied.filter(it -> permitsFeed(it, now, renewedAt)).isEmpty()) {
+      withholdFeedOrReboot(now);
+      return;
     }
-
-    /** Feeds the device when that is due and permitted; called after the scripts were started. */
-    public void evaluate(Moment now, Electorate electorate, Collection<ClaimState> claims) {
-        if (active) {
-            heldGroups.syncWithClaims(electorate, claims);
-            updateAdvertisedTiming(now);
-            if (now.hasReached(nextFeedAt()) || !wanted.equals(applied)) {
-                heldGroups.updateRenewalTimes(electorate, claims);
-                feedIfPermitted(now);
-            }
-        }
-        peerWatchdogs.updateStoredTakeoverWait(now, policy, electorate, advertisedTakeoverWait());
+    if (isFeedWithheld() && deviceTimeoutSeconds > 0) {
+      outbox.logDecision(
+          INFO,
+          "Feeding the watchdog again",
+          heldGroups.holdsAny() ? "a majority votes for this node" : "its groups have stopped");
     }
-
-    private WatchdogTiming wantedTiming() {
-        WatchdogTiming timing = WatchdogTiming.of(policy.timing());
-        return heldGroups.holdsAny()
-                ? timing.withTimeoutAtLeast(timing.timeoutSeconds() + restartSeconds)
-                : timing;
+    feedWithheldSince = Moment.NEVER;
+    if (applied.filter(it -> !it.enabled()).isPresent()) {
+      deactivate();
+      return;
     }
+    WatchdogTiming timing = applied.map(Advertised::timing).orElseGet(this::wantedTiming);
+    fedAt = now;
+    outbox.addBeforeExitOrRejoin(
+        new Action.FeedWatchdog(timing.timeoutSeconds(), renewedAt.plus(timing.feedWindow())));
+  }
 
-    private void updateAdvertisedTiming(Moment now) {
-        WatchdogTiming timing = wantedTiming();
-        boolean same =
-                wanted.filter(it -> it.timing().equals(timing) && it.enabled() == isEnabled())
-                        .isPresent();
-        // Until the first probes have ended, heartbeats carry no vote timeout.
-        if (!same && (wanted.isPresent() || resources.isInitialProbeDone())) {
-            wanted = Optional.of(new Advertised(timing, isEnabled(), now));
-        }
+  private static boolean permitsFeed(Advertised advertised, Moment now, Moment renewedAt) {
+    return renewedAt.compareTo(advertised.since()) > 0
+        && !now.hasReached(renewedAt.plus(advertised.timing().feedWindow()));
+  }
+
+  private void withholdFeedOrReboot(Moment now) {
+    if (!isFeedWithheld()) {
+      feedWithheldSince = now;
+      if (deviceTimeoutSeconds > 0) {
+        outbox.logDecision(
+            CRIT,
+            "Not feeding the watchdog: it will reset this node unless its groups stop",
+            "no majority has renewed its votes");
+      }
     }
-
-    private void feedIfPermitted(Moment now) {
-        Moment renewedAt = heldGroups.oldestRenewal();
-        if (wanted.filter(it -> permitsFeed(it, now, renewedAt)).isPresent()
-                && !wanted.equals(applied)) {
-            applied = wanted;
-        } else if (!now.hasReached(nextFeedAt())) {
-            return;
-        }
-        if (heldGroups.holdsAny()
-                && applied.filter(it -> permitsFeed(it, now, renewedAt)).isEmpty()) {
-            withholdFeedOrReboot(now);
-            return;
-        }
-        if (isFeedWithheld() && deviceTimeoutSeconds > 0) {
-            outbox.logDecision(
-                    INFO,
-                    "Feeding the watchdog again",
-                    heldGroups.holdsAny()
-                            ? "a majority votes for this node"
-                            : "its groups have stopped");
-        }
-        feedWithheldSince = Moment.NEVER;
-        if (applied.filter(it -> !it.enabled()).isPresent()) {
-            deactivate();
-            return;
-        }
-        WatchdogTiming timing = applied.map(Advertised::timing).orElseGet(this::wantedTiming);
-        fedAt = now;
-        outbox.addBeforeExitOrRejoin(
-                new Action.FeedWatchdog(
-                        timing.timeoutSeconds(), renewedAt.plus(timing.feedWindow())));
+    if (now.hasReached(rebootAt())) {
+      rebooting = true;
+      String reason = "groups run without a majority, and the watchdog has failed";
+      outbox.logDecision(CRIT, "Rebooting this node", reason);
+      outbox.addBeforeExitOrRejoin(new Action.Reboot(reason));
     }
+  }
 
-    private static boolean permitsFeed(Advertised advertised, Moment now, Moment renewedAt) {
-        return renewedAt.compareTo(advertised.since()) > 0
-                && !now.hasReached(renewedAt.plus(advertised.timing().feedWindow()));
+  /**
+   * When the daemon reboots the machine itself, because the device has failed and cannot reset it.
+   */
+  private Moment rebootAt() {
+    return fault.isEmpty() || rebooting
+        ? Moment.NEVER
+        : feedWithheldSince.plus(Duration.ofSeconds(appliedTimeoutSeconds()));
+  }
+
+  private int appliedTimeoutSeconds() {
+    return applied.map(Advertised::timing).orElseGet(this::wantedTiming).timeoutSeconds();
+  }
+
+  private void deactivate() {
+    active = false;
+    wanted = Optional.empty();
+    applied = Optional.empty();
+    deviceTimeoutSeconds = 0;
+    fault = Optional.empty();
+    outbox.addBeforeExitOrRejoin(new Action.EndSelfFence());
+  }
+
+  private boolean isFeedWithheld() {
+    return !feedWithheldSince.equals(Moment.NEVER);
+  }
+
+  private Moment nextFeedAt() {
+    if (isFeedWithheld()) {
+      return Moment.LONG_AGO;
     }
+    int configuredSeconds = WatchdogTiming.of(policy.timing()).timeoutSeconds();
+    int seconds =
+        deviceTimeoutSeconds > 0
+            ? Math.min(deviceTimeoutSeconds, configuredSeconds)
+            : configuredSeconds;
+    return fedAt.plus(Durations.divide(Duration.ofSeconds(seconds), FEEDS_PER_TIMEOUT));
+  }
 
-    private void withholdFeedOrReboot(Moment now) {
-        if (!isFeedWithheld()) {
-            feedWithheldSince = now;
-            if (deviceTimeoutSeconds > 0) {
-                outbox.logDecision(
-                        CRIT,
-                        "Not feeding the watchdog: it will reset this node unless its groups stop",
-                        "no majority has renewed its votes");
-            }
-        }
-        if (now.hasReached(rebootAt())) {
-            rebooting = true;
-            String reason = "groups run without a majority, and the watchdog has failed";
-            outbox.logDecision(CRIT, "Rebooting this node", reason);
-            outbox.addBeforeExitOrRejoin(new Action.Reboot(reason));
-        }
+  public Moment wakeAt() {
+    if (!active) {
+      return Moment.NEVER;
     }
+    return isFeedWithheld() ? rebootAt() : nextFeedAt();
+  }
 
-    /**
-     * When the daemon reboots the machine itself, because the device has failed and cannot reset
-     * it.
-     */
-    private Moment rebootAt() {
-        return fault.isEmpty() || rebooting
-                ? Moment.NEVER
-                : feedWithheldSince.plus(Duration.ofSeconds(appliedTimeoutSeconds()));
+  /** Groups may be running, so the device must stay armed if the daemon ends now. */
+  public boolean mustStayArmed() {
+    return active && heldGroups.holdsAny();
+  }
+
+  // ---- ownership ----
+
+  @Override
+  public Optional<String> unarmedReason() {
+    return fault
+        .filter(_ -> isEnabled())
+        .map(reason -> "this node has no armed watchdog: " + reason);
+  }
+
+  @Override
+  public Optional<String> acquisitionObstacle(Moment now, Electorate electorate, ClaimState claim) {
+    if (!isEnabled()) {
+      return Optional.empty();
     }
-
-    private int appliedTimeoutSeconds() {
-        return applied.map(Advertised::timing).orElseGet(this::wantedTiming).timeoutSeconds();
+    if (!isArmed() || isFeedWithheld() || !isCoveredByVotes(now, electorate, claim)) {
+      return Optional.of("waiting for watchdog protection");
     }
+    boolean accountedFor =
+        claim.stance() == Stance.FOUND || electorate.incomingHandover(claim.name()).isPresent();
+    return accountedFor
+        ? Optional.empty()
+        : peerWatchdogs.acquisitionObstacle(now, electorate, claim);
+  }
 
-    private void deactivate() {
-        active = false;
-        wanted = Optional.empty();
-        applied = Optional.empty();
-        deviceTimeoutSeconds = 0;
-        fault = Optional.empty();
-        outbox.addBeforeExitOrRejoin(new Action.EndSelfFence());
+  /** Whether a majority reserves the group for this node until its watchdog would have reset it. */
+  private boolean isCoveredByVotes(Moment now, Electorate electorate, ClaimState claim) {
+    return applied
+        .filter(it -> permitsFeed(it, now, HeldGroups.majorityVotedAt(electorate, claim)))
+        .isPresent();
+  }
+
+  @Override
+  public boolean mayKeepWithoutOwnVote(
+      Moment now, Moment foundAt, Electorate electorate, ClaimState claim) {
+    return isCoveredByVotes(now, electorate, claim)
+        && !now.hasReached(foundAt.plus(electorate.longestVoteTimeout()));
+  }
+
+  @Override
+  public boolean lacksWatchdog(Optional<PeerOwnershipState> member) {
+    if (member.isEmpty()) {
+      return state() == SelfFenceState.UNARMED;
     }
+    return member.get().hasTwoWayContact()
+        && member.get().peer().fencingState().selfFence() == SelfFenceState.UNARMED;
+  }
 
-    private boolean isFeedWithheld() {
-        return !feedWithheldSince.equals(Moment.NEVER);
+  @Override
+  public boolean needsManualFenceConfirm(PeerOwnershipState member) {
+    return isEnabled() && PeerWatchdogs.isSilentWithoutWatchdog(member);
+  }
+
+  // ---- planned restarts ----
+
+  /** Extends the timeout by the time that a planned restart may take; zero cancels that. */
+  public void extendTimeoutForRestart(Duration within) {
+    restartSeconds = Math.toIntExact(within.toSeconds());
+  }
+
+  /**
+   * Whether the device's timeout is long enough for the next daemon to start and collect its votes.
+   */
+  public boolean isTimeoutEnoughForRestart() {
+    return !mustStayArmed()
+        || (isArmed()
+            && !isFeedWithheld()
+            && deviceTimeoutSeconds >= wantedTiming().timeoutSeconds());
+  }
+
+  // ---- what peers and the next daemon learn ----
+
+  public SelfFenceState state() {
+    if (!policy.quorum().selfFence() || arming) {
+      return SelfFenceState.OFF;
     }
+    return isEnabled() && fault.isEmpty() ? SelfFenceState.ARMED : SelfFenceState.UNARMED;
+  }
 
-    private Moment nextFeedAt() {
-        if (isFeedWithheld()) {
-            return Moment.LONG_AGO;
-        }
-        int configuredSeconds = WatchdogTiming.of(policy.timing()).timeoutSeconds();
-        int seconds =
-                deviceTimeoutSeconds > 0
-                        ? Math.min(deviceTimeoutSeconds, configuredSeconds)
-                        : configuredSeconds;
-        return fedAt.plus(Durations.divide(Duration.ofSeconds(seconds), FEEDS_PER_TIMEOUT));
+  @Override
+  public Duration advertisedTakeoverWait() {
+    if (!active) {
+      return Duration.ZERO;
     }
-
-    public Moment wakeAt() {
-        if (!active) {
-            return Moment.NEVER;
-        }
-        return isFeedWithheld() ? rebootAt() : nextFeedAt();
+    int actual = isArmed() || heldGroups.holdsAny() ? deviceTimeoutSeconds : 0;
+    Duration wait = wantedTiming().withTimeoutAtLeast(actual).takeoverWait();
+    if (applied.isPresent()) {
+      wait =
+          Durations.longer(wait, applied.get().timing().withTimeoutAtLeast(actual).takeoverWait());
     }
+    // The device still runs with the timeout that the former daemon set.
+    return deviceTimeoutSeconds == 0 && heldGroups.holdsAny()
+        ? Durations.longer(wait, peerWatchdogs.inheritedTakeoverWait())
+        : wait;
+  }
 
-    /** Groups may be running, so the device must stay armed if the daemon ends now. */
-    public boolean mustStayArmed() {
-        return active && heldGroups.holdsAny();
-    }
+  @Override
+  public Duration initialTakeoverWait(NodeName peer) {
+    return peerWatchdogs.initialTakeoverWait(policy, peer);
+  }
 
-    // ---- ownership ----
-
-    @Override
-    public Optional<String> unarmedReason() {
-        return fault.filter(_ -> isEnabled())
-                .map(reason -> "this node has no armed watchdog: " + reason);
-    }
-
-    @Override
-    public Optional<String> acquisitionObstacle(
-            Moment now, Electorate electorate, ClaimState claim) {
-        if (!isEnabled()) {
-            return Optional.empty();
-        }
-        if (!isArmed() || isFeedWithheld() || !isCoveredByVotes(now, electorate, claim)) {
-            return Optional.of("waiting for watchdog protection");
-        }
-        boolean accountedFor =
-                claim.stance() == Stance.FOUND
-                        || electorate.incomingHandover(claim.name()).isPresent();
-        return accountedFor
-                ? Optional.empty()
-                : peerWatchdogs.acquisitionObstacle(now, electorate, claim);
-    }
-
-    /**
-     * Whether a majority reserves the group for this node until its watchdog would have reset it.
-     */
-    private boolean isCoveredByVotes(Moment now, Electorate electorate, ClaimState claim) {
-        return applied.filter(
-                        it -> permitsFeed(it, now, HeldGroups.majorityVotedAt(electorate, claim)))
-                .isPresent();
-    }
-
-    @Override
-    public boolean mayKeepWithoutOwnVote(
-            Moment now, Moment foundAt, Electorate electorate, ClaimState claim) {
-        return isCoveredByVotes(now, electorate, claim)
-                && !now.hasReached(foundAt.plus(electorate.longestVoteTimeout()));
-    }
-
-    @Override
-    public boolean lacksWatchdog(Optional<PeerOwnershipState> member) {
-        if (member.isEmpty()) {
-            return state() == SelfFenceState.UNARMED;
-        }
-        return member.get().hasTwoWayContact()
-                && member.get().peer().fencingState().selfFence() == SelfFenceState.UNARMED;
-    }
-
-    @Override
-    public boolean needsManualFenceConfirm(PeerOwnershipState member) {
-        return isEnabled() && PeerWatchdogs.isSilentWithoutWatchdog(member);
-    }
-
-    // ---- planned restarts ----
-
-    /** Extends the timeout by the time that a planned restart may take; zero cancels that. */
-    public void extendTimeoutForRestart(Duration within) {
-        restartSeconds = Math.toIntExact(within.toSeconds());
-    }
-
-    /**
-     * Whether the device's timeout is long enough for the next daemon to start and collect its
-     * votes.
-     */
-    public boolean isTimeoutEnoughForRestart() {
-        return !mustStayArmed()
-                || (isArmed()
-                        && !isFeedWithheld()
-                        && deviceTimeoutSeconds >= wantedTiming().timeoutSeconds());
-    }
-
-    // ---- what peers and the next daemon learn ----
-
-    public SelfFenceState state() {
-        if (!policy.quorum().selfFence() || arming) {
-            return SelfFenceState.OFF;
-        }
-        return isEnabled() && fault.isEmpty() ? SelfFenceState.ARMED : SelfFenceState.UNARMED;
-    }
-
-    @Override
-    public Duration advertisedTakeoverWait() {
-        if (!active) {
-            return Duration.ZERO;
-        }
-        int actual = isArmed() || heldGroups.holdsAny() ? deviceTimeoutSeconds : 0;
-        Duration wait = wantedTiming().withTimeoutAtLeast(actual).takeoverWait();
-        if (applied.isPresent()) {
-            wait =
-                    Durations.longer(
-                            wait, applied.get().timing().withTimeoutAtLeast(actual).takeoverWait());
-        }
-        // The device still runs with the timeout that the former daemon set.
-        return deviceTimeoutSeconds == 0 && heldGroups.holdsAny()
-                ? Durations.longer(wait, peerWatchdogs.inheritedTakeoverWait())
-                : wait;
-    }
-
-    @Override
-    public Duration initialTakeoverWait(NodeName peer) {
-        return peerWatchdogs.initialTakeoverWait(policy, peer);
-    }
-
-    /** The value of the last {@link Action.StoreTakeoverWait}. */
-    public TakeoverWaits storedTakeoverWait() {
-        return peerWatchdogs.storedTakeoverWait();
-    }
+  /** The value of the last {@link Action.StoreTakeoverWait}. */
+  public TakeoverWaits storedTakeoverWait() {
+    return peerWatchdogs.storedTakeoverWait();
+  }
 }

@@ -9,7 +9,6 @@ import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
-
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
@@ -28,113 +27,104 @@ import java.util.stream.Stream;
  * address and node-local settings do not affect them.
  */
 public final class ConfigChecksums {
-    /** Base64 characters per checksum: enough for a few thousand resources. */
-    private static final int LENGTH = 6;
+  /** Base64 characters per checksum: enough for a few thousand resources. */
+  private static final int LENGTH = 6;
 
-    /** The modes by checksum; precomputed, because every step needs them. */
-    private static final Map<String, GroupMoves> MOVES = new LinkedHashMap<>();
+  /** The modes by checksum; precomputed, because every step needs them. */
+  private static final Map<String, GroupMoves> MOVES = new LinkedHashMap<>();
 
-    static {
-        for (GroupMoves each : GroupMoves.values()) {
-            MOVES.put(checksum(each.name()), each);
-        }
+  static {
+    for (GroupMoves each : GroupMoves.values()) {
+      MOVES.put(checksum(each.name()), each);
     }
+  }
 
-    private ConfigChecksums() {}
+  private ConfigChecksums() {}
 
-    static SortedMap<String, String> of(Policy policy) {
-        SortedMap<String, String> checksums = new TreeMap<>();
-        checksums.put(
-                ConfigDigest.GROUPS, checksum(new TreeSet<>(lineChecksums(policy)).toString()));
-        Timing timing = policy.timing();
-        checksums.put(
-                "times",
-                checksum(
-                        "%s %s %s"
-                                .formatted(
-                                        timing.keepalive(), timing.deadtime(), timing.initdead())));
-        // With more than two nodes, their order determines the successor.
-        List<NodeName> nodes =
-                policy.nodes().size() > 2
-                        ? policy.nodes()
-                        : policy.nodes().stream().sorted().toList();
-        checksums.put("nodes", checksum(nodes.toString()));
-        checksums.put("auto_failback", checksum(policy.failback().name()));
-        if (policy.nodes().size() > 2) {
-            checksums.put("quorum", checksum(canonicalText(policy.quorum())));
-        } else {
-            checksums.put("tiebreaker", checksum(policy.tiebreaker().toString()));
-        }
-        if (policy.moves() != GroupMoves.AS_HEARTBEAT) {
-            checksums.put(ConfigDigest.MOVES, checksum(policy.moves().advertisedMode().name()));
-        }
-        if (policy.nodes().size() > 2 && keepsGroupsColocated(policy)) {
-            // Nodes spread groups only while all checksums match. This one stops an earlier release
-            // that would spread every line, and is not reported there as a mismatch.
-            checksums.put("colocation", checksum(policy.moves().name()));
-        }
-        return checksums;
+  static SortedMap<String, String> of(Policy policy) {
+    SortedMap<String, String> checksums = new TreeMap<>();
+    checksums.put(ConfigDigest.GROUPS, checksum(new TreeSet<>(lineChecksums(policy)).toString()));
+    Timing timing = policy.timing();
+    checksums.put(
+        "times",
+        checksum("%s %s %s".formatted(timing.keepalive(), timing.deadtime(), timing.initdead())));
+    // With more than two nodes, their order determines the successor.
+    List<NodeName> nodes =
+        policy.nodes().size() > 2 ? policy.nodes() : policy.nodes().stream().sorted().toList();
+    checksums.put("nodes", checksum(nodes.toString()));
+    checksums.put("auto_failback", checksum(policy.failback().name()));
+    if (policy.nodes().size() > 2) {
+      checksums.put("quorum", checksum(canonicalText(policy.quorum())));
+    } else {
+      checksums.put("tiebreaker", checksum(policy.tiebreaker().toString()));
     }
-
-    /**
-     * Whether a peer's checksums show this node's members in the same order; true if it has none.
-     */
-    public static boolean haveSameMembers(Policy policy, ConfigDigest configDigest) {
-        SortedMap<String, String> own = of(policy);
-        return configDigest.sums().isEmpty()
-                || Stream.of("nodes", "quorum")
-                        .allMatch(it -> Objects.equals(own.get(it), configDigest.sums().get(it)));
+    if (policy.moves() != GroupMoves.AS_HEARTBEAT) {
+      checksums.put(ConfigDigest.MOVES, checksum(policy.moves().advertisedMode().name()));
     }
-
-    /** Whether only one of the nodes is configured as a pair, whose lines have other checksums. */
-    public static boolean differInClusterSize(ConfigDigest one, ConfigDigest other) {
-        return one.sums().containsKey("quorum") != other.sums().containsKey("quorum");
+    if (policy.nodes().size() > 2 && keepsGroupsColocated(policy)) {
+      // Nodes spread groups only while all checksums match. This one stops an earlier release
+      // that would spread every line, and is not reported there as a mismatch.
+      checksums.put("colocation", checksum(policy.moves().name()));
     }
+    return checksums;
+  }
 
-    /** The mode of moving groups that the checksums advertise. */
-    static GroupMoves groupMovesIn(ConfigDigest files) {
-        return MOVES.getOrDefault(files.sums().get(ConfigDigest.MOVES), GroupMoves.AS_HEARTBEAT);
-    }
+  /** Whether a peer's checksums show this node's members in the same order; true if it has none. */
+  public static boolean haveSameMembers(Policy policy, ConfigDigest configDigest) {
+    SortedMap<String, String> own = of(policy);
+    return configDigest.sums().isEmpty()
+        || Stream.of("nodes", "quorum")
+            .allMatch(it -> Objects.equals(own.get(it), configDigest.sums().get(it)));
+  }
 
-    /** Peers of earlier releases hash exactly this text. */
-    private static String canonicalText(Quorum quorum) {
-        return "Quorum[required=%s, witnesses=%s]".formatted(quorum.required(), quorum.witnesses())
-                + (quorum.selfFence() ? " self_fence" : "");
-    }
+  /** Whether only one of the nodes is configured as a pair, whose lines have other checksums. */
+  public static boolean differInClusterSize(ConfigDigest one, ConfigDigest other) {
+    return one.sums().containsKey("quorum") != other.sums().containsKey("quorum");
+  }
 
-    private static boolean keepsGroupsColocated(Policy policy) {
-        List<String> keys =
-                policy.groups().stream()
-                        .flatMap(line -> ResourceIdentity.colocationKeys(line).stream())
-                        .toList();
-        boolean shared = new TreeSet<>(keys).size() < keys.size();
-        return policy.moves() == GroupMoves.LINKED
-                || (policy.moves() == GroupMoves.ALONE && shared);
-    }
+  /** The mode of moving groups that the checksums advertise. */
+  static GroupMoves groupMovesIn(ConfigDigest files) {
+    return MOVES.getOrDefault(files.sums().get(ConfigDigest.MOVES), GroupMoves.AS_HEARTBEAT);
+  }
 
-    private static List<String> lineChecksums(Policy policy) {
-        return policy.groups().stream().map(group -> lineChecksum(policy, group)).toList();
-    }
+  /** Peers of earlier releases hash exactly this text. */
+  private static String canonicalText(Quorum quorum) {
+    return "Quorum[required=%s, witnesses=%s]".formatted(quorum.required(), quorum.witnesses())
+        + (quorum.selfFence() ? " self_fence" : "");
+  }
 
-    /** With more than two nodes, votes name a group as written, so its spelling counts. */
-    static String lineChecksum(Policy policy, Group group) {
-        String nodes = group.order().stream().map(NodeName::text).collect(Collectors.joining(","));
-        String name = policy.nodes().size() > 2 ? group.name().text() : "";
-        return checksum(
-                nodes + " " + name + " " + group.resources().stream().map(Resource::key).toList());
-    }
+  private static boolean keepsGroupsColocated(Policy policy) {
+    List<String> keys =
+        policy.groups().stream()
+            .flatMap(line -> ResourceIdentity.colocationKeys(line).stream())
+            .toList();
+    boolean shared = new TreeSet<>(keys).size() < keys.size();
+    return policy.moves() == GroupMoves.LINKED || (policy.moves() == GroupMoves.ALONE && shared);
+  }
 
-    public static String checksum(String text) {
-        byte[] bytes = new byte[2 * text.length()];
-        for (int i = 0; i < text.length(); i++) {
-            bytes[2 * i] = (byte) (text.charAt(i) >> Byte.SIZE);
-            bytes[2 * i + 1] = (byte) text.charAt(i);
-        }
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
-            return Base64.getUrlEncoder().encodeToString(digest).substring(0, LENGTH);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("the JVM lacks SHA-256", e);
-        }
+  private static List<String> lineChecksums(Policy policy) {
+    return policy.groups().stream().map(group -> lineChecksum(policy, group)).toList();
+  }
+
+  /** With more than two nodes, votes name a group as written, so its spelling counts. */
+  static String lineChecksum(Policy policy, Group group) {
+    String nodes = group.order().stream().map(NodeName::text).collect(Collectors.joining(","));
+    String name = policy.nodes().size() > 2 ? group.name().text() : "";
+    return checksum(
+        nodes + " " + name + " " + group.resources().stream().map(Resource::key).toList());
+  }
+
+  public static String checksum(String text) {
+    byte[] bytes = new byte[2 * text.length()];
+    for (int i = 0; i < text.length(); i++) {
+      bytes[2 * i] = (byte) (text.charAt(i) >> Byte.SIZE);
+      bytes[2 * i + 1] = (byte) text.charAt(i);
     }
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
+      return Base64.getUrlEncoder().encodeToString(digest).substring(0, LENGTH);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("the JVM lacks SHA-256", e);
+    }
+  }
 }

@@ -5,7 +5,6 @@ import heartbeat4j.protocol.model.message.ConfigDigest;
 import heartbeat4j.protocol.model.message.ConfigDigest.Held;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Resource;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,163 +20,160 @@ import java.util.TreeSet;
  * that list. The rules H1 to H8 are those of the protocol page; H6 is in {@code ReportRelay}.
  */
 public final class ResourceExclusion {
-    private final ConfigConsistency consistency;
+  private final ConfigConsistency consistency;
 
-    /** For each listed resource, the heartbeat since which it has been listed without a gap. */
-    private final Map<String, Long> listedSince = new LinkedHashMap<>();
+  /** For each listed resource, the heartbeat since which it has been listed without a gap. */
+  private final Map<String, Long> listedSince = new LinkedHashMap<>();
 
-    /** The resources that reloads have reassigned from the peer of a pair to this node. */
-    private final Set<String> formerlyForeign = new TreeSet<>();
+  /** The resources that reloads have reassigned from the peer of a pair to this node. */
+  private final Set<String> formerlyForeign = new TreeSet<>();
 
-    private long lastSequence;
+  private long lastSequence;
 
-    /** The last heartbeat before the last reload; 0 if this generation has not reloaded. */
-    private long sequenceAtReload;
+  /** The last heartbeat before the last reload; 0 if this generation has not reloaded. */
+  private long sequenceAtReload;
 
-    public ResourceExclusion(ConfigConsistency consistency) {
-        this.consistency = consistency;
+  public ResourceExclusion(ConfigConsistency consistency) {
+    this.consistency = consistency;
+  }
+
+  public ConfigConsistency consistency() {
+    return consistency;
+  }
+
+  /** Applies a reload, here and to {@link #consistency}. */
+  public void setPolicy(Policy changed) {
+    if (changed.nodes().size() <= 2) {
+      formerlyForeign.addAll(resourceSet(consistency.policy(), /* local= */ false));
+      formerlyForeign.retainAll(resourceSet(changed, /* local= */ true));
     }
+    sequenceAtReload = lastSequence;
+    consistency.setPolicy(changed);
+  }
 
-    public ConfigConsistency consistency() {
-        return consistency;
+  private SortedSet<String> resourceSet(Policy policy, boolean local) {
+    return checksumsOf(
+        policy.groups().stream()
+            .filter(group -> group.preferredNode().equals(policy.self()) == local)
+            .flatMap(group -> group.resources().stream())
+            .toList());
+  }
+
+  // ---- this node's lists ----
+
+  /** Rule H1: lists every resource that the votes for its group may not protect. */
+  public ConfigDigest buildHeartbeatDigest(LocalResources resources) {
+    if (resources.isRegrouping()
+        || consistency.anyLivePeerMatches(consistency::hasDifferentHaresources)) {
+      return buildDigestWithResources(resources);
     }
+    List<Resource> inherited = resources.inheritedResources();
+    return inherited.isEmpty() ? consistency.ownFiles() : buildDigest(inherited, List.of());
+  }
 
-    /** Applies a reload, here and to {@link #consistency}. */
-    public void setPolicy(Policy changed) {
-        if (changed.nodes().size() <= 2) {
-            formerlyForeign.addAll(resourceSet(consistency.policy(), /* local= */ false));
-            formerlyForeign.retainAll(resourceSet(changed, /* local= */ true));
+  /** The digest for a receiver that may know the resources under other group names. */
+  public ConfigDigest buildDigestWithResources(LocalResources resources) {
+    return buildDigest(resources.possiblyRunningResources(), resources.wantedResources());
+  }
+
+  private ConfigDigest buildDigest(List<Resource> running, List<Resource> wanted) {
+    SortedSet<String> lines = new TreeSet<>(consistency.lineChecksums().values());
+    Held held = new Held(checksumsOf(running), checksumsOf(wanted), lines);
+    return new ConfigDigest(consistency.ownFiles().sums(), Optional.of(held));
+  }
+
+  private SortedSet<String> checksumsOf(List<Resource> resources) {
+    SortedSet<String> checksums = new TreeSet<>();
+    resources.forEach(resource -> checksums.addAll(consistency.checksumsOf(resource)));
+    return checksums;
+  }
+
+  /** Records that a heartbeat with this digest was sent. */
+  public void onHeartbeatSent(ConfigDigest files, long sequence) {
+    lastSequence = sequence;
+    SortedSet<String> listed = new TreeSet<>();
+    files.held().ifPresent(held -> listed.addAll(held.runs()));
+    files.held().ifPresent(held -> listed.addAll(held.wants()));
+    listedSince.keySet().retainAll(listed);
+    listed.forEach(checksum -> listedSince.putIfAbsent(checksum, sequence));
+  }
+
+  // ---- starts ----
+
+  /** Why the resource must not be started here now, as a clause. */
+  public Optional<String> startObstacle(Resource resource) {
+    for (Peer peer : consistency.livePeers()) {
+      for (String checksum : consistency.checksumsOf(resource)) {
+        Optional<Obstacle> obstacle = findObstacle(peer, checksum);
+        if (obstacle.isPresent()) {
+          return obstacle.map(it -> it.format.formatted(peer.name()));
         }
-        sequenceAtReload = lastSequence;
-        consistency.setPolicy(changed);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Obstacle> findObstacle(Peer peer, String checksum) {
+    if (consistency.lacksChecksums(peer)) {
+      return Obstacle.FORMERLY_FOREIGN.when(formerlyForeign.contains(checksum));
+    }
+    ConfigConsistency.PeerFiles last = consistency.lastHeartbeatOf(peer);
+    boolean oneWayLink = last.acknowledged() == 0 && last.report().isPresent();
+    if (last.files().sums().isEmpty() || oneWayLink) {
+      // The peer cannot answer, so rule H6 applies instead.
+      return Optional.empty();
+    }
+    if (sequenceAtReload > 0 && last.acknowledged() <= sequenceAtReload) {
+      return Optional.of(Obstacle.RELOAD_UNACKNOWLEDGED);
+    }
+    if (!consistency.hasDifferentHaresources(peer)) {
+      return Obstacle.NOT_YET_STOPPED.when(last.mayRun(checksum));
+    }
+    if (last.files().held().isEmpty()
+        || last.acknowledged() < listedSince.getOrDefault(checksum, Long.MAX_VALUE)) {
+      return Optional.of(Obstacle.START_UNACKNOWLEDGED);
+    }
+    boolean peerHasPriority = peer.name().compareTo(consistency.policy().self()) < 0;
+    return Obstacle.CLAIMED.when(
+        last.mayRun(checksum) || (peerHasPriority && last.mayWant(checksum)));
+  }
+
+  /**
+   * Rule H8: the resource is meant for one node, and a live peer lists it as running. Unlike {@link
+   * #startObstacle}, this also pauses a group whose start began while the peer was dead.
+   */
+  public boolean isActiveOnPeer(Resource resource) {
+    List<String> checksums = consistency.checksumsOf(resource);
+    return consistency.anyLivePeerMatches(
+            peer -> checksums.stream().anyMatch(consistency.lastHeartbeatOf(peer)::mayRun))
+        && consistency.isSingleNodeResource(resource);
+  }
+
+  /** The rule by which a live peer holds back a start. */
+  private enum Obstacle {
+    /** Rule H2: the peer's last heartbeat may predate a start under the former file. */
+    RELOAD_UNACKNOWLEDGED("%s has not yet acknowledged the changed haresources"),
+
+    /** Rule H3: the files match, but the peer still has the resource from its former one. */
+    NOT_YET_STOPPED("%s must stop it first"),
+
+    /** Rule H4: the files differ, and the peer may not know that this node wants it. */
+    START_UNACKNOWLEDGED("%s has a different haresources and has not yet acknowledged the start"),
+
+    /** Rule H5: the files differ, and the peer runs it, or wants it and has the lower name. */
+    CLAIMED("%s claims it under a different haresources"),
+
+    /** Rule H7: the peer lists nothing, and may still have the former file. */
+    FORMERLY_FOREIGN("it belonged to %s before the reload; restart heartbeat there");
+
+    private final String format;
+
+    Obstacle(String format) {
+      this.format = format;
     }
 
-    private SortedSet<String> resourceSet(Policy policy, boolean local) {
-        return checksumsOf(
-                policy.groups().stream()
-                        .filter(group -> group.preferredNode().equals(policy.self()) == local)
-                        .flatMap(group -> group.resources().stream())
-                        .toList());
+    Optional<Obstacle> when(boolean applies) {
+      return applies ? Optional.of(this) : Optional.empty();
     }
-
-    // ---- this node's lists ----
-
-    /** Rule H1: lists every resource that the votes for its group may not protect. */
-    public ConfigDigest buildHeartbeatDigest(LocalResources resources) {
-        if (resources.isRegrouping()
-                || consistency.anyLivePeerMatches(consistency::hasDifferentHaresources)) {
-            return buildDigestWithResources(resources);
-        }
-        List<Resource> inherited = resources.inheritedResources();
-        return inherited.isEmpty() ? consistency.ownFiles() : buildDigest(inherited, List.of());
-    }
-
-    /** The digest for a receiver that may know the resources under other group names. */
-    public ConfigDigest buildDigestWithResources(LocalResources resources) {
-        return buildDigest(resources.possiblyRunningResources(), resources.wantedResources());
-    }
-
-    private ConfigDigest buildDigest(List<Resource> running, List<Resource> wanted) {
-        SortedSet<String> lines = new TreeSet<>(consistency.lineChecksums().values());
-        Held held = new Held(checksumsOf(running), checksumsOf(wanted), lines);
-        return new ConfigDigest(consistency.ownFiles().sums(), Optional.of(held));
-    }
-
-    private SortedSet<String> checksumsOf(List<Resource> resources) {
-        SortedSet<String> checksums = new TreeSet<>();
-        resources.forEach(resource -> checksums.addAll(consistency.checksumsOf(resource)));
-        return checksums;
-    }
-
-    /** Records that a heartbeat with this digest was sent. */
-    public void onHeartbeatSent(ConfigDigest files, long sequence) {
-        lastSequence = sequence;
-        SortedSet<String> listed = new TreeSet<>();
-        files.held().ifPresent(held -> listed.addAll(held.runs()));
-        files.held().ifPresent(held -> listed.addAll(held.wants()));
-        listedSince.keySet().retainAll(listed);
-        listed.forEach(checksum -> listedSince.putIfAbsent(checksum, sequence));
-    }
-
-    // ---- starts ----
-
-    /** Why the resource must not be started here now, as a clause. */
-    public Optional<String> startObstacle(Resource resource) {
-        for (Peer peer : consistency.livePeers()) {
-            for (String checksum : consistency.checksumsOf(resource)) {
-                Optional<Obstacle> obstacle = findObstacle(peer, checksum);
-                if (obstacle.isPresent()) {
-                    return obstacle.map(it -> it.format.formatted(peer.name()));
-                }
-            }
-        }
-        return Optional.empty();
-    }
-
-    private Optional<Obstacle> findObstacle(Peer peer, String checksum) {
-        if (consistency.lacksChecksums(peer)) {
-            return Obstacle.FORMERLY_FOREIGN.when(formerlyForeign.contains(checksum));
-        }
-        ConfigConsistency.PeerFiles last = consistency.lastHeartbeatOf(peer);
-        boolean oneWayLink = last.acknowledged() == 0 && last.report().isPresent();
-        if (last.files().sums().isEmpty() || oneWayLink) {
-            // The peer cannot answer, so rule H6 applies instead.
-            return Optional.empty();
-        }
-        if (sequenceAtReload > 0 && last.acknowledged() <= sequenceAtReload) {
-            return Optional.of(Obstacle.RELOAD_UNACKNOWLEDGED);
-        }
-        if (!consistency.hasDifferentHaresources(peer)) {
-            return Obstacle.NOT_YET_STOPPED.when(last.mayRun(checksum));
-        }
-        if (last.files().held().isEmpty()
-                || last.acknowledged() < listedSince.getOrDefault(checksum, Long.MAX_VALUE)) {
-            return Optional.of(Obstacle.START_UNACKNOWLEDGED);
-        }
-        boolean peerHasPriority = peer.name().compareTo(consistency.policy().self()) < 0;
-        return Obstacle.CLAIMED.when(
-                last.mayRun(checksum) || (peerHasPriority && last.mayWant(checksum)));
-    }
-
-    /**
-     * Rule H8: the resource is meant for one node, and a live peer lists it as running. Unlike
-     * {@link #startObstacle}, this also pauses a group whose start began while the peer was dead.
-     */
-    public boolean isActiveOnPeer(Resource resource) {
-        List<String> checksums = consistency.checksumsOf(resource);
-        return consistency.anyLivePeerMatches(
-                        peer ->
-                                checksums.stream()
-                                        .anyMatch(consistency.lastHeartbeatOf(peer)::mayRun))
-                && consistency.isSingleNodeResource(resource);
-    }
-
-    /** The rule by which a live peer holds back a start. */
-    private enum Obstacle {
-        /** Rule H2: the peer's last heartbeat may predate a start under the former file. */
-        RELOAD_UNACKNOWLEDGED("%s has not yet acknowledged the changed haresources"),
-
-        /** Rule H3: the files match, but the peer still has the resource from its former one. */
-        NOT_YET_STOPPED("%s must stop it first"),
-
-        /** Rule H4: the files differ, and the peer may not know that this node wants it. */
-        START_UNACKNOWLEDGED(
-                "%s has a different haresources and has not yet acknowledged the start"),
-
-        /** Rule H5: the files differ, and the peer runs it, or wants it and has the lower name. */
-        CLAIMED("%s claims it under a different haresources"),
-
-        /** Rule H7: the peer lists nothing, and may still have the former file. */
-        FORMERLY_FOREIGN("it belonged to %s before the reload; restart heartbeat there");
-
-        private final String format;
-
-        Obstacle(String format) {
-            this.format = format;
-        }
-
-        Optional<Obstacle> when(boolean applies) {
-            return applies ? Optional.of(this) : Optional.empty();
-        }
-    }
+  }
 }

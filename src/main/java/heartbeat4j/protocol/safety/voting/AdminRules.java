@@ -2,12 +2,11 @@ package heartbeat4j.protocol.safety.voting;
 
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.resources.admin.Administration;
-import heartbeat4j.protocol.resources.admin.Restrictions;
-import heartbeat4j.protocol.resources.TargetState;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Wait;
-
+import heartbeat4j.protocol.resources.TargetState;
+import heartbeat4j.protocol.resources.admin.Administration;
+import heartbeat4j.protocol.resources.admin.Restrictions;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,119 +15,114 @@ import java.util.Optional;
  * stop a group to protect data work as always.
  */
 public final class AdminRules {
-    private final Electorate electorate;
-    private final Administration administration;
-    private Restrictions restrictions = Restrictions.NONE;
+  private final Electorate electorate;
+  private final Administration administration;
+  private Restrictions restrictions = Restrictions.NONE;
 
-    AdminRules(Electorate electorate, Administration administration) {
-        this.electorate = electorate;
-        this.administration = administration;
-    }
+  AdminRules(Electorate electorate, Administration administration) {
+    this.electorate = electorate;
+    this.administration = administration;
+  }
 
-    /** Updates the restrictions; returns true if they have changed. */
-    public boolean updateRestrictions(Moment now, boolean leaving) {
-        Restrictions before = restrictions;
-        Restrictions current =
-                administration.evaluate(
-                        now, peer -> isPeerAssumedStopped(now, peer.name()), leaving);
-        // Heartbeat 3 takes over any group that this node does not run, and waits for groups that
-        // this node has agreed to run, so restrictions cannot apply.
-        restrictions = electorate.hasLegacyPeer() ? Restrictions.NONE : current;
-        administration.applyDisabledResources(restrictions);
-        return !restrictions.equals(before);
-    }
+  /** Updates the restrictions; returns true if they have changed. */
+  public boolean updateRestrictions(Moment now, boolean leaving) {
+    Restrictions before = restrictions;
+    Restrictions current =
+        administration.evaluate(now, peer -> isPeerAssumedStopped(now, peer.name()), leaving);
+    // Heartbeat 3 takes over any group that this node does not run, and waits for groups that
+    // this node has agreed to run, so restrictions cannot apply.
+    restrictions = electorate.hasLegacyPeer() ? Restrictions.NONE : current;
+    administration.applyDisabledResources(restrictions);
+    return !restrictions.equals(before);
+  }
 
-    private boolean isPeerAssumedStopped(Moment now, NodeName node) {
-        return electorate.findPeer(node).orElseThrow().isGone(now);
-    }
+  private boolean isPeerAssumedStopped(Moment now, NodeName node) {
+    return electorate.findPeer(node).orElseThrow().isGone(now);
+  }
 
-    public Optional<Wait> maintenanceEndWait() {
-        return administration.maintenanceEndWait();
-    }
+  public Optional<Wait> maintenanceEndWait() {
+    return administration.maintenanceEndWait();
+  }
 
-    /** One group in maintenance pins its whole bundle to the current node. */
-    public boolean isPinnedByMaintenance(ClaimState claim) {
-        return !restrictions.unmanaged().isEmpty()
-                && claim.bundle().anyGroupMatches(restrictions.unmanaged()::contains);
-    }
+  /** One group in maintenance pins its whole bundle to the current node. */
+  public boolean isPinnedByMaintenance(ClaimState claim) {
+    return !restrictions.unmanaged().isEmpty()
+        && claim.bundle().anyGroupMatches(restrictions.unmanaged()::contains);
+  }
 
-    /** Whether maintenance is ending and this node has probed the bundle's resources. */
-    boolean isProbedAfterMaintenance(ClaimState claim) {
-        return isPinnedByMaintenance(claim)
-                && !claim.bundle().anyGroupMatches(restrictions.unprobed()::contains);
-    }
+  /** Whether maintenance is ending and this node has probed the bundle's resources. */
+  boolean isProbedAfterMaintenance(ClaimState claim) {
+    return isPinnedByMaintenance(claim)
+        && !claim.bundle().anyGroupMatches(restrictions.unprobed()::contains);
+  }
 
-    /**
-     * Why the node may not take the bundle, as a phrase that follows its name, such as "is in
-     * standby".
-     */
-    Optional<String> exclusionReason(NodeName node, ClaimState claim) {
-        if (isPinnedByMaintenance(claim)) {
-            return Optional.of("cannot take over during maintenance");
-        }
-        return restrictions.standby().contains(node)
-                ? Optional.of("is in standby")
-                : Optional.empty();
+  /**
+   * Why the node may not take the bundle, as a phrase that follows its name, such as "is in
+   * standby".
+   */
+  Optional<String> exclusionReason(NodeName node, ClaimState claim) {
+    if (isPinnedByMaintenance(claim)) {
+      return Optional.of("cannot take over during maintenance");
     }
+    return restrictions.standby().contains(node) ? Optional.of("is in standby") : Optional.empty();
+  }
 
-    /** Whether this node must release the bundle because of standby. Maintenance postpones that. */
-    boolean mustReleaseForStandby(ClaimState claim) {
-        return restrictions.standby().contains(electorate.self()) && !isPinnedByMaintenance(claim);
-    }
+  /** Whether this node must release the bundle because of standby. Maintenance postpones that. */
+  boolean mustReleaseForStandby(ClaimState claim) {
+    return restrictions.standby().contains(electorate.self()) && !isPinnedByMaintenance(claim);
+  }
 
-    /** A disabled group stays stopped, although this node may own it. */
-    public boolean isDisabled(GroupName group) {
-        return restrictions.disabled().contains(group);
-    }
+  /** A disabled group stays stopped, although this node may own it. */
+  public boolean isDisabled(GroupName group) {
+    return restrictions.disabled().contains(group);
+  }
 
-    /** Applies the restrictions to the target state that the ownership rules set for a group. */
-    TargetState restrictTargetState(GroupName group, TargetState target) {
-        if (restrictions.unmanaged().contains(group)) {
-            return target == TargetState.WANTED ? TargetState.UNMANAGED : target;
-        }
-        return isDisabled(group) || mustStopForRequiredCheck(group) ? TargetState.UNWANTED : target;
+  /** Applies the restrictions to the target state that the ownership rules set for a group. */
+  TargetState restrictTargetState(GroupName group, TargetState target) {
+    if (restrictions.unmanaged().contains(group)) {
+      return target == TargetState.WANTED ? TargetState.UNMANAGED : target;
     }
+    return isDisabled(group) || mustStopForRequiredCheck(group) ? TargetState.UNWANTED : target;
+  }
 
-    /**
-     * A failing required check stops the group even if this node owns it, except in maintenance.
-     */
-    public boolean mustStopForRequiredCheck(GroupName group) {
-        return mustStopForRequiredCheck(electorate.self(), group);
-    }
+  /** A failing required check stops the group even if this node owns it, except in maintenance. */
+  public boolean mustStopForRequiredCheck(GroupName group) {
+    return mustStopForRequiredCheck(electorate.self(), group);
+  }
 
-    public boolean mustStopForRequiredCheck(NodeName node, GroupName group) {
-        return electorate.penaltyOf(node).isBarredFrom(group)
-                && !restrictions.unmanaged().contains(group);
-    }
+  public boolean mustStopForRequiredCheck(NodeName node, GroupName group) {
+    return electorate.penaltyOf(node).isBarredFrom(group)
+        && !restrictions.unmanaged().contains(group);
+  }
 
-    /** No group would be started after fencing, so it waits until maintenance is switched off. */
-    public boolean defersFencing() {
-        return restrictions.wholeCluster();
-    }
+  /** No group would be started after fencing, so it waits until maintenance is switched off. */
+  public boolean defersFencing() {
+    return restrictions.wholeCluster();
+  }
 
-    /** Why an operator cannot move these bundles (to the given node, if any). */
-    public Optional<String> moveRefusal(List<ClaimState> moved, Optional<NodeName> to) {
-        return moved.stream()
-                .filter(this::isPinnedByMaintenance)
-                .findFirst()
-                .map(it -> it.bundle() + " cannot move during maintenance; see ha status")
-                .or(
-                        () ->
-                                to.filter(restrictions.standby()::contains)
-                                        .map("%1$s is in standby; run: ha online %1$s"::formatted));
-    }
+  /** Why an operator cannot move these bundles (to the given node, if any). */
+  public Optional<String> moveRefusal(List<ClaimState> moved, Optional<NodeName> to) {
+    return moved.stream()
+        .filter(this::isPinnedByMaintenance)
+        .findFirst()
+        .map(it -> it.bundle() + " cannot move during maintenance; see ha status")
+        .or(
+            () ->
+                to.filter(restrictions.standby()::contains)
+                    .map("%1$s is in standby; run: ha online %1$s"::formatted));
+  }
 
-    /** The restriction on the group, for status output; may be empty. */
-    public String describeRestriction(GroupName group, ClaimState claim) {
-        if (restrictions.unmanaged().contains(group)) {
-            return "in maintenance";
-        }
-        if (isDisabled(group)) {
-            return "disabled";
-        }
-        if (isPinnedByMaintenance(claim)) {
-            return "it moves with a group that is in maintenance";
-        }
-        return mustReleaseForStandby(claim) ? "this node is in standby" : "";
+  /** The restriction on the group, for status output; may be empty. */
+  public String describeRestriction(GroupName group, ClaimState claim) {
+    if (restrictions.unmanaged().contains(group)) {
+      return "in maintenance";
     }
+    if (isDisabled(group)) {
+      return "disabled";
+    }
+    if (isPinnedByMaintenance(claim)) {
+      return "it moves with a group that is in maintenance";
+    }
+    return mustReleaseForStandby(claim) ? "this node is in standby" : "";
+  }
 }

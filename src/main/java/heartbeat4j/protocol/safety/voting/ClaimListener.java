@@ -4,7 +4,6 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.OwnershipReport.Handover;
 import heartbeat4j.protocol.model.step.OwnershipReason;
-
 import java.util.Optional;
 
 /**
@@ -12,17 +11,17 @@ import java.util.Optional;
  * it.
  */
 public interface ClaimListener {
-    /** Called in each evaluation in which a peer may run the bundle. */
-    void onPossiblyRunningOnPeer(Moment now);
+  /** Called in each evaluation in which a peer may run the bundle. */
+  void onPossiblyRunningOnPeer(Moment now);
 
-    void onAcquiring(Moment now, Transition transition);
+  void onAcquiring(Moment now, Transition transition);
 
-    void onReleasing(Optional<Handover> to, OwnershipReason reason, String detail);
+  void onReleasing(Optional<Handover> to, OwnershipReason reason, String detail);
 
-    /** The bundle is released because one of its groups has failed to start. */
-    void onReleasedAfterFailedStart();
+  /** The bundle is released because one of its groups has failed to start. */
+  void onReleasedAfterFailedStart();
 
-    void onDualOwnership(NodeName otherOwner);
+  void onDualOwnership(NodeName otherOwner);
 
-    void onKeptAfterFailedStop();
+  void onKeptAfterFailedStop();
 }

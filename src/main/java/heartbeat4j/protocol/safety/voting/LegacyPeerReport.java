@@ -2,7 +2,6 @@ package heartbeat4j.protocol.safety.voting;
 
 import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.resource.GroupName;
-
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -17,12 +16,12 @@ import java.util.function.Predicate;
  * @param mayStart the groups that the peer cannot have taken unnoticed; this node starts no others
  */
 public record LegacyPeerReport(
-        boolean acknowledgesUs,
-        boolean ready,
-        boolean shutDown,
-        List<OwnershipReport.Entry> entries,
-        Predicate<GroupName> mayStart) {
-    public LegacyPeerReport {
-        entries = List.copyOf(entries);
-    }
+    boolean acknowledgesUs,
+    boolean ready,
+    boolean shutDown,
+    List<OwnershipReport.Entry> entries,
+    Predicate<GroupName> mayStart) {
+  public LegacyPeerReport {
+    entries = List.copyOf(entries);
+  }
 }

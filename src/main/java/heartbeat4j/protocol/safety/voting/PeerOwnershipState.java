@@ -1,11 +1,11 @@
 package heartbeat4j.protocol.safety.voting;
 
+import heartbeat4j.protocol.membership.Peer;
+import heartbeat4j.protocol.membership.Transmitter;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.membership.Peer;
-import heartbeat4j.protocol.membership.Transmitter;
 import heartbeat4j.protocol.model.message.Acknowledgement;
 import heartbeat4j.protocol.model.message.AdminReport;
 import heartbeat4j.protocol.model.message.Connectivity.Report;
@@ -21,7 +21,6 @@ import heartbeat4j.protocol.safety.voting.PeerState.Off;
 import heartbeat4j.protocol.safety.voting.PeerState.OneWay;
 import heartbeat4j.protocol.safety.voting.PeerState.ShutDown;
 import heartbeat4j.protocol.safety.voting.PeerState.Unverified;
-
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -33,519 +32,504 @@ import java.util.Optional;
  * {@link PeerState}, {@link PeerReport} and {@link PeerVotes}.
  */
 public final class PeerOwnershipState implements OnlyPeer {
-    /** What the fencing rules have derived for the peer in this step. */
-    public enum Fencing {
-        /** No node can fence the peer. */
-        UNAVAILABLE,
-        AVAILABLE,
-
-        /** The peer is dead, and blocks takeover until it is off. */
-        AWAITED
-    }
-
-    /** The part of the peer's state that affects all groups, for change detection. */
-    public record Summary(
-            boolean alive,
-            PeerState state,
-            Fencing fencing,
-            boolean ready,
-            boolean gone,
-            boolean oneWayLink,
-            boolean awaitsTiebreak,
-            boolean abstains,
-            boolean heartbeat3,
-            Duration voteTimeout,
-            HealthReport healthReport) {}
-
-    private final Peer peer;
-    private final PeerReport report;
-    private final PeerVotes votes = new PeerVotes();
-    private PeerState state = new Unverified();
-    private Fencing fencing = Fencing.UNAVAILABLE;
-    private Optional<OnlyPeer> legacyPeer = Optional.empty();
-    private Moment reportingSince = Moment.NEVER;
-    private Generation storedOrRelayedGeneration = Generation.UNKNOWN;
-    private Policy policy;
-    private Duration voteTimeout;
-
-    /** Set by the first report of any generation of the peer, and never cleared. */
-    private boolean hasEverReported;
-
-    /** Set by an active heartbeat without a report; cleared by a report or a new generation. */
-    private boolean heartbeat3;
-
-    /** Derived in each step: it is dead, but the tie-breaker does not allow a takeover yet. */
-    private boolean awaitsTiebreak;
-
-    /** Derived by {@link #updateAbstention}: a group can be taken without its vote. */
-    private boolean abstains;
-
-    PeerOwnershipState(Peer peer, Policy policy, Duration voteTimeout) {
-        this.peer = peer;
-        this.report = new PeerReport(peer);
-        this.policy = policy;
-        this.voteTimeout = voteTimeout;
-    }
-
-    // ---- the safety conditions ----
-
-    /** Whether the peer may be running the group. */
-    public boolean mayBeRunning(Moment now, GroupName group) {
-        return switch (state) {
-            case Off _ -> false;
-            // Fencing is awaited only if another node knows of a later generation.
-            case ShutDown _ -> awaitsFence();
-            case OneWay _, Acknowledging _ -> mayRunAccordingToReport(now, group);
-            case Unverified _ -> mayRunAnything(now) || mayRunAccordingToReport(now, group);
-        };
-    }
-
-    private boolean mayRunAccordingToReport(Moment now, GroupName group) {
-        if (!policy.requiresMajority() && peer.isDead() && !isGone(now)) {
-            // It needs no votes, so it may have taken anything since its last report.
-            return true;
-        }
-        Stance stance = stance(now, group);
-        return awaitsFence() ? stance.holdsVotes() : stance.mayBeRunning();
-    }
-
-    /** For a peer without a current report. */
-    private boolean mayRunAnything(Moment now) {
-        // A restart voids its report, but stops none of its resources.
-        boolean restarted = hasEverReported && report.received().isEmpty();
-        return peer.isAlive() || mustBeFenced() || (restarted && !isGone(now));
-    }
-
-    /** Whether the peer can be assumed to run nothing, regardless of any votes. */
-    public boolean isGone(Moment now) {
-        return switch (state) {
-            case ShutDown _, Off _ -> true;
-            case Unverified _, OneWay _, Acknowledging _ ->
-                    peer.isDead() && now.hasReached(goneAt());
-        };
-    }
-
-    /** When {@link #isGone} becomes true by silence alone. */
-    public Moment goneAt() {
-        return state.hasEnded() || mustBeFenced() || awaitsTiebreak
-                ? Moment.NEVER
-                : peer.lastHeartbeatAt().plus(voteTimeout());
-    }
-
-    /** For a generation that has not ended: its silence releases nothing. */
-    private boolean mustBeFenced() {
-        return awaitsFence() || (isFenceable() && peer.isDead() && mayHoldResources());
-    }
-
-    @Override
-    public boolean mayHoldResources() {
-        return !state.isReportCurrent()
-                || report.claimsAnyGroup()
-                || peer.adminReport().filter(AdminReport::hasUnprobedTargets).isPresent();
-    }
-
-    /**
-     * Whether any resource may be active on the peer, under any haresources. Heartbeat 3 never
-     * reports its file, so a legacy peer counts only while it is dead.
-     */
-    boolean hasUnknownResources(Moment now) {
-        return (usesLegacyProtocol() ? peer.isDead() : state instanceof Unverified && !heartbeat3)
-                && !isGone(now);
-    }
-
-    /**
-     * The peer's reported stance, valid until it is gone, even if it does not receive this node.
-     */
-    public Stance stance(Moment now, GroupName group) {
-        OwnershipReport.Entry entry = report.entries().get(group);
-        return entry == null || entry.stance() == Stance.IDLE || isGone(now)
-                ? Stance.IDLE
-                : entry.stance();
-    }
-
-    /**
-     * The silence after which the peer has stopped its groups and its virtual IPs may be probed.
-     */
-    public Duration voteTimeout() {
-        // If ownership does not depend on vote leases, it is enough that the peer is dead.
-        boolean usesVoteTimeout = VoteLease.isEnforced(policy) || !peer.wasSeenByAnyGeneration();
-        return Durations.longer(
-                peer.addressExpiryDelay(policy).orElse(Duration.ZERO),
-                usesVoteTimeout ? voteTimeout : peer.deadtime());
-    }
-
-    /** Whether taking a group requires this peer's vote when no majority decides. */
-    boolean isVoteRequired() {
-        return isLiveMember() && !abstains;
-    }
-
-    /**
-     * A peer that receives nothing from this node cannot vote. Its vote is not needed while it
-     * reports that it cannot take anything itself.
-     *
-     * @param tiebreakerReached whether this node reaches the tie-breaker, or none is configured
-     */
-    void updateAbstention(Moment now, Generation ownGeneration, boolean tiebreakerReached) {
-        abstains =
-                tiebreakerReached
-                        && !usesLegacyProtocol()
-                        && isLiveMember()
-                        && hasOneWayLink(now)
-                        && (report.received().filter(it -> !it.quorate()).isPresent()
-                                || mustFenceUs(now, ownGeneration));
-    }
-
-    private boolean mustFenceUs(Moment now, Generation ownGeneration) {
-        // An attempt that has already reset this machine may still be confirmed, until its timeout.
-        boolean timedOut =
-                policy.fenceDevice()
-                        .filter(it -> peer.hasOneWayLinkFor(now, it.limit()))
-                        .isPresent();
-        return peer.fencingState().silent().stream()
-                .filter(it -> it.node().equals(policy.self()) && !it.off())
-                .anyMatch(it -> timedOut || it.generation().equals(ownGeneration));
-    }
-
-    // ---- reports ----
-
-    /** Applies a report unless a newer one is known; returns the groups that it changes. */
-    public Collection<GroupName> applyReport(
-            long sequence,
-            OwnershipReport incoming,
-            Acknowledgement acknowledgement,
-            Transmitter transmitter) {
-        if (state.hasEnded() || !report.isOlderThan(sequence)) {
-            return List.of();
-        }
-        Collection<GroupName> changedGroups = report.apply(sequence, incoming, policy.nodes());
-        heartbeat3 = false;
-        hasEverReported = true;
-        voteTimeout = incoming.voteTimeout();
-        boolean acknowledgesUs = acknowledgement.asPeer().isPresent();
-        state = state.afterReport(acknowledgesUs, recordAndVerifyReport(peer.lastHeartbeatAt()));
-        peer.setReceivesOurHeartbeats(peer.lastHeartbeatAt(), acknowledgesUs);
-        acknowledgement
-                .asPeer()
-                .ifPresentOrElse(
-                        it -> votes.record(report.entries(), it, transmitter.heartbeatSentAt(it)),
-                        votes::onUnacknowledgedReport);
-        return changedGroups;
-    }
-
-    /** Applies a translated report; the entries of a dead peer remain. */
-    public void applyReport(Moment now, LegacyPeerReport incoming) {
-        if (isConfirmedOff() || !peer.isAlive()) {
-            return;
-        }
-        state = state.afterLegacyReport(incoming);
-        voteTimeout = peer.healthReport().tiebreakWait().orElse(VoteLease.timeoutOf(policy));
-        report.applyTranslated(
-                new OwnershipReport(
-                        incoming.ready(),
-                        /* quorate= */ true,
-                        voteTimeout,
-                        List.of(),
-                        incoming.entries()));
-        votes.recordTranslated(
-                now, incoming.acknowledgesUs() ? report.entries() : Collections.emptyMap());
-    }
-
-    /** Accepts a newer report of this peer from another node; returns the groups it changes. */
-    Collection<GroupName> applyRelayedReport(Moment now, Report incoming) {
-        Generation known = generationOffOr(newestKnownGeneration());
-        boolean ended = state.hasEnded() && incoming.generation().compareTo(known) <= 0;
-        if (!isFenceable() || !peer.isDead() || ended || !report.isOlderThan(incoming)) {
-            return List.of();
-        }
-        onRestartedElsewhere();
-        state = state.afterIndirectReport(recordAndVerifyReport(now));
-        if (state.isReportCurrent()
-                || incoming.generation().compareTo(storedOrRelayedGeneration) > 0) {
-            storedOrRelayedGeneration = incoming.generation();
-        }
-        return report.applyRelayed(incoming);
-    }
-
-    /**
-     * Records the arrival of a report; returns true once the peer has been reporting for a vote
-     * timeout. The first heartbeat that this generation receives may be a delayed one, so a report
-     * that does not acknowledge this node counts only after that period.
-     */
-    private boolean recordAndVerifyReport(Moment receivedAt) {
-        reportingSince = Moment.earlier(reportingSince, receivedAt);
-        return hasReportedFor(receivedAt, voteTimeout());
-    }
-
-    /** Whether the peer's present generation has been reporting for at least that long. */
-    boolean hasReportedFor(Moment now, Duration time) {
-        return !reportingSince.equals(Moment.NEVER) && now.hasReached(reportingSince.plus(time));
-    }
-
-    /** Discounts the reports so far, because a recording can play for any length of time. */
-    public void restartReportingPeriod() {
-        reportingSince = Moment.NEVER;
-    }
-
-    /** For a peer without a report: records that it holds nothing. */
-    public void assumeIdle() {
-        state = state.afterIndirectReport(/* verified= */ true);
-    }
-
-    /** For a peer without a report: sets its vote timeout. */
-    public void assumeVoteTimeout(Duration timeout) {
-        voteTimeout = timeout;
-    }
-
-    public void markHeartbeat3() {
-        heartbeat3 = true;
-    }
-
-    // ---- generations ----
-
-    /** Starts a new peer generation: its earlier reports are void, but votes for it remain. */
-    public void beginGeneration() {
-        discardReport(new Unverified());
-        report.beginGeneration();
-        votes.beginGeneration();
-        heartbeat3 = false;
-    }
-
-    public void recordShutdown() {
-        discardReport(state.afterShutdownNotice());
-    }
-
-    /** Records that all generations up to this one have ended. */
-    public void confirmOff(Generation generation, OffEvidence evidence) {
-        discardReport(state.afterConfirmedOff(generation, evidence));
-        peer.stopAwaiting();
-        if (awaitsFence()) {
-            fencing = Fencing.AVAILABLE;
-        }
-    }
-
-    private void discardReport(PeerState next) {
-        state = next;
-        report.discard();
-        abstains = false;
-        restartReportingPeriod();
-    }
-
-    /**
-     * Discards the confirmation that the peer is off, because its heartbeats have resumed or a
-     * newer generation is known.
-     */
-    public void clearConfirmedOff() {
-        state = state.withoutConfirmation();
-    }
-
-    /** Other nodes receive a newer generation, so the peer's fencing or shutdown is obsolete. */
-    public void onRestartedElsewhere() {
-        if (state.hasEnded()) {
-            state = new Unverified();
-        }
-    }
-
-    /** Restores the peer's generation as a previous daemon on this host stored it. */
-    public void restoreGeneration(Generation stored) {
-        storedOrRelayedGeneration = stored;
-    }
-
-    /** The peer's newest known generation. */
-    public Generation newestKnownGeneration() {
-        return storedOrRelayedGeneration.compareTo(peer.generation()) > 0
-                ? storedOrRelayedGeneration
-                : peer.generation();
-    }
-
-    /** The newest generation that is confirmed off, or the given one without a confirmation. */
-    public Generation generationOffOr(Generation otherwise) {
-        return state instanceof Off off ? off.upTo() : otherwise;
-    }
-
-    // ---- input from other rules ----
-
-    void setPolicy(Policy changed) {
-        policy = changed;
-    }
-
-    /**
-     * Marks the peer as using Heartbeat 3's protocol. Its claims then arrive as a {@link
-     * LegacyPeerReport}, and {@link #asOnlyPeer} returns the given state.
-     */
-    public void setLegacyPeer(OnlyPeer legacyState) {
-        legacyPeer = Optional.of(legacyState);
-    }
-
-    public void setFencing(Fencing derived) {
-        fencing = derived;
-    }
-
-    /** Sets whether the peer blocks takeover because this node may be the isolated one. */
-    public void setAwaitsTiebreak(boolean undecided) {
-        awaitsTiebreak = undecided;
-    }
-
-    // ---- queries ----
-
-    @Override
-    public Peer peer() {
-        return peer;
-    }
-
-    public PeerState state() {
-        return state;
-    }
-
-    public PeerReport report() {
-        return report;
-    }
-
-    public PeerVotes votes() {
-        return votes;
-    }
-
-    public boolean usesLegacyProtocol() {
-        return legacyPeer.isPresent();
-    }
-
-    public OnlyPeer asOnlyPeer() {
-        return legacyPeer.orElse(this);
-    }
-
-    public Summary summaryForChangeDetection(Moment now) {
-        return new Summary(
-                peer.isAlive(),
-                state,
-                fencing,
-                isReadyToOwnGroups(),
-                isGone(now),
-                hasOneWayLink(now),
-                awaitsTiebreak,
-                abstains,
-                heartbeat3,
-                voteTimeout,
-                peer.healthReport());
-    }
-
-    /** Whether the peer is alive and its report acknowledges this generation of this node. */
-    public boolean hasTwoWayContact() {
-        return state instanceof Acknowledging && peer.isAlive();
-    }
-
-    /**
-     * Whether the peer has reported receiving no heartbeats from this node for too long to be a
-     * network delay.
-     */
-    boolean hasOneWayLink(Moment now) {
-        return state.isReportCurrent()
-                && peer.hasOneWayLinkFor(
-                        now, policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS));
-    }
-
-    /** Whether the peer is alive, and has neither shut down nor been fenced. */
-    public boolean isLiveMember() {
-        return peer.isAlive() && !state.hasEnded();
-    }
-
-    /** Whether the peer is dead and will be {@link #isGone} once its vote timeout has passed. */
-    public boolean isAwaitingVoteTimeout(Moment now) {
-        return peer.isDead() && !goneAt().equals(Moment.NEVER) && !isGone(now);
-    }
-
-    @Override
-    public boolean hasShutDown() {
-        return state.hasShutDown();
-    }
-
-    /** Whether the peer was confirmed off, and has sent no heartbeat since. */
-    public boolean isConfirmedOff() {
-        return state instanceof Off;
-    }
-
-    public boolean awaitsFence() {
-        return fencing == Fencing.AWAITED;
-    }
-
-    /**
-     * Whether a majority is required and some node can fence this peer. If so, silence alone does
-     * not release the peer's groups.
-     */
-    boolean isFenceable() {
-        return fencing != Fencing.UNAVAILABLE && policy.requiresMajority();
-    }
-
-    /** Whether the peer requests fencing because one of its resources failed to stop. */
-    public boolean requestsFencing() {
-        return peer.isAlive() && peer.fencingState().requestsFencing();
-    }
-
-    boolean hasEverReported() {
-        return hasEverReported;
-    }
-
-    @Override
-    public boolean hasReportedToThisGeneration() {
-        return state instanceof Acknowledging;
-    }
-
-    @Override
-    public boolean hasAcknowledgedSince(Moment moment) {
-        return votes.acknowledgedAt().hasReached(moment);
-    }
-
-    @Override
-    public Moment lastContactAt() {
-        return votes.acknowledgedAt();
-    }
-
-    @Override
-    public boolean isHeartbeat4j() {
-        return !heartbeat3;
-    }
-
-    /** Whether the peer is active but sends no ownership report, as Heartbeat 3 does. */
-    @Override
-    public boolean isHeartbeat3() {
-        return heartbeat3;
-    }
-
-    // ---- the parts of the report that count only during two-way contact ----
-
-    public Optional<OwnershipReport> ownershipReport() {
-        return hasTwoWayContact() ? report.received() : Optional.empty();
-    }
-
-    /** Whether the peer receives heartbeats from this node, but none from the given node. */
-    public boolean missesHeartbeatsOf(NodeName node) {
-        return ownershipReport()
-                .filter(it -> it.echoes().size() < policy.nodes().size() - 1)
-                .filter(it -> it.findEcho(node).isEmpty())
-                .isPresent();
-    }
-
-    /** This peer's fencing entry for a node that it does not reach. */
-    public Optional<FencingState.Silent> fencingEntryFor(NodeName node) {
-        return peer.fencingState().silent().stream()
-                .filter(it -> hasTwoWayContact() && it.node().equals(node))
-                .findFirst();
-    }
-
-    public Optional<NodeName> reportedVote(GroupName group) {
-        return entryIfInContact(group).flatMap(OwnershipReport.Entry::vote);
-    }
-
-    public Optional<OwnershipReport.Handover> reportedHandover(GroupName group) {
-        return entryIfInContact(group).flatMap(OwnershipReport.Entry::handover);
-    }
-
-    private Optional<OwnershipReport.Entry> entryIfInContact(GroupName group) {
-        return hasTwoWayContact()
-                ? Optional.ofNullable(report.entries().get(group))
-                : Optional.empty();
-    }
-
-    /** Whether the peer reports that it takes groups and has quorum. */
-    public boolean isReadyToOwnGroups() {
-        return ownershipReport().filter(it -> it.ready() && it.quorate()).isPresent();
-    }
+  /** What the fencing rules have derived for the peer in this step. */
+  public enum Fencing {
+    /** No node can fence the peer. */
+    UNAVAILABLE,
+    AVAILABLE,
+
+    /** The peer is dead, and blocks takeover until it is off. */
+    AWAITED
+  }
+
+  /** The part of the peer's state that affects all groups, for change detection. */
+  public record Summary(
+      boolean alive,
+      PeerState state,
+      Fencing fencing,
+      boolean ready,
+      boolean gone,
+      boolean oneWayLink,
+      boolean awaitsTiebreak,
+      boolean abstains,
+      boolean heartbeat3,
+      Duration voteTimeout,
+      HealthReport healthReport) {}
+
+  private final Peer peer;
+  private final PeerReport report;
+  private final PeerVotes votes = new PeerVotes();
+  private PeerState state = new Unverified();
+  private Fencing fencing = Fencing.UNAVAILABLE;
+  private Optional<OnlyPeer> legacyPeer = Optional.empty();
+  private Moment reportingSince = Moment.NEVER;
+  private Generation storedOrRelayedGeneration = Generation.UNKNOWN;
+  private Policy policy;
+  private Duration voteTimeout;
+
+  /** Set by the first report of any generation of the peer, and never cleared. */
+  private boolean hasEverReported;
+
+  /** Set by an active heartbeat without a report; cleared by a report or a new generation. */
+  private boolean heartbeat3;
+
+  /** Derived in each step: it is dead, but the tie-breaker does not allow a takeover yet. */
+  private boolean awaitsTiebreak;
+
+  /** Derived by {@link #updateAbstention}: a group can be taken without its vote. */
+  private boolean abstains;
+
+  PeerOwnershipState(Peer peer, Policy policy, Duration voteTimeout) {
+    this.peer = peer;
+    this.report = new PeerReport(peer);
+    this.policy = policy;
+    this.voteTimeout = voteTimeout;
+  }
+
+  // ---- the safety conditions ----
+
+  /** Whether the peer may be running the group. */
+  public boolean mayBeRunning(Moment now, GroupName group) {
+    return switch (state) {
+      case Off _ -> false;
+      // Fencing is awaited only if another node knows of a later generation.
+      case ShutDown _ -> awaitsFence();
+      case OneWay _, Acknowledging _ -> mayRunAccordingToReport(now, group);
+      case Unverified _ -> mayRunAnything(now) || mayRunAccordingToReport(now, group);
+    };
+  }
+
+  private boolean mayRunAccordingToReport(Moment now, GroupName group) {
+    if (!policy.requiresMajority() && peer.isDead() && !isGone(now)) {
+      // It needs no votes, so it may have taken anything since its last report.
+      return true;
+    }
+    Stance stance = stance(now, group);
+    return awaitsFence() ? stance.holdsVotes() : stance.mayBeRunning();
+  }
+
+  /** For a peer without a current report. */
+  private boolean mayRunAnything(Moment now) {
+    // A restart voids its report, but stops none of its resources.
+    boolean restarted = hasEverReported && report.received().isEmpty();
+    return peer.isAlive() || mustBeFenced() || (restarted && !isGone(now));
+  }
+
+  /** Whether the peer can be assumed to run nothing, regardless of any votes. */
+  public boolean isGone(Moment now) {
+    return switch (state) {
+      case ShutDown _, Off _ -> true;
+      case Unverified _, OneWay _, Acknowledging _ -> peer.isDead() && now.hasReached(goneAt());
+    };
+  }
+
+  /** When {@link #isGone} becomes true by silence alone. */
+  public Moment goneAt() {
+    return state.hasEnded() || mustBeFenced() || awaitsTiebreak
+        ? Moment.NEVER
+        : peer.lastHeartbeatAt().plus(voteTimeout());
+  }
+
+  /** For a generation that has not ended: its silence releases nothing. */
+  private boolean mustBeFenced() {
+    return awaitsFence() || (isFenceable() && peer.isDead() && mayHoldResources());
+  }
+
+  @Override
+  public boolean mayHoldResources() {
+    return !state.isReportCurrent()
+        || report.claimsAnyGroup()
+        || peer.adminReport().filter(AdminReport::hasUnprobedTargets).isPresent();
+  }
+
+  /**
+   * Whether any resource may be active on the peer, under any haresources. Heartbeat 3 never
+   * reports its file, so a legacy peer counts only while it is dead.
+   */
+  boolean hasUnknownResources(Moment now) {
+    return (usesLegacyProtocol() ? peer.isDead() : state instanceof Unverified && !heartbeat3)
+        && !isGone(now);
+  }
+
+  /** The peer's reported stance, valid until it is gone, even if it does not receive this node. */
+  public Stance stance(Moment now, GroupName group) {
+    OwnershipReport.Entry entry = report.entries().get(group);
+    return entry == null || entry.stance() == Stance.IDLE || isGone(now)
+        ? Stance.IDLE
+        : entry.stance();
+  }
+
+  /** The silence after which the peer has stopped its groups and its virtual IPs may be probed. */
+  public Duration voteTimeout() {
+    // If ownership does not depend on vote leases, it is enough that the peer is dead.
+    boolean usesVoteTimeout = VoteLease.isEnforced(policy) || !peer.wasSeenByAnyGeneration();
+    return Durations.longer(
+        peer.addressExpiryDelay(policy).orElse(Duration.ZERO),
+        usesVoteTimeout ? voteTimeout : peer.deadtime());
+  }
+
+  /** Whether taking a group requires this peer's vote when no majority decides. */
+  boolean isVoteRequired() {
+    return isLiveMember() && !abstains;
+  }
+
+  /**
+   * A peer that receives nothing from this node cannot vote. Its vote is not needed while it
+   * reports that it cannot take anything itself.
+   *
+   * @param tiebreakerReached whether this node reaches the tie-breaker, or none is configured
+   */
+  void updateAbstention(Moment now, Generation ownGeneration, boolean tiebreakerReached) {
+    abstains =
+        tiebreakerReached
+            && !usesLegacyProtocol()
+            && isLiveMember()
+            && hasOneWayLink(now)
+            && (report.received().filter(it -> !it.quorate()).isPresent()
+                || mustFenceUs(now, ownGeneration));
+  }
+
+  private boolean mustFenceUs(Moment now, Generation ownGeneration) {
+    // An attempt that has already reset this machine may still be confirmed, until its timeout.
+    boolean timedOut =
+        policy.fenceDevice().filter(it -> peer.hasOneWayLinkFor(now, it.limit())).isPresent();
+    return peer.fencingState().silent().stream()
+        .filter(it -> it.node().equals(policy.self()) && !it.off())
+        .anyMatch(it -> timedOut || it.generation().equals(ownGeneration));
+  }
+
+  // ---- reports ----
+
+  /** Applies a report unless a newer one is known; returns the groups that it changes. */
+  public Collection<GroupName> applyReport(
+      long sequence,
+      OwnershipReport incoming,
+      Acknowledgement acknowledgement,
+      Transmitter transmitter) {
+    if (state.hasEnded() || !report.isOlderThan(sequence)) {
+      return List.of();
+    }
+    Collection<GroupName> changedGroups = report.apply(sequence, incoming, policy.nodes());
+    heartbeat3 = false;
+    hasEverReported = true;
+    voteTimeout = incoming.voteTimeout();
+    boolean acknowledgesUs = acknowledgement.asPeer().isPresent();
+    state = state.afterReport(acknowledgesUs, recordAndVerifyReport(peer.lastHeartbeatAt()));
+    peer.setReceivesOurHeartbeats(peer.lastHeartbeatAt(), acknowledgesUs);
+    acknowledgement
+        .asPeer()
+        .ifPresentOrElse(
+            it -> votes.record(report.entries(), it, transmitter.heartbeatSentAt(it)),
+            votes::onUnacknowledgedReport);
+    return changedGroups;
+  }
+
+  /** Applies a translated report; the entries of a dead peer remain. */
+  public void applyReport(Moment now, LegacyPeerReport incoming) {
+    if (isConfirmedOff() || !peer.isAlive()) {
+      return;
+    }
+    state = state.afterLegacyReport(incoming);
+    voteTimeout = peer.healthReport().tiebreakWait().orElse(VoteLease.timeoutOf(policy));
+    report.applyTranslated(
+        new OwnershipReport(
+            incoming.ready(), /* quorate= */ true, voteTimeout, List.of(), incoming.entries()));
+    votes.recordTranslated(
+        now, incoming.acknowledgesUs() ? report.entries() : Collections.emptyMap());
+  }
+
+  /** Accepts a newer report of this peer from another node; returns the groups it changes. */
+  Collection<GroupName> applyRelayedReport(Moment now, Report incoming) {
+    Generation known = generationOffOr(newestKnownGeneration());
+    boolean ended = state.hasEnded() && incoming.generation().compareTo(known) <= 0;
+    if (!isFenceable() || !peer.isDead() || ended || !report.isOlderThan(incoming)) {
+      return List.of();
+    }
+    onRestartedElsewhere();
+    state = state.afterIndirectReport(recordAndVerifyReport(now));
+    if (state.isReportCurrent() || incoming.generation().compareTo(storedOrRelayedGeneration) > 0) {
+      storedOrRelayedGeneration = incoming.generation();
+    }
+    return report.applyRelayed(incoming);
+  }
+
+  /**
+   * Records the arrival of a report; returns true once the peer has been reporting for a vote
+   * timeout. The first heartbeat that this generation receives may be a delayed one, so a report
+   * that does not acknowledge this node counts only after that period.
+   */
+  private boolean recordAndVerifyReport(Moment receivedAt) {
+    reportingSince = Moment.earlier(reportingSince, receivedAt);
+    return hasReportedFor(receivedAt, voteTimeout());
+  }
+
+  /** Whether the peer's present generation has been reporting for at least that long. */
+  boolean hasReportedFor(Moment now, Duration time) {
+    return !reportingSince.equals(Moment.NEVER) && now.hasReached(reportingSince.plus(time));
+  }
+
+  /** Discounts the reports so far, because a recording can play for any length of time. */
+  public void restartReportingPeriod() {
+    reportingSince = Moment.NEVER;
+  }
+
+  /** For a peer without a report: records that it holds nothing. */
+  public void assumeIdle() {
+    state = state.afterIndirectReport(/* verified= */ true);
+  }
+
+  /** For a peer without a report: sets its vote timeout. */
+  public void assumeVoteTimeout(Duration timeout) {
+    voteTimeout = timeout;
+  }
+
+  public void markHeartbeat3() {
+    heartbeat3 = true;
+  }
+
+  // ---- generations ----
+
+  /** Starts a new peer generation: its earlier reports are void, but votes for it remain. */
+  public void beginGeneration() {
+    discardReport(new Unverified());
+    report.beginGeneration();
+    votes.beginGeneration();
+    heartbeat3 = false;
+  }
+
+  public void recordShutdown() {
+    discardReport(state.afterShutdownNotice());
+  }
+
+  /** Records that all generations up to this one have ended. */
+  public void confirmOff(Generation generation, OffEvidence evidence) {
+    discardReport(state.afterConfirmedOff(generation, evidence));
+    peer.stopAwaiting();
+    if (awaitsFence()) {
+      fencing = Fencing.AVAILABLE;
+    }
+  }
+
+  private void discardReport(PeerState next) {
+    state = next;
+    report.discard();
+    abstains = false;
+    restartReportingPeriod();
+  }
+
+  /**
+   * Discards the confirmation that the peer is off, because its heartbeats have resumed or a newer
+   * generation is known.
+   */
+  public void clearConfirmedOff() {
+    state = state.withoutConfirmation();
+  }
+
+  /** Other nodes receive a newer generation, so the peer's fencing or shutdown is obsolete. */
+  public void onRestartedElsewhere() {
+    if (state.hasEnded()) {
+      state = new Unverified();
+    }
+  }
+
+  /** Restores the peer's generation as a previous daemon on this host stored it. */
+  public void restoreGeneration(Generation stored) {
+    storedOrRelayedGeneration = stored;
+  }
+
+  /** The peer's newest known generation. */
+  public Generation newestKnownGeneration() {
+    return storedOrRelayedGeneration.compareTo(peer.generation()) > 0
+        ? storedOrRelayedGeneration
+        : peer.generation();
+  }
+
+  /** The newest generation that is confirmed off, or the given one without a confirmation. */
+  public Generation generationOffOr(Generation otherwise) {
+    return state instanceof Off off ? off.upTo() : otherwise;
+  }
+
+  // ---- input from other rules ----
+
+  void setPolicy(Policy changed) {
+    policy = changed;
+  }
+
+  /**
+   * Marks the peer as using Heartbeat 3's protocol. Its claims then arrive as a {@link
+   * LegacyPeerReport}, and {@link #asOnlyPeer} returns the given state.
+   */
+  public void setLegacyPeer(OnlyPeer legacyState) {
+    legacyPeer = Optional.of(legacyState);
+  }
+
+  public void setFencing(Fencing derived) {
+    fencing = derived;
+  }
+
+  /** Sets whether the peer blocks takeover because this node may be the isolated one. */
+  public void setAwaitsTiebreak(boolean undecided) {
+    awaitsTiebreak = undecided;
+  }
+
+  // ---- queries ----
+
+  @Override
+  public Peer peer() {
+    return peer;
+  }
+
+  public PeerState state() {
+    return state;
+  }
+
+  public PeerReport report() {
+    return report;
+  }
+
+  public PeerVotes votes() {
+    return votes;
+  }
+
+  public boolean usesLegacyProtocol() {
+    return legacyPeer.isPresent();
+  }
+
+  public OnlyPeer asOnlyPeer() {
+    return legacyPeer.orElse(this);
+  }
+
+  public Summary summaryForChangeDetection(Moment now) {
+    return new Summary(
+        peer.isAlive(),
+        state,
+        fencing,
+        isReadyToOwnGroups(),
+        isGone(now),
+        hasOneWayLink(now),
+        awaitsTiebreak,
+        abstains,
+        heartbeat3,
+        voteTimeout,
+        peer.healthReport());
+  }
+
+  /** Whether the peer is alive and its report acknowledges this generation of this node. */
+  public boolean hasTwoWayContact() {
+    return state instanceof Acknowledging && peer.isAlive();
+  }
+
+  /**
+   * Whether the peer has reported receiving no heartbeats from this node for too long to be a
+   * network delay.
+   */
+  boolean hasOneWayLink(Moment now) {
+    return state.isReportCurrent()
+        && peer.hasOneWayLinkFor(now, policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS));
+  }
+
+  /** Whether the peer is alive, and has neither shut down nor been fenced. */
+  public boolean isLiveMember() {
+    return peer.isAlive() && !state.hasEnded();
+  }
+
+  /** Whether the peer is dead and will be {@link #isGone} once its vote timeout has passed. */
+  public boolean isAwaitingVoteTimeout(Moment now) {
+    return peer.isDead() && !goneAt().equals(Moment.NEVER) && !isGone(now);
+  }
+
+  @Override
+  public boolean hasShutDown() {
+    return state.hasShutDown();
+  }
+
+  /** Whether the peer was confirmed off, and has sent no heartbeat since. */
+  public boolean isConfirmedOff() {
+    return state instanceof Off;
+  }
+
+  public boolean awaitsFence() {
+    return fencing == Fencing.AWAITED;
+  }
+
+  /**
+   * Whether a majority is required and some node can fence this peer. If so, silence alone does not
+   * release the peer's groups.
+   */
+  boolean isFenceable() {
+    return fencing != Fencing.UNAVAILABLE && policy.requiresMajority();
+  }
+
+  /** Whether the peer requests fencing because one of its resources failed to stop. */
+  public boolean requestsFencing() {
+    return peer.isAlive() && peer.fencingState().requestsFencing();
+  }
+
+  boolean hasEverReported() {
+    return hasEverReported;
+  }
+
+  @Override
+  public boolean hasReportedToThisGeneration() {
+    return state instanceof Acknowledging;
+  }
+
+  @Override
+  public boolean hasAcknowledgedSince(Moment moment) {
+    return votes.acknowledgedAt().hasReached(moment);
+  }
+
+  @Override
+  public Moment lastContactAt() {
+    return votes.acknowledgedAt();
+  }
+
+  @Override
+  public boolean isHeartbeat4j() {
+    return !heartbeat3;
+  }
+
+  /** Whether the peer is active but sends no ownership report, as Heartbeat 3 does. */
+  @Override
+  public boolean isHeartbeat3() {
+    return heartbeat3;
+  }
+
+  // ---- the parts of the report that count only during two-way contact ----
+
+  public Optional<OwnershipReport> ownershipReport() {
+    return hasTwoWayContact() ? report.received() : Optional.empty();
+  }
+
+  /** Whether the peer receives heartbeats from this node, but none from the given node. */
+  public boolean missesHeartbeatsOf(NodeName node) {
+    return ownershipReport()
+        .filter(it -> it.echoes().size() < policy.nodes().size() - 1)
+        .filter(it -> it.findEcho(node).isEmpty())
+        .isPresent();
+  }
+
+  /** This peer's fencing entry for a node that it does not reach. */
+  public Optional<FencingState.Silent> fencingEntryFor(NodeName node) {
+    return peer.fencingState().silent().stream()
+        .filter(it -> hasTwoWayContact() && it.node().equals(node))
+        .findFirst();
+  }
+
+  public Optional<NodeName> reportedVote(GroupName group) {
+    return entryIfInContact(group).flatMap(OwnershipReport.Entry::vote);
+  }
+
+  public Optional<OwnershipReport.Handover> reportedHandover(GroupName group) {
+    return entryIfInContact(group).flatMap(OwnershipReport.Entry::handover);
+  }
+
+  private Optional<OwnershipReport.Entry> entryIfInContact(GroupName group) {
+    return hasTwoWayContact() ? Optional.ofNullable(report.entries().get(group)) : Optional.empty();
+  }
+
+  /** Whether the peer reports that it takes groups and has quorum. */
+  public boolean isReadyToOwnGroups() {
+    return ownershipReport().filter(it -> it.ready() && it.quorate()).isPresent();
+  }
 }

@@ -1,8 +1,8 @@
 package heartbeat4j.protocol.safety.voting;
 
+import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.message.ConfigDigest;
 import heartbeat4j.protocol.model.message.Connectivity;
 import heartbeat4j.protocol.model.message.Connectivity.Holder;
@@ -12,7 +12,6 @@ import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
 import heartbeat4j.protocol.model.message.OwnershipReport.Entry;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.resource.GroupName;
-
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,194 +25,186 @@ import java.util.function.Predicate;
  * PeerOwnershipState} decides how far it can be trusted.
  */
 public final class PeerReport {
-    /** In place of the haresources checksum of a peer that has not sent one. */
-    private static final String NO_CHECKSUM = "-";
+  /** In place of the haresources checksum of a peer that has not sent one. */
+  private static final String NO_CHECKSUM = "-";
 
-    private final Peer peer;
+  private final Peer peer;
 
-    /** For each node that the report acknowledges, when that acknowledgement last advanced. */
-    private final Map<NodeName, Moment> echoAdvancedAt = new TreeMap<>();
+  /** For each node that the report acknowledges, when that acknowledgement last advanced. */
+  private final Map<NodeName, Moment> echoAdvancedAt = new TreeMap<>();
 
-    private Optional<OwnershipReport> received = Optional.empty();
+  private Optional<OwnershipReport> received = Optional.empty();
 
-    /** Present while it is newer than {@link #received}. */
-    private Optional<Report> relayed = Optional.empty();
+  /** Present while it is newer than {@link #received}. */
+  private Optional<Report> relayed = Optional.empty();
 
-    private long sequence;
-    private Map<GroupName, Entry> entries = new LinkedHashMap<>();
-    private List<Entry> handovers = List.of();
-    private List<GroupName> ownedBundles = List.of();
-    private String haresourcesChecksum = NO_CHECKSUM;
+  private long sequence;
+  private Map<GroupName, Entry> entries = new LinkedHashMap<>();
+  private List<Entry> handovers = List.of();
+  private List<GroupName> ownedBundles = List.of();
+  private String haresourcesChecksum = NO_CHECKSUM;
 
-    PeerReport(Peer peer) {
-        this.peer = peer;
+  PeerReport(Peer peer) {
+    this.peer = peer;
+  }
+
+  // ---- input; each method that returns groups returns those whose entries have changed ----
+
+  void discard() {
+    received = Optional.empty();
+    relayed = Optional.empty();
+    setEntries(List.of());
+  }
+
+  void beginGeneration() {
+    sequence = 0;
+  }
+
+  boolean isOlderThan(long otherSequence) {
+    return sequence < otherSequence;
+  }
+
+  boolean isOlderThan(Report other) {
+    return peer.isNewerHeartbeat(other.generation(), other.beat())
+        && relayed.map(it -> other.isNewerThan(it.generation(), it.beat())).orElse(true);
+  }
+
+  Collection<GroupName> apply(long newSequence, OwnershipReport incoming, List<NodeName> nodes) {
+    boolean unchanged =
+        relayed.isEmpty()
+            && received.filter(it -> it.entries().equals(incoming.entries())).isPresent();
+    for (Echo echo : incoming.echoes()) {
+      if (nodes.contains(echo.node()) && findEcho(echo.node()).filter(echo::equals).isEmpty()) {
+        echoAdvancedAt.put(echo.node(), peer.lastHeartbeatAt());
+      }
     }
+    sequence = newSequence;
+    received = Optional.of(incoming);
+    relayed = Optional.empty();
+    return unchanged ? List.of() : setEntries(incoming.entries());
+  }
 
-    // ---- input; each method that returns groups returns those whose entries have changed ----
+  Collection<GroupName> applyRelayed(Report incoming) {
+    relayed = Optional.of(incoming);
+    haresourcesChecksum = incoming.haresources();
+    return setEntries(incoming.claims());
+  }
 
-    void discard() {
-        received = Optional.empty();
-        relayed = Optional.empty();
-        setEntries(List.of());
+  void applyTranslated(OwnershipReport incoming) {
+    received = Optional.of(incoming);
+    setEntries(incoming.entries());
+  }
+
+  private Collection<GroupName> setEntries(List<Entry> incoming) {
+    Map<GroupName, Entry> before = entries;
+    entries = new LinkedHashMap<>();
+    incoming.forEach(entry -> entries.putIfAbsent(entry.group(), entry));
+    handovers = entries.values().stream().filter(it -> it.handover().isPresent()).toList();
+    ownedBundles = bundlesWith(Stance.OWNING::equals);
+    return OwnershipReport.changedGroups(before, entries);
+  }
+
+  /**
+   * Records the configuration of the peer's newest heartbeat.
+   *
+   * @param readable this node could tell which groups the heartbeat reports on
+   */
+  public void applyConfigDigest(ConfigDigest digest, boolean readable) {
+    boolean reloading = digest.held().filter(held -> !held.runs().isEmpty()).isPresent();
+    haresourcesChecksum =
+        reloading || !readable
+            ? Holder.UNDEFINED
+            : digest.sums().getOrDefault(ConfigDigest.GROUPS, NO_CHECKSUM);
+  }
+
+  /** Clears the peer's recent start failure, because the peer requests the group itself. */
+  public void clearStartFailure(GroupName group) {
+    Entry last = entries.get(group);
+    if (last != null && last.stance() == Stance.UNFIT) {
+      entries.put(group, new Entry(group, Stance.IDLE, last.vote(), last.handover()));
     }
+  }
 
-    void beginGeneration() {
-        sequence = 0;
+  // ---- groups ----
+
+  Map<GroupName, Entry> entries() {
+    return entries;
+  }
+
+  /** The entries that hand a bundle over. */
+  public List<Entry> handovers() {
+    return handovers;
+  }
+
+  List<GroupName> ownedBundles() {
+    return ownedBundles;
+  }
+
+  /** The bundles that the peer runs or is stopping. */
+  public List<GroupName> heldBundles() {
+    return bundlesWith(Stance::mayBeRunning);
+  }
+
+  private List<GroupName> bundlesWith(Predicate<Stance> stance) {
+    return entries.values().stream()
+        .filter(entry -> stance.test(entry.stance()))
+        .map(Entry::group)
+        .toList();
+  }
+
+  boolean claimsAnyGroup() {
+    return haresourcesChecksum.equals(Holder.UNDEFINED)
+        || entries.values().stream().anyMatch(entry -> entry.stance().holdsVotes());
+  }
+
+  /** See {@link Holder#haresources}. */
+  String haresourcesChecksum() {
+    return haresourcesChecksum;
+  }
+
+  /**
+   * Whether the peer may run resources that the haresources with this checksum assigns to other
+   * groups.
+   */
+  boolean mayHoldUnderOtherConfig(String checksum) {
+    boolean same = haresourcesChecksum.equals(checksum) && !checksum.equals(Holder.UNDEFINED);
+    return !same
+        && !haresourcesChecksum.equals(NO_CHECKSUM)
+        && !checksum.equals(NO_CHECKSUM)
+        && claimsAnyGroup();
+  }
+
+  /** The peer's claims, for nodes that do not receive its heartbeats. */
+  Report toRelay() {
+    if (relayed.isPresent()) {
+      return relayed.get();
     }
+    List<Entry> claims =
+        entries.values().stream()
+            .filter(it -> it.stance().holdsVotes())
+            .map(it -> new Entry(it.group(), it.stance(), Optional.empty(), Optional.empty()))
+            .toList();
+    return new Report(peer.name(), peer.generation(), sequence, haresourcesChecksum, claims);
+  }
 
-    boolean isOlderThan(long otherSequence) {
-        return sequence < otherSequence;
-    }
+  // ---- connectivity ----
 
-    boolean isOlderThan(Report other) {
-        return peer.isNewerHeartbeat(other.generation(), other.beat())
-                && relayed.map(it -> other.isNewerThan(it.generation(), it.beat())).orElse(true);
-    }
+  /** The last report from the peer itself, even one that does not acknowledge this node. */
+  public Optional<OwnershipReport> received() {
+    return received;
+  }
 
-    Collection<GroupName> apply(long newSequence, OwnershipReport incoming, List<NodeName> nodes) {
-        boolean unchanged =
-                relayed.isEmpty()
-                        && received.filter(it -> it.entries().equals(incoming.entries()))
-                                .isPresent();
-        for (Echo echo : incoming.echoes()) {
-            if (nodes.contains(echo.node())
-                    && findEcho(echo.node()).filter(echo::equals).isEmpty()) {
-                echoAdvancedAt.put(echo.node(), peer.lastHeartbeatAt());
-            }
-        }
-        sequence = newSequence;
-        received = Optional.of(incoming);
-        relayed = Optional.empty();
-        return unchanged ? List.of() : setEntries(incoming.entries());
-    }
+  /** Earlier releases do not send it. */
+  Optional<Connectivity> connectivity() {
+    return received.flatMap(OwnershipReport::connectivity);
+  }
 
-    Collection<GroupName> applyRelayed(Report incoming) {
-        relayed = Optional.of(incoming);
-        haresourcesChecksum = incoming.haresources();
-        return setEntries(incoming.claims());
-    }
+  /** When the peer last reported a new heartbeat of the node; empty if it receives none. */
+  public Optional<Moment> lastReceptionOf(NodeName node) {
+    return findEcho(node).map(_ -> echoAdvancedAt.get(node));
+  }
 
-    void applyTranslated(OwnershipReport incoming) {
-        received = Optional.of(incoming);
-        setEntries(incoming.entries());
-    }
-
-    private Collection<GroupName> setEntries(List<Entry> incoming) {
-        Map<GroupName, Entry> before = entries;
-        entries = new LinkedHashMap<>();
-        incoming.forEach(entry -> entries.putIfAbsent(entry.group(), entry));
-        handovers = entries.values().stream().filter(it -> it.handover().isPresent()).toList();
-        ownedBundles = bundlesWith(Stance.OWNING::equals);
-        return OwnershipReport.changedGroups(before, entries);
-    }
-
-    /**
-     * Records the configuration of the peer's newest heartbeat.
-     *
-     * @param readable this node could tell which groups the heartbeat reports on
-     */
-    public void applyConfigDigest(ConfigDigest digest, boolean readable) {
-        boolean reloading = digest.held().filter(held -> !held.runs().isEmpty()).isPresent();
-        haresourcesChecksum =
-                reloading || !readable
-                        ? Holder.UNDEFINED
-                        : digest.sums().getOrDefault(ConfigDigest.GROUPS, NO_CHECKSUM);
-    }
-
-    /** Clears the peer's recent start failure, because the peer requests the group itself. */
-    public void clearStartFailure(GroupName group) {
-        Entry last = entries.get(group);
-        if (last != null && last.stance() == Stance.UNFIT) {
-            entries.put(group, new Entry(group, Stance.IDLE, last.vote(), last.handover()));
-        }
-    }
-
-    // ---- groups ----
-
-    Map<GroupName, Entry> entries() {
-        return entries;
-    }
-
-    /** The entries that hand a bundle over. */
-    public List<Entry> handovers() {
-        return handovers;
-    }
-
-    List<GroupName> ownedBundles() {
-        return ownedBundles;
-    }
-
-    /** The bundles that the peer runs or is stopping. */
-    public List<GroupName> heldBundles() {
-        return bundlesWith(Stance::mayBeRunning);
-    }
-
-    private List<GroupName> bundlesWith(Predicate<Stance> stance) {
-        return entries.values().stream()
-                .filter(entry -> stance.test(entry.stance()))
-                .map(Entry::group)
-                .toList();
-    }
-
-    boolean claimsAnyGroup() {
-        return haresourcesChecksum.equals(Holder.UNDEFINED)
-                || entries.values().stream().anyMatch(entry -> entry.stance().holdsVotes());
-    }
-
-    /** See {@link Holder#haresources}. */
-    String haresourcesChecksum() {
-        return haresourcesChecksum;
-    }
-
-    /**
-     * Whether the peer may run resources that the haresources with this checksum assigns to other
-     * groups.
-     */
-    boolean mayHoldUnderOtherConfig(String checksum) {
-        boolean same = haresourcesChecksum.equals(checksum) && !checksum.equals(Holder.UNDEFINED);
-        return !same
-                && !haresourcesChecksum.equals(NO_CHECKSUM)
-                && !checksum.equals(NO_CHECKSUM)
-                && claimsAnyGroup();
-    }
-
-    /** The peer's claims, for nodes that do not receive its heartbeats. */
-    Report toRelay() {
-        if (relayed.isPresent()) {
-            return relayed.get();
-        }
-        List<Entry> claims =
-                entries.values().stream()
-                        .filter(it -> it.stance().holdsVotes())
-                        .map(
-                                it ->
-                                        new Entry(
-                                                it.group(),
-                                                it.stance(),
-                                                Optional.empty(),
-                                                Optional.empty()))
-                        .toList();
-        return new Report(peer.name(), peer.generation(), sequence, haresourcesChecksum, claims);
-    }
-
-    // ---- connectivity ----
-
-    /** The last report from the peer itself, even one that does not acknowledge this node. */
-    public Optional<OwnershipReport> received() {
-        return received;
-    }
-
-    /** Earlier releases do not send it. */
-    Optional<Connectivity> connectivity() {
-        return received.flatMap(OwnershipReport::connectivity);
-    }
-
-    /** When the peer last reported a new heartbeat of the node; empty if it receives none. */
-    public Optional<Moment> lastReceptionOf(NodeName node) {
-        return findEcho(node).map(_ -> echoAdvancedAt.get(node));
-    }
-
-    private Optional<Echo> findEcho(NodeName node) {
-        return received.flatMap(it -> it.findEcho(node));
-    }
+  private Optional<Echo> findEcho(NodeName node) {
+    return received.flatMap(it -> it.findEcho(node));
+  }
 }

@@ -3,9 +3,8 @@ package heartbeat4j.protocol.safety.voting;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.resources.Reclaim;
 import heartbeat4j.protocol.model.message.Connectivity;
-
+import heartbeat4j.protocol.resources.Reclaim;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -17,90 +16,89 @@ import java.util.TreeMap;
  * after its return.
  */
 final class ReturningPeers {
-    /** The last two-way contact with one peer, and what has happened since. */
-    private static final class Contact {
-        Generation generation = Generation.UNKNOWN;
-        Moment at = Moment.LONG_AGO;
+  /** The last two-way contact with one peer, and what has happened since. */
+  private static final class Contact {
+    Generation generation = Generation.UNKNOWN;
+    Moment at = Moment.LONG_AGO;
 
-        /** Set while the peer is dead; cleared when it is back. */
-        boolean wasDead;
+    /** Set while the peer is dead; cleared when it is back. */
+    boolean wasDead;
 
-        /** Set while the peer lists this node as dead; cleared once it has ceased to. */
-        boolean declaredUsDead;
+    /** Set while the peer lists this node as dead; cleared once it has ceased to. */
+    boolean declaredUsDead;
+  }
+
+  private final Electorate electorate;
+  private final Map<NodeName, Contact> contacts = new TreeMap<>();
+
+  ReturningPeers(Electorate electorate) {
+    this.electorate = electorate;
+  }
+
+  /** Requests a {@link Reclaim} of each group that a peer's return puts in doubt. */
+  void update(Collection<ClaimState> claims) {
+    for (PeerOwnershipState member : electorate.peers()) {
+      Contact contact = contacts.computeIfAbsent(member.name(), _ -> new Contact());
+      boolean listsUsAsDead =
+          member
+              .report()
+              .connectivity()
+              .filter(it -> it.declaredDead().contains(electorate.self()))
+              .isPresent();
+      contact.wasDead |= member.peer().isDead();
+      contact.declaredUsDead |= listsUsAsDead;
+      if (!member.hasTwoWayContact() || listsUsAsDead) {
+        continue;
+      }
+      findDoubt(member, contact)
+          .ifPresent(
+              reclaim ->
+                  claims.stream()
+                      .filter(it -> mayHaveOverlapped(member, contact, it))
+                      .forEach(it -> it.requestReclaim(reclaim)));
+      contact.generation = member.peer().generation();
+      contact.at = member.peer().lastHeartbeatAt();
+      contact.wasDead = false;
+      contact.declaredUsDead = false;
     }
+  }
 
-    private final Electorate electorate;
-    private final Map<NodeName, Contact> contacts = new TreeMap<>();
-
-    ReturningPeers(Electorate electorate) {
-        this.electorate = electorate;
+  private Optional<Reclaim> findDoubt(PeerOwnershipState member, Contact contact) {
+    boolean newGeneration = !member.peer().generation().equals(contact.generation);
+    boolean firstContact = contact.generation.equals(Generation.UNKNOWN);
+    if (!contact.declaredUsDead && !contact.wasDead && (!newGeneration || firstContact)) {
+      return Optional.empty();
     }
-
-    /** Requests a {@link Reclaim} of each group that a peer's return puts in doubt. */
-    void update(Collection<ClaimState> claims) {
-        for (PeerOwnershipState member : electorate.peers()) {
-            Contact contact = contacts.computeIfAbsent(member.name(), _ -> new Contact());
-            boolean listsUsAsDead =
-                    member.report()
-                            .connectivity()
-                            .filter(it -> it.declaredDead().contains(electorate.self()))
-                            .isPresent();
-            contact.wasDead |= member.peer().isDead();
-            contact.declaredUsDead |= listsUsAsDead;
-            if (!member.hasTwoWayContact() || listsUsAsDead) {
-                continue;
-            }
-            findDoubt(member, contact)
-                    .ifPresent(
-                            reclaim ->
-                                    claims.stream()
-                                            .filter(it -> mayHaveOverlapped(member, contact, it))
-                                            .forEach(it -> it.requestReclaim(reclaim)));
-            contact.generation = member.peer().generation();
-            contact.at = member.peer().lastHeartbeatAt();
-            contact.wasDead = false;
-            contact.declaredUsDead = false;
-        }
+    String doubt = ", and may have run the group too";
+    if (contact.declaredUsDead) {
+      return Optional.of(Reclaim.ofAll(member.name() + " had declared this node dead" + doubt));
     }
-
-    private Optional<Reclaim> findDoubt(PeerOwnershipState member, Contact contact) {
-        boolean newGeneration = !member.peer().generation().equals(contact.generation);
-        boolean firstContact = contact.generation.equals(Generation.UNKNOWN);
-        if (!contact.declaredUsDead && !contact.wasDead && (!newGeneration || firstContact)) {
-            return Optional.empty();
-        }
-        String doubt = ", and may have run the group too";
-        if (contact.declaredUsDead) {
-            return Optional.of(
-                    Reclaim.ofAll(member.name() + " had declared this node dead" + doubt));
-        }
-        if (!newGeneration) {
-            return Optional.of(Reclaim.ofAll(member.name() + " was out of contact" + doubt));
-        }
-        if (member.report().connectivity().filter(Connectivity::rejoined).isPresent()) {
-            return Optional.of(Reclaim.ofAll(member.name() + " has rejoined" + doubt));
-        }
-        // A new daemon does not know what the last one did. After an ordinary reboot, a
-        // notification would be a surprise, whereas most addresses are unaffected by a start.
-        return Optional.of(Reclaim.ofAddresses(member.name() + " has restarted" + doubt));
+    if (!newGeneration) {
+      return Optional.of(Reclaim.ofAll(member.name() + " was out of contact" + doubt));
     }
-
-    private boolean mayHaveOverlapped(
-            PeerOwnershipState member, Contact contact, ClaimState claim) {
-        if (!claim.stance().mayBeRunning()
-                || !claim.mayBeOwnedBy(member.name())
-                || electorate.policy().fenceDevice().isPresent()) {
-            return false;
-        }
-        boolean acquiredInItsAbsence = claim.stanceEnteredAt().hasReached(contact.at);
-        return acquiredInItsAbsence || mayHaveTakenOver(member, contact);
+    if (member.report().connectivity().filter(Connectivity::rejoined).isPresent()) {
+      return Optional.of(Reclaim.ofAll(member.name() + " has rejoined" + doubt));
     }
+    // A new daemon does not know what the last one did. After an ordinary reboot, a
+    // notification would be a surprise, whereas most addresses are unaffected by a start.
+    return Optional.of(Reclaim.ofAddresses(member.name() + " has restarted" + doubt));
+  }
 
-    /** An earlier release or generation does not report that it has declared this node dead. */
-    private boolean mayHaveTakenOver(PeerOwnershipState member, Contact contact) {
-        return !electorate.majority().isRequired()
-                && (contact.declaredUsDead
-                        || member.report().connectivity().isEmpty()
-                        || !member.peer().generation().equals(contact.generation));
+  private boolean mayHaveOverlapped(PeerOwnershipState member, Contact contact, ClaimState claim) {
+    if (!claim.stance().mayBeRunning()
+        || !claim.mayBeOwnedBy(member.name())
+        || electorate.policy().fenceDevice().isPresent()) {
+      return false;
     }
+    boolean acquiredInItsAbsence = claim.stanceEnteredAt().hasReached(contact.at);
+    return acquiredInItsAbsence || mayHaveTakenOver(member, contact);
+  }
+
+  /** An earlier release or generation does not report that it has declared this node dead. */
+  private boolean mayHaveTakenOver(PeerOwnershipState member, Contact contact) {
+    return !electorate.majority().isRequired()
+        && (contact.declaredUsDead
+            || member.report().connectivity().isEmpty()
+            || !member.peer().generation().equals(contact.generation));
+  }
 }

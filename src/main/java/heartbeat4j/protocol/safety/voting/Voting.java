@@ -1,16 +1,15 @@
 package heartbeat4j.protocol.safety.voting;
 
-import heartbeat4j.protocol.model.Durations;
-import heartbeat4j.protocol.model.Moment;
-import heartbeat4j.protocol.resources.admin.Administration;
-import heartbeat4j.protocol.safety.memberchange.MemberChange;
 import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.message.Connectivity;
 import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.resources.admin.Administration;
+import heartbeat4j.protocol.safety.memberchange.MemberChange;
 import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,118 +19,115 @@ import java.util.List;
  * The voting rules and state that all bundles of this node share, and the report of them to peers.
  */
 public final class Voting {
-    private final Electorate electorate;
-    private final AdminRules admin;
-    private final Eligibility eligibility;
-    private final DualOwnership dualOwnership;
-    private final ReturningPeers returningPeers;
-    private final ReportRelay relay;
-    private final WatchdogGuard watchdog;
-    private final Transmitter transmitter;
-    private final VoteRenewal renewal = new VoteRenewal();
+  private final Electorate electorate;
+  private final AdminRules admin;
+  private final Eligibility eligibility;
+  private final DualOwnership dualOwnership;
+  private final ReturningPeers returningPeers;
+  private final ReportRelay relay;
+  private final WatchdogGuard watchdog;
+  private final Transmitter transmitter;
+  private final VoteRenewal renewal = new VoteRenewal();
 
-    /**
-     * Derived by {@link #updateConnectivityState}: the peer is silent, and this node may be the
-     * isolated one.
-     */
-    private boolean tiebreakLost;
+  /**
+   * Derived by {@link #updateConnectivityState}: the peer is silent, and this node may be the
+   * isolated one.
+   */
+  private boolean tiebreakLost;
 
-    public Voting(
-            Policy policy,
-            Collection<Peer> peers,
-            ConfigConsistency consistency,
-            Transmitter transmitter,
-            MemberChange memberChange,
-            Administration administration,
-            WatchdogGuard watchdog) {
-        List<PeerOwnershipState> members = new ArrayList<>();
-        for (Peer peer : peers) {
-            members.add(
-                    new PeerOwnershipState(
-                            peer, policy, StartupWait.initialVoteTimeout(peer, policy, watchdog)));
-        }
-        this.electorate = new Electorate(policy, members, consistency, transmitter, memberChange);
-        this.admin = new AdminRules(electorate, administration);
-        this.eligibility = new Eligibility(electorate, admin, watchdog);
-        this.dualOwnership = new DualOwnership(electorate, consistency);
-        this.returningPeers = new ReturningPeers(electorate);
-        this.relay = new ReportRelay(electorate, consistency);
-        this.watchdog = watchdog;
-        this.transmitter = transmitter;
+  public Voting(
+      Policy policy,
+      Collection<Peer> peers,
+      ConfigConsistency consistency,
+      Transmitter transmitter,
+      MemberChange memberChange,
+      Administration administration,
+      WatchdogGuard watchdog) {
+    List<PeerOwnershipState> members = new ArrayList<>();
+    for (Peer peer : peers) {
+      members.add(
+          new PeerOwnershipState(
+              peer, policy, StartupWait.initialVoteTimeout(peer, policy, watchdog)));
     }
+    this.electorate = new Electorate(policy, members, consistency, transmitter, memberChange);
+    this.admin = new AdminRules(electorate, administration);
+    this.eligibility = new Eligibility(electorate, admin, watchdog);
+    this.dualOwnership = new DualOwnership(electorate, consistency);
+    this.returningPeers = new ReturningPeers(electorate);
+    this.relay = new ReportRelay(electorate, consistency);
+    this.watchdog = watchdog;
+    this.transmitter = transmitter;
+  }
 
-    /** Updates the state that depends on connectivity; called before the groups are evaluated. */
-    public void updateConnectivityState(
-            Moment now, Tiebreak tiebreak, Collection<ClaimState> claims) {
-        tiebreakLost = tiebreak.mayThisNodeBeIsolated(now);
-        StartupWait.shortenForMissingPeers(electorate.policy(), electorate, watchdog);
-        dualOwnership.updateDeclaredDead(now, claims);
-        returningPeers.update(claims);
-        if (electorate.majority().isRequired()) {
-            renewal.setExpiry(
-                    electorate.majority().updateQuorumExpiry(now), electorate.voteTimeout());
-            return;
-        }
-        renewal.setExpiry(tiebreak.isolatedFrom(), electorate.voteTimeout());
-        for (PeerOwnershipState member : electorate.peers()) {
-            member.updateAbstention(
-                    now, transmitter.generation(), tiebreak.reachesEnoughTiebreakers(now));
-        }
+  /** Updates the state that depends on connectivity; called before the groups are evaluated. */
+  public void updateConnectivityState(
+      Moment now, Tiebreak tiebreak, Collection<ClaimState> claims) {
+    tiebreakLost = tiebreak.mayThisNodeBeIsolated(now);
+    StartupWait.shortenForMissingPeers(electorate.policy(), electorate, watchdog);
+    dualOwnership.updateDeclaredDead(now, claims);
+    returningPeers.update(claims);
+    if (electorate.majority().isRequired()) {
+      renewal.setExpiry(electorate.majority().updateQuorumExpiry(now), electorate.voteTimeout());
+      return;
     }
+    renewal.setExpiry(tiebreak.isolatedFrom(), electorate.voteTimeout());
+    for (PeerOwnershipState member : electorate.peers()) {
+      member.updateAbstention(
+          now, transmitter.generation(), tiebreak.reachesEnoughTiebreakers(now));
+    }
+  }
 
-    /** Builds this node's ownership report from these group entries. */
-    public OwnershipReport buildReport(Moment now, List<OwnershipReport.Entry> entries) {
-        List<OwnershipReport.Echo> echoes = new ArrayList<>();
-        for (PeerOwnershipState member : electorate.peers()) {
-            Peer peer = member.peer();
-            if (peer.isAlive()) {
-                echoes.add(
-                        new OwnershipReport.Echo(
-                                peer.name(), peer.generation(), peer.lastHeartbeatSequence()));
-            }
-        }
-        Duration wait =
-                Durations.longer(electorate.voteTimeout(), watchdog.advertisedTakeoverWait());
-        return new OwnershipReport(
-                        electorate.isWillingToOwnGroups(),
-                        electorate.hasQuorum(now) && !tiebreakLost,
-                        wait,
-                        echoes,
-                        entries)
-                .withConnectivity(
-                        new Connectivity(
-                                renewal.isInRetryWindow(now),
-                                transmitter.hasRejoined(),
-                                dualOwnership.peersDeclaredDead(),
-                                relay.holdersWithOtherConfig(now),
-                                relay.reportsToRelay()));
+  /** Builds this node's ownership report from these group entries. */
+  public OwnershipReport buildReport(Moment now, List<OwnershipReport.Entry> entries) {
+    List<OwnershipReport.Echo> echoes = new ArrayList<>();
+    for (PeerOwnershipState member : electorate.peers()) {
+      Peer peer = member.peer();
+      if (peer.isAlive()) {
+        echoes.add(
+            new OwnershipReport.Echo(peer.name(), peer.generation(), peer.lastHeartbeatSequence()));
+      }
     }
+    Duration wait = Durations.longer(electorate.voteTimeout(), watchdog.advertisedTakeoverWait());
+    return new OwnershipReport(
+            electorate.isWillingToOwnGroups(),
+            electorate.hasQuorum(now) && !tiebreakLost,
+            wait,
+            echoes,
+            entries)
+        .withConnectivity(
+            new Connectivity(
+                renewal.isInRetryWindow(now),
+                transmitter.hasRejoined(),
+                dualOwnership.peersDeclaredDead(),
+                relay.holdersWithOtherConfig(now),
+                relay.reportsToRelay()));
+  }
 
-    public Electorate electorate() {
-        return electorate;
-    }
+  public Electorate electorate() {
+    return electorate;
+  }
 
-    public AdminRules adminRules() {
-        return admin;
-    }
+  public AdminRules adminRules() {
+    return admin;
+  }
 
-    public Eligibility eligibility() {
-        return eligibility;
-    }
+  public Eligibility eligibility() {
+    return eligibility;
+  }
 
-    DualOwnership dualOwnership() {
-        return dualOwnership;
-    }
+  DualOwnership dualOwnership() {
+    return dualOwnership;
+  }
 
-    public ReportRelay reportRelay() {
-        return relay;
-    }
+  public ReportRelay reportRelay() {
+    return relay;
+  }
 
-    public WatchdogGuard watchdog() {
-        return watchdog;
-    }
+  public WatchdogGuard watchdog() {
+    return watchdog;
+  }
 
-    public VoteRenewal voteRenewal() {
-        return renewal;
-    }
+  public VoteRenewal voteRenewal() {
+    return renewal;
+  }
 }

@@ -6,28 +6,28 @@ package heartbeat4j.protocol.wire.auth;
  * different variant.
  */
 final class CrcSigner implements Signer {
-    private static final int POLYNOMIAL = 0x04C11DB7;
+  private static final int POLYNOMIAL = 0x04C11DB7;
 
-    private static final int[] TABLE = buildTable();
+  private static final int[] TABLE = buildTable();
 
-    @Override
-    public String computeToken(byte[] bytes) {
-        int crc = 0;
-        for (byte next : bytes) {
-            crc = crc << 8 ^ TABLE[crc >>> 24 ^ (next & 0xff)];
-        }
-        return Integer.toHexString(~crc);
+  @Override
+  public String computeToken(byte[] bytes) {
+    int crc = 0;
+    for (byte next : bytes) {
+      crc = crc << 8 ^ TABLE[crc >>> 24 ^ (next & 0xff)];
     }
+    return Integer.toHexString(~crc);
+  }
 
-    private static int[] buildTable() {
-        int[] table = new int[256];
-        for (int i = 0; i < table.length; i++) {
-            int crc = i << 24;
-            for (int bit = 0; bit < 8; bit++) {
-                crc = crc < 0 ? crc << 1 ^ POLYNOMIAL : crc << 1;
-            }
-            table[i] = crc;
-        }
-        return table;
+  private static int[] buildTable() {
+    int[] table = new int[256];
+    for (int i = 0; i < table.length; i++) {
+      int crc = i << 24;
+      for (int bit = 0; bit < 8; bit++) {
+        crc = crc < 0 ? crc << 1 ^ POLYNOMIAL : crc << 1;
+      }
+      table[i] = crc;
     }
+    return table;
+  }
 }

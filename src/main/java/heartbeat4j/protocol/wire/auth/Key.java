@@ -10,69 +10,69 @@ import java.util.Objects;
  * <p>The key text is taken byte for byte; nothing is decoded.
  */
 public final class Key {
-    public static final int NUMBER_MAX = 15;
+  public static final int NUMBER_MAX = 15;
 
-    private final int number;
-    private final Method method;
-    private final byte[] secret;
-    private final Signer signer;
+  private final int number;
+  private final Method method;
+  private final byte[] secret;
+  private final Signer signer;
 
-    private Key(int number, Method method, byte[] secret) {
-        if (number < 0 || number > NUMBER_MAX) {
-            throw new IllegalStateException("key number " + number + " is not 0 to " + NUMBER_MAX);
-        }
-        if (method.needsSecret() == (secret.length == 0)) {
-            String fault = method.needsSecret() ? " needs a key" : " takes no key";
-            throw new IllegalStateException("key " + number + ": " + method.word() + fault);
-        }
-        this.number = number;
-        this.method = method;
-        this.secret = secret;
-        this.signer = Signer.of(method, secret);
+  private Key(int number, Method method, byte[] secret) {
+    if (number < 0 || number > NUMBER_MAX) {
+      throw new IllegalStateException("key number " + number + " is not 0 to " + NUMBER_MAX);
     }
-
-    /** A key from text, as UTF-8; {@code crc} takes the empty text. */
-    public static Key of(int number, Method method, String secret) {
-        return new Key(number, method, secret.getBytes(StandardCharsets.UTF_8));
+    if (method.needsSecret() == (secret.length == 0)) {
+      String fault = method.needsSecret() ? " needs a key" : " takes no key";
+      throw new IllegalStateException("key " + number + ": " + method.word() + fault);
     }
+    this.number = number;
+    this.method = method;
+    this.secret = secret;
+    this.signer = Signer.of(method, secret);
+  }
 
-    /** A key from the bytes of the file. */
-    public static Key of(int number, Method method, byte[] secret) {
-        return new Key(number, method, secret.clone());
-    }
+  /** A key from text, as UTF-8; {@code crc} takes the empty text. */
+  public static Key of(int number, Method method, String secret) {
+    return new Key(number, method, secret.getBytes(StandardCharsets.UTF_8));
+  }
 
-    public int number() {
-        return number;
-    }
+  /** A key from the bytes of the file. */
+  public static Key of(int number, Method method, byte[] secret) {
+    return new Key(number, method, secret.clone());
+  }
 
-    public Method method() {
-        return method;
-    }
+  public int number() {
+    return number;
+  }
 
-    Signer signer() {
-        return signer;
-    }
+  public Method method() {
+    return method;
+  }
 
-    /** Signs with this secret and another key's method, a mix that Heartbeat 3 produces. */
-    Signer signerWithMethod(Method other) {
-        return Signer.of(other, secret);
-    }
+  Signer signer() {
+    return signer;
+  }
 
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof Key key
-                && number == key.number
-                && method == key.method
-                && Arrays.equals(secret, key.secret);
-    }
+  /** Signs with this secret and another key's method, a mix that Heartbeat 3 produces. */
+  Signer signerWithMethod(Method other) {
+    return Signer.of(other, secret);
+  }
 
-    @Override
-    public int hashCode() {
-        return Objects.hash(number, method);
-    }
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Key key
+        && number == key.number
+        && method == key.method
+        && Arrays.equals(secret, key.secret);
+  }
 
-    @Override
-    public String toString() {
-        return number + " " + method.word() + (method.needsSecret() ? " (secret)" : "");
-    }
+  @Override
+  public int hashCode() {
+    return Objects.hash(number, method);
+  }
+
+  @Override
+  public String toString() {
+    return number + " " + method.word() + (method.needsSecret() ? " (secret)" : "");
+  }
 }

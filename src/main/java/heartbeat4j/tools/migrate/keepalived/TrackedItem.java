@@ -2,7 +2,6 @@ package heartbeat4j.tools.migrate.keepalived;
 
 import heartbeat4j.config.diagnostics.SourcePosition;
 import heartbeat4j.tools.migrate.syntax.Statement;
-
 import java.util.Optional;
 
 /**
@@ -17,51 +16,51 @@ import java.util.Optional;
  * @param initialValue the number that keepalived writes to a file at startup
  */
 public record TrackedItem(
-        SourcePosition place,
-        Optional<Statement> block,
-        Kind kind,
-        String name,
-        Optional<String> target,
-        String settings,
-        int weight,
-        Optional<SourcePosition> weightPlace,
-        boolean reverse,
-        int initialValue) {
-    /** The type of a tracked item. */
-    public enum Kind {
-        SCRIPT("track_script"),
-        PROCESS("track_process"),
-        FILE("track_file"),
-        INTERFACE("track_interface");
+    SourcePosition place,
+    Optional<Statement> block,
+    Kind kind,
+    String name,
+    Optional<String> target,
+    String settings,
+    int weight,
+    Optional<SourcePosition> weightPlace,
+    boolean reverse,
+    int initialValue) {
+  /** The type of a tracked item. */
+  public enum Kind {
+    SCRIPT("track_script"),
+    PROCESS("track_process"),
+    FILE("track_file"),
+    INTERFACE("track_interface");
 
-        private final String keyword;
+    private final String keyword;
 
-        Kind(String keyword) {
-            this.keyword = keyword;
-        }
-
-        /** The keyword, which is the same in keepalived.conf and ha.cf. */
-        public String keyword() {
-            return keyword;
-        }
+    Kind(String keyword) {
+      this.keyword = keyword;
     }
 
-    static TrackedItem ofInterface(SourcePosition place, String device) {
-        return new TrackedItem(
-                place,
-                Optional.empty(),
-                Kind.INTERFACE,
-                device,
-                Optional.of(device),
-                "",
-                0,
-                Optional.empty(),
-                false,
-                0);
+    /** The keyword, which is the same in keepalived.conf and ha.cf. */
+    public String keyword() {
+      return keyword;
     }
+  }
 
-    /** The keyword and the name, which identify the item on its host. */
-    public String title() {
-        return kind.keyword() + " " + name;
-    }
+  static TrackedItem ofInterface(SourcePosition place, String device) {
+    return new TrackedItem(
+        place,
+        Optional.empty(),
+        Kind.INTERFACE,
+        device,
+        Optional.of(device),
+        "",
+        0,
+        Optional.empty(),
+        false,
+        0);
+  }
+
+  /** The keyword and the name, which identify the item on its host. */
+  public String title() {
+    return kind.keyword() + " " + name;
+  }
 }

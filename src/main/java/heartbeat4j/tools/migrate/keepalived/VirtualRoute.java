@@ -1,7 +1,6 @@
 package heartbeat4j.tools.migrate.keepalived;
 
 import heartbeat4j.config.diagnostics.SourcePosition;
-
 import java.util.List;
 
 /**
@@ -12,12 +11,9 @@ import java.util.List;
  * @param trackedDevices the interfaces with which its instance fails
  */
 public record VirtualRoute(
-        SourcePosition place,
-        List<String> arguments,
-        boolean restored,
-        List<String> trackedDevices) {
-    public VirtualRoute {
-        arguments = List.copyOf(arguments);
-        trackedDevices = List.copyOf(trackedDevices);
-    }
+    SourcePosition place, List<String> arguments, boolean restored, List<String> trackedDevices) {
+  public VirtualRoute {
+    arguments = List.copyOf(arguments);
+    trackedDevices = List.copyOf(trackedDevices);
+  }
 }

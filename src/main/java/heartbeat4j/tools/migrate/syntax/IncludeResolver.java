@@ -5,29 +5,29 @@ import java.util.Optional;
 
 /** Supplies the text of included files. */
 public interface IncludeResolver {
-    /** Nothing is included. */
-    IncludeResolver NONE = (_, _) -> List.of();
+  /** Nothing is included. */
+  IncludeResolver NONE = (_, _) -> List.of();
 
-    /**
-     * An included file and its text.
-     *
-     * @param problem why it cannot be read
-     */
-    record Source(String file, String text, Optional<String> problem) {
-        public Source(String file, String text) {
-            this(file, text, Optional.empty());
-        }
+  /**
+   * An included file and its text.
+   *
+   * @param problem why it cannot be read
+   */
+  record Source(String file, String text, Optional<String> problem) {
+    public Source(String file, String text) {
+      this(file, text, Optional.empty());
     }
+  }
 
-    /**
-     * The files that match a pattern, sorted by name.
-     *
-     * @param includingFile the including file; a relative pattern is resolved against its directory
-     */
-    List<Source> findMatching(String pattern, String includingFile);
+  /**
+   * The files that match a pattern, sorted by name.
+   *
+   * @param includingFile the including file; a relative pattern is resolved against its directory
+   */
+  List<Source> findMatching(String pattern, String includingFile);
 
-    /** Returns a text that is equal for all paths of one file. */
-    default String identify(String file) {
-        return file;
-    }
+  /** Returns a text that is equal for all paths of one file. */
+  default String identify(String file) {
+    return file;
+  }
 }

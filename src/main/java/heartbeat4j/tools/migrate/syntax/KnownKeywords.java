@@ -1,7 +1,6 @@
 package heartbeat4j.tools.migrate.syntax;
 
 import heartbeat4j.config.model.ConfigText;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,31 +11,31 @@ import java.util.Optional;
  * The keywords that keepalived accepts in each block, and the reasons why some are not imported.
  */
 public final class KnownKeywords {
-    /** The pseudo-block for top-level statements. */
-    public static final String TOP = "file";
+  /** The pseudo-block for top-level statements. */
+  public static final String TOP = "file";
 
-    /** Begins the reason of a keyword whose omission changes no behaviour. */
-    static final String HARMLESS = "=";
+  /** Begins the reason of a keyword whose omission changes no behaviour. */
+  static final String HARMLESS = "=";
 
-    /** What follows a keyword. */
-    enum Shape {
-        /** Values on the same line. */
-        SETTING,
-        /** A block with keywords of its own. */
-        BLOCK,
-        /** A block with one entry on each line. */
-        LIST
-    }
+  /** What follows a keyword. */
+  enum Shape {
+    /** Values on the same line. */
+    SETTING,
+    /** A block with keywords of its own. */
+    BLOCK,
+    /** A block with one entry on each line. */
+    LIST
+  }
 
-    private record Keyword(Shape shape, String reason) {}
+  private record Keyword(Shape shape, String reason) {}
 
-    /**
-     * Rows of {@code BLOCK ...: KEYWORD ... | REASON}; a keyword without a reason is imported.
-     * {@code {}} marks a keyword that has a block, and {@code []} one that has a list. The keywords
-     * are those of keepalived 2.2.7.
-     */
-    private static final String TABLE =
-            """
+  /**
+   * Rows of {@code BLOCK ...: KEYWORD ... | REASON}; a keyword without a reason is imported. {@code
+   * {}} marks a keyword that has a block, and {@code []} one that has a list. The keywords are
+   * those of keepalived 2.2.7.
+   */
+  private static final String TABLE =
+      """
             file: global_defs{} vrrp_script{} vrrp_instance{} vrrp_sync_group{} track_file{}
             file: vrrp_track_process{} vrrp_track_file{} virtual_server{} virtual_server_group[]
             file: static_ipaddress[] static_routes[] static_rules[] track_group{} | does not fail \
@@ -211,74 +210,73 @@ public final class KnownKeywords {
             | set receive= to the regular expression
             """;
 
-    /** The blocks that CONNECTING stands for in the table. */
-    private static final String CONNECTING =
-            "HTTP_GET SSL_GET TCP_CHECK SMTP_CHECK DNS_CHECK PING_CHECK UDP_CHECK host";
+  /** The blocks that CONNECTING stands for in the table. */
+  private static final String CONNECTING =
+      "HTTP_GET SSL_GET TCP_CHECK SMTP_CHECK DNS_CHECK PING_CHECK UDP_CHECK host";
 
-    private static final Map<String, Map<String, Keyword>> BLOCKS = parseTable();
+  private static final Map<String, Map<String, Keyword>> BLOCKS = parseTable();
 
-    private KnownKeywords() {}
+  private KnownKeywords() {}
 
-    private static Map<String, Map<String, Keyword>> parseTable() {
-        Map<String, Map<String, Keyword>> blocks = new LinkedHashMap<>();
-        for (String row : TABLE.lines().filter(line -> !line.isBlank()).toList()) {
-            String[] parts = row.split("[:|]", 3);
-            String reason = parts.length > 2 ? parts[2].strip() : "";
-            for (String name : parts[0].replace("CONNECTING", CONNECTING).split(" ")) {
-                for (String word : parts[1].strip().split("\\s+")) {
-                    Shape shape =
-                            word.endsWith("{}")
-                                    ? Shape.BLOCK
-                                    : word.endsWith("[]") ? Shape.LIST : Shape.SETTING;
-                    blocks.computeIfAbsent(name, _ -> new LinkedHashMap<>())
-                            .put(ConfigText.beforeAnyOf("{[", word), new Keyword(shape, reason));
-                }
-            }
+  private static Map<String, Map<String, Keyword>> parseTable() {
+    Map<String, Map<String, Keyword>> blocks = new LinkedHashMap<>();
+    for (String row : TABLE.lines().filter(line -> !line.isBlank()).toList()) {
+      String[] parts = row.split("[:|]", 3);
+      String reason = parts.length > 2 ? parts[2].strip() : "";
+      for (String name : parts[0].replace("CONNECTING", CONNECTING).split(" ")) {
+        for (String word : parts[1].strip().split("\\s+")) {
+          Shape shape =
+              word.endsWith("{}") ? Shape.BLOCK : word.endsWith("[]") ? Shape.LIST : Shape.SETTING;
+          blocks
+              .computeIfAbsent(name, _ -> new LinkedHashMap<>())
+              .put(ConfigText.beforeAnyOf("{[", word), new Keyword(shape, reason));
         }
-        return blocks;
+      }
     }
+    return blocks;
+  }
 
-    /** Empty if keepalived does not accept the keyword in this block. */
-    static Optional<Shape> shapeOf(String block, String keyword) {
-        return Optional.ofNullable(BLOCKS.get(block).get(keyword)).map(Keyword::shape);
-    }
+  /** Empty if keepalived does not accept the keyword in this block. */
+  static Optional<Shape> shapeOf(String block, String keyword) {
+    return Optional.ofNullable(BLOCKS.get(block).get(keyword)).map(Keyword::shape);
+  }
 
-    /** Returns why a known keyword is not imported; an empty string if it is imported. */
-    static String reasonNotImported(String block, String keyword) {
-        return BLOCKS.get(block).get(keyword).reason();
-    }
+  /** Returns why a known keyword is not imported; an empty string if it is imported. */
+  static String reasonNotImported(String block, String keyword) {
+    return BLOCKS.get(block).get(keyword).reason();
+  }
 
-    /** Returns the keywords of all blocks. */
-    public static List<String> all() {
-        return BLOCKS.values().stream()
-                .flatMap(keywords -> keywords.keySet().stream())
-                .distinct()
-                .toList();
-    }
+  /** Returns the keywords of all blocks. */
+  public static List<String> all() {
+    return BLOCKS.values().stream()
+        .flatMap(keywords -> keywords.keySet().stream())
+        .distinct()
+        .toList();
+  }
 
-    /** Returns the keywords of a block that are imported. */
-    static List<String> importedKeywords(String block) {
-        return BLOCKS.get(block).entrySet().stream()
-                .filter(keyword -> keyword.getValue().reason().isEmpty())
-                .map(Map.Entry::getKey)
-                .toList();
-    }
+  /** Returns the keywords of a block that are imported. */
+  static List<String> importedKeywords(String block) {
+    return BLOCKS.get(block).entrySet().stream()
+        .filter(keyword -> keyword.getValue().reason().isEmpty())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
 
-    /** Suggests a similar keyword, or the blocks in which this one is valid. */
-    static String suggestCorrection(String block, String keyword) {
-        String suggestion = ConfigText.didYouMean(keyword, BLOCKS.get(block).keySet());
-        if (!suggestion.isEmpty()) {
-            return suggestion;
-        }
-        List<String> validBlocks = new ArrayList<>();
-        BLOCKS.forEach(
-                (name, keywords) -> {
-                    if (keywords.containsKey(keyword)) {
-                        validBlocks.add(name.equals(TOP) ? "at the top level" : "in " + name);
-                    }
-                });
-        return validBlocks.isEmpty() || validBlocks.size() > 3
-                ? ""
-                : "; it belongs " + String.join(" or ", validBlocks);
+  /** Suggests a similar keyword, or the blocks in which this one is valid. */
+  static String suggestCorrection(String block, String keyword) {
+    String suggestion = ConfigText.didYouMean(keyword, BLOCKS.get(block).keySet());
+    if (!suggestion.isEmpty()) {
+      return suggestion;
     }
+    List<String> validBlocks = new ArrayList<>();
+    BLOCKS.forEach(
+        (name, keywords) -> {
+          if (keywords.containsKey(keyword)) {
+            validBlocks.add(name.equals(TOP) ? "at the top level" : "in " + name);
+          }
+        });
+    return validBlocks.isEmpty() || validBlocks.size() > 3
+        ? ""
+        : "; it belongs " + String.join(" or ", validBlocks);
+  }
 }

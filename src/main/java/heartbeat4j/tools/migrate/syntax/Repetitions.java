@@ -1,7 +1,6 @@
 package heartbeat4j.tools.migrate.syntax;
 
 import heartbeat4j.config.model.ConfigText;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,80 +17,80 @@ import java.util.stream.Stream;
  * nested repetitions are affected; that is reported, but not imitated.
  */
 final class Repetitions {
-    private final Remarks remarks;
-    private final boolean secondPass;
-    private final List<SourceLine> invalidLists = new ArrayList<>();
+  private final Remarks remarks;
+  private final boolean secondPass;
+  private final List<SourceLine> invalidLists = new ArrayList<>();
 
-    /** The invalid line that the first pass has found, until the second pass reaches it. */
-    private Optional<SourceLine> awaited;
+  /** The invalid line that the first pass has found, until the second pass reaches it. */
+  private Optional<SourceLine> awaited;
 
-    private Optional<Stream<SourceLine>> postponed = Optional.empty();
+  private Optional<Stream<SourceLine>> postponed = Optional.empty();
 
-    Repetitions(Remarks remarks) {
-        this(remarks, Optional.empty());
+  Repetitions(Remarks remarks) {
+    this(remarks, Optional.empty());
+  }
+
+  private Repetitions(Remarks remarks, Optional<SourceLine> awaited) {
+    this.remarks = remarks;
+    this.secondPass = awaited.isPresent();
+    this.awaited = awaited;
+  }
+
+  static boolean isRepetition(String text) {
+    return text.startsWith("~SEQ") || text.startsWith("~LST");
+  }
+
+  /**
+   * Returns the lines that keepalived reads in place of this one.
+   *
+   * @param substitute replaces the references to definitions in the numbers of a sequence
+   */
+  Stream<SourceLine> expand(SourceLine line, UnaryOperator<String> substitute) {
+    Optional<Stream<SourceLine>> lines =
+        Repetition.expand(line.text(), substitute).map(it -> it.map(line::withText));
+    if (lines.isEmpty()) {
+      return line.text().startsWith("~LST") ? skipList(line) : skipSequence(line);
     }
-
-    private Repetitions(Remarks remarks, Optional<SourceLine> awaited) {
-        this.remarks = remarks;
-        this.secondPass = awaited.isPresent();
-        this.awaited = awaited;
+    if (awaited.isEmpty() || postponed.isPresent()) {
+      return lines.get();
     }
+    postponed = lines;
+    remarks.reportTolerated(
+        line.place(),
+        "%s: takes effect at the invalid ~LST in %s:%d instead of here, as in keepalived"
+            + " until its first reload; correct that line and import again",
+        ConfigText.quoted(line.text()),
+        awaited.get().file(),
+        awaited.get().number());
+    return Stream.empty();
+  }
 
-    static boolean isRepetition(String text) {
-        return text.startsWith("~SEQ") || text.startsWith("~LST");
-    }
+  /** After the whole file: the state with which it must be read again, if it must. */
+  Optional<Repetitions> forSecondPass() {
+    return !secondPass && invalidLists.size() == 1
+        ? Optional.of(new Repetitions(remarks, Optional.of(invalidLists.getFirst())))
+        : Optional.empty();
+  }
 
-    /**
-     * Returns the lines that keepalived reads in place of this one.
-     *
-     * @param substitute replaces the references to definitions in the numbers of a sequence
-     */
-    Stream<SourceLine> expand(SourceLine line, UnaryOperator<String> substitute) {
-        Optional<Stream<SourceLine>> lines =
-                Repetition.expand(line.text(), substitute).map(it -> it.map(line::withText));
-        if (lines.isEmpty()) {
-            return line.text().startsWith("~LST") ? skipList(line) : skipSequence(line);
-        }
-        if (awaited.isEmpty() || postponed.isPresent()) {
-            return lines.get();
-        }
-        postponed = lines;
-        remarks.reportTolerated(
-                line.place(),
-                "%s: takes effect at the invalid ~LST in %s:%d instead of here, as in keepalived"
-                        + " until its first reload; correct that line and import again",
-                ConfigText.quoted(line.text()),
-                awaited.get().file(),
-                awaited.get().number());
-        return Stream.empty();
-    }
+  private Stream<SourceLine> skipList(SourceLine line) {
+    remarks.reportTolerated(
+        line.place(),
+        "%s: ignored, as in keepalived; write ~LST(NAME, VALUE, ...). With such a line,"
+            + " keepalived may also skip rounds of a nested ~SEQ or ~LST, which the"
+            + " import expands in full",
+        ConfigText.quoted(line.text()));
+    invalidLists.add(line);
+    Stream<SourceLine> released = postponed.orElseGet(Stream::empty);
+    postponed = Optional.empty();
+    awaited = Optional.empty();
+    return released;
+  }
 
-    /** After the whole file: the state with which it must be read again, if it must. */
-    Optional<Repetitions> forSecondPass() {
-        return !secondPass && invalidLists.size() == 1
-                ? Optional.of(new Repetitions(remarks, Optional.of(invalidLists.getFirst())))
-                : Optional.empty();
-    }
-
-    private Stream<SourceLine> skipList(SourceLine line) {
-        remarks.reportTolerated(
-                line.place(),
-                "%s: ignored, as in keepalived; write ~LST(NAME, VALUE, ...). With such a line,"
-                        + " keepalived may also skip rounds of a nested ~SEQ or ~LST, which the"
-                        + " import expands in full",
-                ConfigText.quoted(line.text()));
-        invalidLists.add(line);
-        Stream<SourceLine> released = postponed.orElseGet(Stream::empty);
-        postponed = Optional.empty();
-        awaited = Optional.empty();
-        return released;
-    }
-
-    private Stream<SourceLine> skipSequence(SourceLine line) {
-        remarks.reportTolerated(
-                line.place(),
-                "%s: ignored, as in keepalived; write ~SEQ(NAME, FIRST, STEP, LAST)",
-                ConfigText.quoted(line.text()));
-        return Stream.empty();
-    }
+  private Stream<SourceLine> skipSequence(SourceLine line) {
+    remarks.reportTolerated(
+        line.place(),
+        "%s: ignored, as in keepalived; write ~SEQ(NAME, FIRST, STEP, LAST)",
+        ConfigText.quoted(line.text()));
+    return Stream.empty();
+  }
 }
