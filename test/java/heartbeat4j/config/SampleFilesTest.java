@@ -29,7 +29,7 @@ class SampleFilesTest {
     ConfigResult result = validate(text("authkeys"), text("haresources"));
 
     assertEquals(
-        List.of("authkeys:19: key 1 is selected but not defined; add \"1 sha1 SECRET\"" + " below"),
+        List.of("authkeys:19: key 1 is selected but not defined; add \"1 sha1 SECRET\" below"),
         result.problems().stream().map(Problem::toString).toList());
   }
 

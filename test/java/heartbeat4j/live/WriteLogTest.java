@@ -26,8 +26,7 @@ class WriteLogTest {
   @Test
   void oneForeignRecordWithinASessionIsAViolation() {
     assertEquals(
-        List.of(
-            "record 3 \"alice a 1 0.5\" continues a session" + " after another host has written"),
+        List.of("record 3 \"alice a 1 0.5\" continues a session after another host has written"),
         read("alice a 0", "bob b 0", "alice a 1", "alice a 2").violations());
   }
 

@@ -127,7 +127,7 @@ public final class AuthKeysParser {
       Place place, int number, Method method, List<String> tokens) {
     if (method == Method.CRC && tokens.size() > 1) {
       place.error(
-          "key %d: crc takes no key, and a comment is read as one; remove what follows" + " crc",
+          "key %d: crc takes no key, and a comment is read as one; remove what follows crc",
           number);
       return false;
     }
@@ -151,7 +151,7 @@ public final class AuthKeysParser {
     }
     if (tokens.size() > 2 && !tokens.get(2).startsWith("#")) {
       place.warn(
-          "key %d has several words; only the first is used, including any quotation" + " marks",
+          "key %d has several words; only the first is used, including any quotation marks",
           number);
     }
     warnIfWeakKey(place, number, method, secret);
@@ -166,8 +166,7 @@ public final class AuthKeysParser {
           number);
     } else if (secret.length() < KEY_LENGTH_SHORT) {
       place.note(
-          "key %d is short and easily guessed; generate one with \"openssl rand -hex" + " 20\"",
-          number);
+          "key %d is short and easily guessed; generate one with \"openssl rand -hex 20\"", number);
     } else if (secret.chars().distinct().count() < 6) {
       place.note(
           "key %d repeats a few characters and is easily guessed; generate one with"

@@ -112,7 +112,7 @@ public class ServerHealthTrackerTest {
     assertEquals("11:5 12:0", formatWeights());
     assertEquals(
         List.of(
-            "real server 198.51.100.11:80 of 192.0.2.100:80 tcp is up:" + " HTTP 200 after 3 ms",
+            "real server 198.51.100.11:80 of 192.0.2.100:80 tcp is up: HTTP 200 after 3 ms",
             "service 192.0.2.100:80 tcp is up"),
         events);
   }

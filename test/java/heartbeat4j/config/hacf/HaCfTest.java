@@ -221,8 +221,7 @@ class HaCfTest {
     assertEquals(Duration.ofSeconds(90), assertAccepted(result).limits().start());
     assertEquals(Duration.ofSeconds(90), assertAccepted(result).limits().stop());
     assertEquals(
-        List.of(
-            "ha.cf:7: note: Heartbeat 3 does not support script_timeout and would" + " not start"),
+        List.of("ha.cf:7: note: Heartbeat 3 does not support script_timeout and would not start"),
         notes(result));
   }
 

@@ -129,7 +129,7 @@ class HealthDirectiveParserTest {
   @Test
   void trackScriptAcceptsAnyCommand() {
     HealthConfig.Watch watch =
-        healthConfig("track_script chk_web interval=1 weight=-20 groups=httpd" + " /bin/true a b\n")
+        healthConfig("track_script chk_web interval=1 weight=-20 groups=httpd /bin/true a b\n")
             .watches()
             .getFirst();
 

@@ -74,12 +74,12 @@ class HealthProblemsTest {
     assertEquals(
         List.of(
             "track_process: weight=\u22122: write a number from -253 to 253",
-            "warning: \"\u2212\" is a typographic character; replace it with its" + " ASCII form"),
+            "warning: \"\u2212\" is a typographic character; replace it with its ASCII form"),
         problemsOf("track_process nginx weight=\u22122"));
     assertEquals(
         List.of(
             "unknown directive \"monitor\u00a0httpd\"",
-            "warning: the line contains a non-breaking space; replace it with a" + " plain space"),
+            "warning: the line contains a non-breaking space; replace it with a plain space"),
         problemsOf("monitor\u00a0httpd"));
     assertEquals(List.of(), problemsOf("monitor httpd  # \u201cthe web\u201d"));
   }

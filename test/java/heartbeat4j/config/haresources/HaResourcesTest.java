@@ -99,10 +99,10 @@ class HaResourcesTest {
 
     assertEquals(
         List.of(
-            "haresources:1: warning: \"999.1.1.1/24\": \"999.1.1.1\" is not an IPv4" + " address",
+            "haresources:1: warning: \"999.1.1.1/24\": \"999.1.1.1\" is not an IPv4 address",
             "haresources:1: warning: there is no executable script \"httpdd\" in"
                 + " resource.d or /etc/init.d; starting this resource fails",
-            "haresources:2: warning: \"IPaddr::10.0.0.1/33\": a netmask has 1 to 32" + " bits"),
+            "haresources:2: warning: \"IPaddr::10.0.0.1/33\": a netmask has 1 to 32 bits"),
         warnings(result));
   }
 

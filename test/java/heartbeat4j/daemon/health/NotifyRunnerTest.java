@@ -153,8 +153,7 @@ class NotifyRunnerTest {
   void changesDuringACommandAreCoalescedToTheNewestRole() throws Exception {
     String slow =
         script(
-            "slow",
-            "echo \"$2 $3 $HA_OLD_ROLE\" >>told;" + " while [ ! -e go ]; do sleep 0.01; done");
+            "slow", "echo \"$2 $3 $HA_OLD_ROLE\" >>told; while [ ! -e go ]; do sleep 0.01; done");
     configure(notifyCommand(Optional.empty(), slow));
     reportRole(WEB, Role.MASTER);
     reportRole(MAIL, Role.MASTER);

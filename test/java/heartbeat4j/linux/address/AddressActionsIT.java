@@ -207,7 +207,7 @@ class AddressActionsIT extends ScriptNetwork {
                 75,
                 false,
                 "",
-                "not adding 198.51.100.10/24: no recent heartbeat has renewed" + " its lease")),
+                "not adding 198.51.100.10/24: no recent heartbeat has renewed its lease")),
         answers.getFirst());
     assertTrue(!listAddresses("-4").contains("198.51.100.10/"), listAddresses("-4"));
   }

@@ -32,7 +32,7 @@ class NetlinkMonitorTest {
       NetworkEvent next = events.poll(SECONDS_MAX, TimeUnit.SECONDS);
 
       assertEquals(
-          "cannot handle a network event:" + " java.lang.IllegalStateException: a mistake",
+          "cannot handle a network event: java.lang.IllegalStateException: a mistake",
           assertInstanceOf(NetworkEvent.Resync.class, next).reason());
     }
   }

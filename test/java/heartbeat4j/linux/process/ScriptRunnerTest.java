@@ -357,7 +357,7 @@ public class ScriptRunnerTest {
   @Test
   void scriptMayCleanUpWhenTermArrives() throws Exception {
     Path script =
-        script("trap 'echo cleaned; exit 1' TERM; touch ready; " + "while :; do sleep 0.1; done");
+        script("trap 'echo cleaned; exit 1' TERM; touch ready; while :; do sleep 0.1; done");
     runner = new ScriptRunner(directory, directory.resolve("output"), 64, 100, LONG);
     JobId job = start(script, List.of("start"), Map.of(), LONG);
     await(() -> Files.exists(directory.resolve("ready")));

@@ -119,8 +119,7 @@ class RosterTest {
 
     assertTrue(
         Fixture.logLines(allActions)
-            .contains(
-                "deletion failed. We don't have all required nodes alive (dave is" + " dead)"));
+            .contains("deletion failed. We don't have all required nodes alive (dave is dead)"));
     sendScriptMessage("delnode", "nodelist", "carol dave");
     assertEquals(List.of("alice", "bob", "-carol", "-dave"), requestNodeList());
     assertEquals(2, alice.status(now).nodes().size());

@@ -308,7 +308,7 @@ class ObserverTest {
     wire.run(30);
 
     assertEquals(
-        List.of("WARN: The observer was stalled (15.3 s late): processing the backlog" + " first."),
+        List.of("WARN: The observer was stalled (15.3 s late): processing the backlog first."),
         wire.log);
   }
 

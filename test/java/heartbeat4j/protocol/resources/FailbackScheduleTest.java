@@ -29,8 +29,7 @@ class FailbackScheduleTest {
     FailbackSchedule schedule = new FailbackSchedule(AFTER_A_MINUTE);
 
     assertEquals(
-        Optional.of(
-            "failback is delayed for another 18 s, until alice has been healthy" + " for 1 min"),
+        Optional.of("failback is delayed for another 18 s, until alice has been healthy for 1 min"),
         schedule.deferralReason(after(seconds(42)), ALICE, START));
     assertEquals(after(seconds(60)), schedule.wakeAt(after(seconds(42)), START));
     assertEquals(Optional.empty(), schedule.deferralReason(after(seconds(60)), ALICE, START));

@@ -314,8 +314,7 @@ class ResourceMonitorsTest {
     statusHangs = true;
     advance(TargetState.WANTED, seconds(10));
     assertEquals(
-        Optional.of(
-            "web does not respond: its status call timed out after 3 s," + " 2 times in a row"),
+        Optional.of("web does not respond: its status call timed out after 3 s, 2 times in a row"),
         runner.monitors().unhealthyReason());
   }
 

@@ -176,7 +176,7 @@ class MessageCodecTest {
     Body refusal = new Body.CannotRetransmit(26, "seqno not found");
 
     assertEquals(
-        "t=NS_rexmit dest=bob firstseq=26 lastseq=27 src=alice hg=6b024a02 ts=6b024a01" + " ttl=3",
+        "t=NS_rexmit dest=bob firstseq=26 lastseq=27 src=alice hg=6b024a02 ts=6b024a01 ttl=3",
         format(message(request, Optional.of(BOB), List.of())));
     assertEquals(
         "t=NS_nak_rexmit firstseq=1a dest=bob info=seqno not found src=alice hg=6b024a02"

@@ -94,8 +94,7 @@ class ProgressReporterTest {
     assertEquals(ExitCode.FAILURE, disable(disabled(List.of(), GroupState.BLOCKED)));
 
     assertEquals(
-        List.of(
-            "failed: group 192.0.2.11 is blocked on secondary;" + " see: ha explain 192.0.2.11"),
+        List.of("failed: group 192.0.2.11 is blocked on secondary; see: ha explain 192.0.2.11"),
         errors);
   }
 

@@ -57,7 +57,7 @@ class ServiceInspectorTest {
 
     assertTrue(service.running() && service.startsAtBoot());
     assertEquals(
-        "run there: systemctl disable --now lab-app.socket" + " && systemctl stop lab-db.service",
+        "run there: systemctl disable --now lab-app.socket && systemctl stop lab-db.service",
         service.remedy());
   }
 

@@ -147,7 +147,7 @@ class CheckCommandTest {
     assertEquals(5, exit);
     assertEquals(
         List.of(
-            directory + ": INVALID, heartbeat would not start: 1 error, 0 warnings, 0" + " notes",
+            directory + ": INVALID, heartbeat would not start: 1 error, 0 warnings, 0 notes",
             "ha.cf:5: unknown directive \"deadtme\", did you mean \"deadtime\"?"),
         out.toString().lines().toList());
   }

@@ -100,7 +100,7 @@ class HistoryViewTest {
     assertEquals(
         List.of(
             "  last move to or from this node (ha history shows all nodes)",
-            "    1970-01-01 00:00:09.000  bob             releasing group 10.0.0.1" + " (health)"),
+            "    1970-01-01 00:00:09.000  bob             releasing group 10.0.0.1 (health)"),
         lastMove(EventKind.GROUP_RELEASED, "health"));
   }
 

@@ -120,12 +120,12 @@ class MaskerTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "HA_CF node alice bob\nucast eth0 192.0.2.6\ndeadtme 10\napiauth dopd" + " uid=hacluster\n",
+        "HA_CF node alice bob\nucast eth0 192.0.2.6\ndeadtme 10\napiauth dopd uid=hacluster\n",
         "HA_CF fence_agent bob fence_ipmilan ip=bmc.example.org lanplus=1 username=ADMIN",
         "HA_CF monitor nginx url=http://localhost/health interval=500ms grace=1m",
         "HA_CF monitor postgresql command=\"pg_isready -q\" user=postgres fall=3",
         "HA_CF track_script web fall=3 user=nobody \"curl -fs http://localhost/health\"",
-        "HA_CF track_script web systemctl is-active --quiet nginx\r\nmetrics" + " [::1]:9694\r\n",
+        "HA_CF track_script web systemctl is-active --quiet nginx\r\nmetrics [::1]:9694\r\n",
         "HARESOURCES alice IPv6addr::2001:db8::10/64/eth0 drbddisk::data OCF::pgsql::main",
         "HARESOURCES alice 192.0.2.1/24/eth0 Filesystem::/dev/drbd0::/pg::ext4"
             + " Own::/srv/a::30",

@@ -61,8 +61,7 @@ final class DataPlaneChoice {
     problems
         .at(line)
         .error(
-            "%s needs IPVS, but the file sets dataplane = nftables; set dataplane =" + " ipvs",
-            feature);
+            "%s needs IPVS, but the file sets dataplane = nftables; set dataplane = ipvs", feature);
   }
 
   private DataPlaneKind requireIpvs(int line, String feature) {

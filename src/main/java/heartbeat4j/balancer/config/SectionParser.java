@@ -261,7 +261,7 @@ final class SectionParser {
     if (directive.name().equals("checkcount")) {
       problems
           .at(setting.line())
-          .note("checkcount is deprecated and applies only to ping checks; use" + " failurecount");
+          .note("checkcount is deprecated and applies only to ping checks; use failurecount");
     }
     section
         .put(directive.name(), setting)
@@ -270,7 +270,7 @@ final class SectionParser {
                 problems
                     .at(setting.line())
                     .warn(
-                        "%s is also set on line %d; this later value is" + " used",
+                        "%s is also set on line %d; this later value is used",
                         directive.name(), before.line()));
   }
 
@@ -281,8 +281,8 @@ final class SectionParser {
           .at(line)
           .error(
               top
-                  ? "%s is a per-service directive; indent it below a virtual" + " line"
-                  : "%s is a global directive; move it to the top of the file," + " unindented",
+                  ? "%s is a per-service directive; indent it below a virtual line"
+                  : "%s is a global directive; move it to the top of the file, unindented",
               name);
       return;
     }

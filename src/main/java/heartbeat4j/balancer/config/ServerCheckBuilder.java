@@ -59,7 +59,7 @@ final class ServerCheckBuilder {
     if (hasDynamicWeight(line) && !(check instanceof ServerCheck.Program)) {
       problems
           .at(line.line())
-          .warn("dynamicweight has no effect on this server; it needs checktype =" + " external");
+          .warn("dynamicweight has no effect on this server; it needs checktype = external");
     }
     return check;
   }

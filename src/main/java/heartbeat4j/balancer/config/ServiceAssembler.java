@@ -131,7 +131,7 @@ final class ServiceAssembler {
       problems
           .at(line)
           .note(
-              "%s is not balanced on %s; add that node here if it can hold the" + " virtual IP",
+              "%s is not balanced on %s; add that node here if it can hold the virtual IP",
               section.title, self);
     }
   }
@@ -161,7 +161,7 @@ final class ServiceAssembler {
     if (number.equals(OptionalInt.of(0))) {
       problems
           .at(line)
-          .error("port 0 is invalid; use a firewall mark to cover all ports of an" + " address");
+          .error("port 0 is invalid; use a firewall mark to cover all ports of an address");
       return Optional.empty();
     }
     return number.isEmpty()
@@ -230,7 +230,7 @@ final class ServiceAssembler {
               if (DirectorDirective.isExtension(directive)) {
                 problems
                     .at(setting.line())
-                    .note("%s is a heartbeat4j extension; ldirectord" + " rejects it", directive);
+                    .note("%s is a heartbeat4j extension; ldirectord rejects it", directive);
               }
             });
   }
@@ -308,7 +308,7 @@ final class ServiceAssembler {
                 problems
                     .at(line.line())
                     .note(
-                        "%s:%s is a heartbeat4j extension; ldirectord" + " ignores it",
+                        "%s:%s is a heartbeat4j extension; ldirectord ignores it",
                         directive, value.text()));
     Optional<InetAddress> first =
         endpointResolver.resolveAddress(line.line(), line.host(), section.v6);

@@ -56,7 +56,7 @@ final class UnsupportedFeatures {
                 problems
                     .at(file.line())
                     .warn(
-                        "execute: %s is not run; add it to haresources as a" + " separate resource",
+                        "execute: %s is not run; add it to haresources as a separate resource",
                         file.text()));
     for (var directive : NOT_NEEDED.entrySet()) {
       globals

@@ -203,14 +203,14 @@ public final class Explanation {
           case ALONE ->
               pair
                   ? "groups_move alone: each group moves independently"
-                  : "groups_move alone: the groups of a dead node" + " are spread over the others";
+                  : "groups_move alone: the groups of a dead node are spread over the others";
           case LINKED ->
               "groups_move (default): the groups of a node fail over together;"
                   + " ha move and checks with groups= move single groups";
           case TOGETHER, AS_HEARTBEAT ->
               pair
                   ? "groups_move together: all groups of a node move as one"
-                  : "groups_move together: the groups of a dead node move to the" + " next node";
+                  : "groups_move together: the groups of a dead node move to the next node";
         });
   }
 
@@ -237,7 +237,7 @@ public final class Explanation {
         .method()
         .map(
             method ->
-                ("a dead node is fenced with %s before its groups are taken" + " over%s")
+                ("a dead node is fenced with %s before its groups are taken over%s")
                     .formatted(ConfigText.printable(method.name()), describeFenceDelay()))
         .orElse("no fence device: a dead node's groups are taken over without fencing");
   }
@@ -254,7 +254,7 @@ public final class Explanation {
       case REBOOT -> "if a stop fails: this node reboots immediately";
       case FENCE_ME -> "if a stop fails: this node asks a peer to fence it";
       case BLOCK ->
-          "if a stop fails: the group stays blocked on this node until the resource" + " stops";
+          "if a stop fails: the group stays blocked on this node until the resource stops";
     };
   }
 

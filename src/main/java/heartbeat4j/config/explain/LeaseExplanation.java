@@ -44,7 +44,7 @@ final class LeaseExplanation {
     int seconds =
         AddressLease.maxRestartSeconds(AddressLease.RESTART_SECONDS, configuration.timing());
     return seconds == 0
-        ? "planned restart: moves the groups, because initdead is too short to keep them" + " here"
+        ? "planned restart: moves the groups, because initdead is too short to keep them here"
         : "planned restart (ha restart): nothing moves if it takes less than %d s%s"
             .formatted(
                 seconds,

@@ -56,7 +56,7 @@ final class ApplicationCheckParser {
     String text = options.valueOrDefault(URL, "");
     if (!text.startsWith("http://") && !text.startsWith("https://")) {
       options.error(
-          "url= must begin with http:// or https://, %s; for other protocols, use" + " command=",
+          "url= must begin with http:// or https://, %s; for other protocols, use command=",
           EXAMPLE);
       return Optional.empty();
     }
@@ -66,7 +66,7 @@ final class ApplicationCheckParser {
         return Optional.of(new ApplicationCheck.Url(uri));
       }
       options.error(
-          "url= has no valid host and port; write them %s, and an @ in a password as" + " %%40",
+          "url= has no valid host and port; write them %s, and an @ in a password as %%40",
           EXAMPLE);
     } catch (URISyntaxException e) {
       options.error(

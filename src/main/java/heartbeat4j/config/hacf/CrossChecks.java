@@ -67,7 +67,7 @@ public final class CrossChecks {
     } else if (hasValidMedium && draft.media.stream().allMatch(m -> m.link().isEmpty())) {
       draft
           .wholeFilePlace()
-          .warn("no configured medium carries heartbeats; add a ucast, bcast or" + " mcast line");
+          .warn("no configured medium carries heartbeats; add a ucast, bcast or mcast line");
     }
   }
 

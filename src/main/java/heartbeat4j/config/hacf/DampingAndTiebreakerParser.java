@@ -53,7 +53,7 @@ final class DampingAndTiebreakerParser {
               || (!argument.contains("%") && IpParser.parseV6(argument).isPresent());
       if (!address || !NodeName.isValid(argument)) {
         place.error(
-            "tiebreaker ping: %s is not an address; host names and zones are not" + " supported",
+            "tiebreaker ping: %s is not an address; host names and zones are not supported",
             ConfigText.quoted(argument));
       } else if (draft.tiebreakers.size() >= ADDRESSES_MAX) {
         place.error("tiebreaker: more than %d addresses", ADDRESSES_MAX);

@@ -283,7 +283,7 @@ final class DirectiveOptions {
     int weight = parseNumber("weight", 0, -max, max);
     if (weight > 0) {
       place.note(
-          "%s: weight=%d is treated as weight=%d: this node loses %s while the check" + " fails",
+          "%s: weight=%d is treated as weight=%d: this node loses %s while the check fails",
           subject, weight, -weight, HealthExplanation.formatPoints(weight));
     }
     return weight == 0 ? OptionalInt.empty() : OptionalInt.of(Math.abs(weight));

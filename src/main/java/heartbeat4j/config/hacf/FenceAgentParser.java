@@ -86,7 +86,7 @@ final class FenceAgentParser {
     if (draft.hostFacts.areFilesKnown()
         && draft.hostFacts.fileKind(path) == HostFacts.FileKind.MISSING) {
       place.error(
-          "fence_agent: there is no %s; install the package fence-agents, or correct the" + " name",
+          "fence_agent: there is no %s; install the package fence-agents, or correct the name",
           ConfigText.quoted(path));
       return Optional.empty();
     }

@@ -63,8 +63,7 @@ final class FenceConfigValidator {
     } else if (!hasFenceDevice()) {
       place.warn("fence_delay has no effect without stonith, fence_agent or fence_command");
     } else if (draft.nodes.size() > 2) {
-      place.warn(
-          "fence_delay has no effect with more than two nodes, where the majority" + " fences");
+      place.warn("fence_delay has no effect with more than two nodes, where the majority fences");
     }
   }
 

@@ -139,7 +139,7 @@ final class HealthDirectiveParser {
         DirectiveOptions.parseBeforeCommand(place, subject, rest.substring(first.length()), keys);
     if (name.isEmpty() || name.contains("=") || name.startsWith("/")) {
       options.error(
-          "write \"track_script NAME COMMAND\", as \"track_script chk_nginx pidof" + " nginx\"");
+          "write \"track_script NAME COMMAND\", as \"track_script chk_nginx pidof nginx\"");
       return;
     }
     if (!appliesHere(place, options)) {

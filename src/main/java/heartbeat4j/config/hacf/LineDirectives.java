@@ -116,7 +116,7 @@ final class LineDirectives {
     String kind = argument.startsWith("uid=") ? "uid" : argument.startsWith("gid=") ? "gid" : "";
     if (kind.isEmpty()) {
       place.error(
-          "apiauth: %s is not uid=NAME,NAME or gid=NAME,NAME; lists must not contain" + " spaces",
+          "apiauth: %s is not uid=NAME,NAME or gid=NAME,NAME; lists must not contain spaces",
           ConfigText.quoted(argument));
       return false;
     }

@@ -70,7 +70,7 @@ public final class ResourceTimeoutParser {
       if (earlier.isPresent()) {
         line.place()
             .error(
-                "%s %s: line %d sets its timeouts too;" + " write start= and stop= in one line",
+                "%s %s: line %d sets its timeouts too; write start= and stop= in one line",
                 DIRECTIVE, ConfigText.printable(line.name()), earlier.get().place().line());
       }
     }

@@ -55,7 +55,7 @@ public final class HaResourcesParser {
         draft
             .problems
             .at(file, i + 1)
-            .note("DOS line end: Heartbeat reads it as part of the last resource's" + " name");
+            .note("DOS line end: Heartbeat reads it as part of the last resource's name");
       }
     }
     return String.join("\n", lines);
@@ -92,7 +92,7 @@ public final class HaResourcesParser {
           .problems
           .at(file, piece.line())
           .error(
-              "%s: a node list requires more than two nodes; name only the" + " preferred node",
+              "%s: a node list requires more than two nodes; name only the preferred node",
               ConfigText.quoted(token));
     }
   }

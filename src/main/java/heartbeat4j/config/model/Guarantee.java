@@ -27,7 +27,7 @@ public enum Guarantee {
                   : "Without fencing, a resource can run on both nodes if they"
                       + " lose contact, despite the tie-breaker.";
           case PLAIN_PAIR ->
-              "Without fencing, a resource can run on two nodes at once if they lose" + " contact.";
+              "Without fencing, a resource can run on two nodes at once if they lose contact.";
         };
     return sentence + " See man ha-guarantees.";
   }

@@ -347,7 +347,7 @@ public final class Engine implements EventLoop.Driven {
     return preparedGeneration.isPresent()
         ? CommandResult.accepted()
         : CommandResult.refused(
-            "the node list changed, and the next generation cannot " + "be stored; see the log");
+            "the node list changed, and the next generation cannot be stored; see the log");
   }
 
   /** Applies a reloaded configuration. With other nodes, a new generation adopts the groups. */

@@ -76,7 +76,7 @@ final class GroupProblems {
             .toList();
     if (group.addressInUse() && !unseen.isEmpty()) {
       String text =
-          "waits: its address is in use, probably on %s, which has never sent a" + " heartbeat";
+          "waits: its address is in use, probably on %s, which has never sent a heartbeat";
       add(Code.ADDRESS_IN_USE, severity, text.formatted(String.join(" or ", unseen)));
     }
     add(Code.GROUP_FAILED, severity, "has failed: " + group.reason());

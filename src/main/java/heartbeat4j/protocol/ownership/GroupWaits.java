@@ -84,6 +84,6 @@ final class GroupWaits {
                 Wait.until(
                     dead.goneAt(),
                     subject,
-                    dead.name() + " may still be running resources; the" + " wait for it ends"));
+                    dead.name() + " may still be running resources; the wait for it ends"));
   }
 }

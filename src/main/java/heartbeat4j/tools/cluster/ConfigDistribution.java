@@ -123,8 +123,7 @@ record ConfigDistribution(Coordinator coordinator, Set<Mode> modes) {
         .filter(it -> it.daemon.isEmpty())
         .forEach(
             it ->
-                coordinator.print(
-                    it.name + ": heartbeat is not running, and will not" + " be started"));
+                coordinator.print(it.name + ": heartbeat is not running, and will not be started"));
   }
 
   private NodeFiles.Validation validate(

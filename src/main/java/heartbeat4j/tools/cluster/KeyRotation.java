@@ -109,7 +109,7 @@ record KeyRotation(Coordinator coordinator) {
     }
     if (node.daemon.filter(it -> it.keys().isEmpty()).isPresent()) {
       throw node.failure(
-          "its daemon is older than 4.2.0 and does not report its keys; run ha" + " restart there");
+          "its daemon is older than 4.2.0 and does not report its keys; run ha restart there");
     }
   }
 
@@ -135,7 +135,7 @@ record KeyRotation(Coordinator coordinator) {
     if (!stored.equals(loaded)
         && begun.filter(it -> differInStepOnly(stored, loaded, it)).isEmpty()) {
       throw node.failure(
-          "authkeys has changes that are not loaded; run ha apply there first, or undo" + " them");
+          "authkeys has changes that are not loaded; run ha apply there first, or undo them");
     }
   }
 
@@ -178,7 +178,7 @@ record KeyRotation(Coordinator coordinator) {
             .orElseThrow(
                 () ->
                     new NodeException(
-                        "authkeys has no free key number; remove a" + " key, and run ha apply"));
+                        "authkeys has no free key number; remove a key, and run ha apply"));
     return KeyFile.randomKey(
         number,
         switch (old.method()) {

@@ -126,13 +126,13 @@ record NodeAddition(Coordinator coordinator, String name, boolean witness, boole
         .filter(it -> !Set.copyOf(it.members()).equals(Set.copyOf(names)))
         .isPresent()) {
       throw newcomer.failure(
-          "heartbeat runs there with other members; remove the host from that" + " cluster first");
+          "heartbeat runs there with other members; remove the host from that cluster first");
     }
     HaCfText file = HaCfText.of(coordinator.local().presentText(ConfigFiles.HA_CF));
     if (file.members().contains(name) && witness != file.namesOf("witness").contains(name)) {
       throw newcomer.failure(
           witness
-              ? "ha.cf lists it as a node; to change its role, edit ha.cf and" + " run ha apply"
+              ? "ha.cf lists it as a node; to change its role, edit ha.cf and run ha apply"
               : "ha.cf lists it as a witness; add --witness");
     }
   }

@@ -235,8 +235,7 @@ final class Rollout {
     reloaded.stream()
         .limit(Math.max(0, reloaded.size() - 1))
         .filter(it -> !installed.contains(it))
-        .forEach(
-            it -> outcome.add(it.name + ": had the new files already, and has" + " loaded them"));
+        .forEach(it -> outcome.add(it.name + ": had the new files already, and has loaded them"));
     return outcome
         .add(
             (outcome.length() == 0 ? "all" : "the other")

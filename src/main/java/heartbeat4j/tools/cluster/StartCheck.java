@@ -109,8 +109,7 @@ final class StartCheck {
     String remedy = ", but only the cluster may start it; " + service.remedy();
     service.unmonitorable().ifPresent(it -> unmonitorable.put(resource, it));
     if (!service.installed()) {
-      missing.add(
-          subject + " is missing; correct the name, or install, stop and" + " disable it there");
+      missing.add(subject + " is missing; correct the name, or install, stop and disable it there");
     } else if (service.running() && !mayOwn) {
       errors.add(
           subject

@@ -68,8 +68,7 @@ public final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--peer",
       paramLabel = "NAME",
-      description =
-          "A further node whose file is not given, as NAME or NAME=ID. May be" + " repeated.")
+      description = "A further node whose file is not given, as NAME or NAME=ID. May be repeated.")
   private List<String> peers = new ArrayList<>();
 
   @Option(
@@ -136,8 +135,7 @@ public final class ImportCommand implements Callable<Integer> {
           printRemainingTasks(err, ready);
           String text = decodeUtf8(String.join("", ready.files().values()));
           if (!System.out.charset().newEncoder().canEncode(text)) {
-            err.println(
-                "some characters cannot be printed in this locale; write the" + " file with -o");
+            err.println("some characters cannot be printed in this locale; write the file with -o");
           }
           err.flush();
           out.print(text);

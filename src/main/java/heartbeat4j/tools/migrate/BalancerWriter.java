@@ -72,7 +72,7 @@ final class BalancerWriter {
       if (pool.servers.stream().anyMatch(server -> server.host.v4() == v6)) {
         remarks.reportOmitted(
             address.place(),
-            "%s: ldirectord requires real servers of the same address family (IPv4 or" + " IPv6)",
+            "%s: ldirectord requires real servers of the same address family (IPv4 or IPv6)",
             address.title());
         continue;
       }

@@ -59,7 +59,7 @@ final class CheckDifferences {
             it ->
                 remarks.reportDifferent(
                     it.place(),
-                    "%s: rounded up to %s, because ldirectord.cf takes whole" + " seconds",
+                    "%s: rounded up to %s, because ldirectord.cf takes whole seconds",
                     it.original(),
                     it.value()));
   }
@@ -89,7 +89,7 @@ final class CheckDifferences {
           check.original(),
           server.address(),
           udp
-              ? "the real servers of a UDP service are checked by ping and must" + " answer it"
+              ? "the real servers of a UDP service are checked by ping and must answer it"
               : "the TCP port is checked instead");
     }
   }

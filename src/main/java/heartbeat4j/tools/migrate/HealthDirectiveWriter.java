@@ -97,7 +97,7 @@ final class HealthDirectiveWriter {
               place ->
                   remarks.note(
                       place,
-                      "weight %d: every reference to %s overrides this" + " weight",
+                      "weight %d: every reference to %s overrides this weight",
                       tracked.weight(),
                       tracked.name()));
     }

@@ -100,7 +100,7 @@ final class ImportedGroups {
         if (known.isPresent()) {
           remarks.reportDifferent(
               member.place,
-              "only %s has %s in sync group %s; it now moves with that group on all" + " nodes",
+              "only %s has %s in sync group %s; it now moves with that group on all nodes",
               host.node,
               member.name,
               sync.name);

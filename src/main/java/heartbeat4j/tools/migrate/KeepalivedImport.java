@@ -246,7 +246,7 @@ public final class KeepalivedImport {
         .at(place)
         .error(
             coverage.missingIncludes().isEmpty()
-                ? "expected a vrrp_instance or a virtual_server, found none to" + " import"
+                ? "expected a vrrp_instance or a virtual_server, found none to import"
                 : "expected a vrrp_instance or a virtual_server, found none to"
                     + " import; the file included here is missing");
   }

@@ -103,7 +103,7 @@ final class SharedChecks {
             name ->
                 remarks.note(
                     name.place(),
-                    "%s: has no effect, because the health check" + " requests no URL",
+                    "%s: has no effect, because the health check requests no URL",
                     name.original()));
     Server first = pool.servers.getFirst();
     boolean sameCheckType = isSameForAllServers(SharedChecks::checktype);

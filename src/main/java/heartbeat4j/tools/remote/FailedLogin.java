@@ -21,7 +21,7 @@ record FailedLogin(String node, int exitCode, List<String> lines) {
   NodeException ofCommand() {
     if (exitCode == USAGE_ERROR) {
       return new NodeException(
-          node + ": its heartbeat4j is older than 4.2.0;" + " update it, or work there by hand");
+          node + ": its heartbeat4j is older than 4.2.0; update it, or work there by hand");
     }
     String remedy;
     if (mentions("sudo: .*must have a tty")) {
@@ -31,8 +31,7 @@ record FailedLogin(String node, int exitCode, List<String> lines) {
     } else if (mentions("sudo: a password is required|not allowed to \\w+|not in the sudoers")) {
       remedy = "allow this user to run \"ha serve\" with sudo and NOPASSWD, or log in as root";
     } else if (exitCode == NOT_FOUND) {
-      remedy =
-          "the node needs heartbeat4j 4.2.0 or later, and sudo" + " for a login other than root";
+      remedy = "the node needs heartbeat4j 4.2.0 or later, and sudo for a login other than root";
     } else {
       remedy =
           "the login ended with exit code "

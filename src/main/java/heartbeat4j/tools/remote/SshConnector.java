@@ -71,7 +71,7 @@ public final class SshConnector implements Connector {
             it.failure(
                 NodeException.Kind.REFUSED,
                 "ha did not start",
-                "run this command as root, or allow this user" + " to run \"ha serve\" with sudo"));
+                "run this command as root, or allow this user to run \"ha serve\" with sudo"));
   }
 
   /** Prefers the link in sbin to the one in bin, because sudoers names that path. */

@@ -76,7 +76,7 @@ class ClientSocketTest {
         "ifstatus; node=secondary,ifname=eth9; result=badreq|info=EINVAL",
         "clientstatus; node=primary,cn=x; subt=respond-cstatus|cs=offline|result=OK",
         "clientstatus; node=nosuch,cn=x; result=badreq|info=EINVAL",
-        "clientstatus; node=198.51.100.254,cn=x;" + " subt=respond-cstatus|cs=offline|result=OK",
+        "clientstatus; node=198.51.100.254,cn=x; subt=respond-cstatus|cs=offline|result=OK",
         "getparm; pname=deadtime; pvalue=6|result=OK",
         "getparm; pname=nosuch; result=OK",
         "getparm; pname=hbversion; pvalue=4.0.0|result=OK",

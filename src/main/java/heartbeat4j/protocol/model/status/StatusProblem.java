@@ -133,7 +133,7 @@ public record StatusProblem(
     MEMBERS_DIFFER(
         SubjectType.NODE,
         "no group starts, because %s has other cluster settings",
-        "on this node (unless a member change was interrupted: repeat that)," + " run ha apply"),
+        "on this node (unless a member change was interrupted: repeat that), run ha apply"),
     REMOVED_NODE_ALIVE(
         SubjectType.NODE,
         "no group starts, because the removed node %s is alive",
@@ -263,7 +263,7 @@ public record StatusProblem(
     RELOAD_INCOMPLETE(
         SubjectType.NODE,
         "the resources on %s do not match its haresources",
-        "reload all nodes, or find the resource that does not start or stop with" + " ha explain"),
+        "reload all nodes, or find the resource that does not start or stop with ha explain"),
     PEER_PROBLEM(SubjectType.NODE, "node %s reports a problem of its own", "run ha status on %s");
 
     private final SubjectType subjectType;

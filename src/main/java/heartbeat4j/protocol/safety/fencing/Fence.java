@@ -244,7 +244,7 @@ public final class Fence {
             Wait.until(
                 silenceConclusiveAt,
                 "Node %s is not fenced".formatted(victim),
-                "this node stalled and must first listen for a full" + " deadtime, which ends"))
+                "this node stalled and must first listen for a full deadtime, which ends"))
         : Optional.empty();
   }
 

@@ -55,7 +55,7 @@ public final class KeepalivedConfigReader {
           .forEach(
               line ->
                   remarks.note(
-                      line, "smtp_alert: smtp_alert_vrrp overrides it for VRRP" + " instances"));
+                      line, "smtp_alert: smtp_alert_vrrp overrides it for VRRP instances"));
     }
     remarks.reportOverridden(block.children(), "");
   }

@@ -337,7 +337,7 @@ public final class Preprocessor {
       problems
           .at(line.positionAt(end))
           .error(
-              "expected a value, found the template syntax \"%s\"; import the" + " rendered file",
+              "expected a value, found the template syntax \"%s\"; import the rendered file",
               text.substring(end, end + 2));
       return;
     }
