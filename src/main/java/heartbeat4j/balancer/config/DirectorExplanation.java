@@ -38,7 +38,7 @@ public final class DirectorExplanation {
       lines.addAll(describeHealthChecks(service));
       if (service.passive() && !ipvs) {
         lines.add(
-            ("  a real server is also removed after %d consecutive failed client connections")
+            "  a real server is also removed after %d consecutive failed client connections"
                 .formatted(PassiveHealthCheck.FAILURE_THRESHOLD));
       }
       if (!service.alerts().to().isEmpty()) {

@@ -73,7 +73,7 @@ final class ServiceRules {
             seconds ->
                 maps.put(
                     persistenceMapName(),
-                    ("type %s : mark; flags dynamic,timeout; timeout %ds; size %d;")
+                    "type %s : mark; flags dynamic,timeout; timeout %ds; size %d;"
                         .formatted(
                             service.isIpv6() ? "ipv6_addr" : "ipv4_addr", seconds, CLIENTS_MAX)));
     if (gate) {

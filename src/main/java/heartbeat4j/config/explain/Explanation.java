@@ -237,7 +237,7 @@ public final class Explanation {
         .method()
         .map(
             method ->
-                ("a dead node is fenced with %s before its groups are taken over%s")
+                "a dead node is fenced with %s before its groups are taken over%s"
                     .formatted(ConfigText.printable(method.name()), describeFenceDelay()))
         .orElse("no fence device: a dead node's groups are taken over without fencing");
   }

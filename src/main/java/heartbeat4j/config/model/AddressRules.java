@@ -46,7 +46,7 @@ public record AddressRules(
         probe
             .map(
                 time ->
-                    ("probed for conflicts for %s; one that a non-cluster host uses is %s")
+                    "probed for conflicts for %s; one that a non-cluster host uses is %s"
                         .formatted(
                             ConfigText.formatDuration(time.toMillis()),
                             conflict == Conflict.TAKE ? "taken anyway" : "not taken"))

@@ -99,7 +99,7 @@ final class ConfigSource {
         .forEach(
             it ->
                 coordinator.print(
-                    ("%s: keeps its own %s lines; to change them, edit ha.cf there")
+                    "%s: keeps its own %s lines; to change them, edit ha.cf there"
                         .formatted(peer.name, it)));
     for (String name : peer.changedFiles()) {
       String path = ByteText.of(ByteText.resolve(Path.of(directory), name));
@@ -133,7 +133,7 @@ final class ConfigSource {
         if (other.daemon.isPresent()
             && changing.containsAll(differentNames(members, other.daemon.get().members()))) {
           throw node.failure(
-              ("its daemon has the members %s, unlike that of %s; run ha apply on %s first")
+              "its daemon has the members %s, unlike that of %s; run ha apply on %s first"
                   .formatted(String.join(" ", loaded), other.name, other.name));
         }
       }
