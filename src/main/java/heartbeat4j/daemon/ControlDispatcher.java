@@ -37,7 +37,7 @@ final class ControlDispatcher implements ControlHandler {
   private final RealEffects effects;
   private final SnapshotHandler snapshots;
   private final StatusRequests statusRequests = new StatusRequests();
-  private final Executor statusWriter = Threads.serial("status");
+  private final Executor statusWriter = Threads.serial("status").prestarted();
   private final BuildInfo build = BuildInfo.read();
   private final ReloadCommandHandler reloadHandler;
 

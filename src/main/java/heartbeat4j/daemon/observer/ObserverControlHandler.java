@@ -24,7 +24,7 @@ final class ObserverControlHandler implements ControlHandler {
   private final Configuration configuration;
   private final Counters counters;
   private final String host;
-  private final Executor statusWriter = Threads.serial("status");
+  private final Executor statusWriter = Threads.serial("status").prestarted();
   private final BuildInfo build = BuildInfo.read();
 
   ObserverControlHandler(
