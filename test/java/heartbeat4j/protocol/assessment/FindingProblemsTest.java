@@ -86,6 +86,18 @@ class FindingProblemsTest {
   }
 
   @Test
+  void problemOfANewerDaemonConcernsEveryGroup() {
+    StatusDocument document =
+        status.documentWithProblems(
+            "[{code:future,severity:warning,subject:secondary,text:t,nextStep:n}]");
+
+    StatusProblems web =
+        StatusProblems.of(document).forGroup(document, document.groups().getFirst());
+
+    assertEquals(Verdict.WARNING, web.verdict());
+  }
+
+  @Test
   void deadStandbyIsOneProblemForTheClusterAndOneForTheGroup() {
     StatusDocument document = status.peerDead().finding("no_standby", "web").document();
     StatusProblems all = StatusProblems.of(document);

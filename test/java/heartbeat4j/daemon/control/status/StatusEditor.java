@@ -70,6 +70,14 @@ public final class StatusEditor {
     return assess(json.toString());
   }
 
+  /** Reads the status as it is, like that of a daemon of this or a later release. */
+  public StatusDocument documentWithProblems(String problems) {
+    JsonObject assessed = JsonParser.parseString(StatusJson.write(document())).getAsJsonObject();
+    assessed.add("problems", JsonParser.parseString(problems));
+    return assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(assessed.toString()))
+        .document();
+  }
+
   /** Reads an edited status, and assesses it again. */
   public static StatusDocument assess(String text) {
     JsonObject edited = JsonParser.parseString(text).getAsJsonObject();

@@ -89,8 +89,14 @@ public record StatusProblems(List<StatusProblem> list) {
               .anyMatch(it -> it.address().equals(subject) && it.group().equals(group.name()));
       case NODE ->
           AFFECT_ALL_GROUPS.contains(problem.code())
+              || hasUnknownCode(problem, document)
               || (document.isDead(subject) && group.cluster().owners().contains(subject));
       case SERVICE -> false;
     };
+  }
+
+  /** A newer daemon's code is read as a general problem of that node, and may concern any group. */
+  private static boolean hasUnknownCode(StatusProblem problem, StatusDocument document) {
+    return problem.code() == Code.PEER_PROBLEM && problem.subject().equals(document.self());
   }
 }
