@@ -225,9 +225,11 @@ class ProbeRunnerTest {
     try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
       Thread.ofPlatform().daemon().start(() -> serveResponse(server, "220 mail ready\r\n", ""));
 
+      CheckResult result = probe(check(server.getLocalPort(), "service = https"));
+
       assertEquals(
-          "TLS handshake failed: the server does not speak TLS on this port",
-          probe(check(server.getLocalPort(), "service = https")).text());
+          "TLS handshake failed: the server does not speak TLS on this port", result.text());
+      assertEquals(CheckFailure.Cause.TLS, result.failure().cause());
     }
   }
 
@@ -335,7 +337,10 @@ class ProbeRunnerTest {
       closed = once.getLocalPort();
     }
 
-    assertEquals("connection refused", probe(check(closed, "checktype = connect")).text());
+    CheckResult result = probe(check(closed, "checktype = connect"));
+
+    assertEquals("connection refused", result.text());
+    assertEquals(CheckFailure.Cause.REFUSED, result.failure().cause());
     assertEquals("connection refused", probe(check(closed, "request = \"x\"")).text());
   }
 
@@ -348,6 +353,7 @@ class ProbeRunnerTest {
 
         assertFalse(answer.healthy());
         assertEquals("no answer", answer.text());
+        assertEquals(CheckFailure.Cause.TIMEOUT, answer.failure().cause());
         assertTrue(answer.duration().compareTo(Duration.ofSeconds(30)) < 0, "" + answer);
       }
     }
