@@ -5,6 +5,7 @@ import static heartbeat4j.sim.Verifier.require;
 import heartbeat4j.protocol.model.policy.WatchdogTiming;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Checks the manual's guarantee table per resource, against what the hosts really run. A resource
@@ -39,17 +40,22 @@ final class GuaranteeCheck {
     final Machine owner;
     final ResourceSlot slot;
 
+    /** Differs from {@link #slot} if one disk is mounted with other arguments. */
+    final ResourceSlot ownerSlot;
+
     /** Time since its cause ended in which neither host worked on a stop. */
     long idleNanos;
 
-    Overlap(Machine taker, Machine owner, ResourceSlot slot) {
+    Overlap(Machine taker, Machine owner, ResourceSlot slot, ResourceSlot ownerSlot) {
+      this.ownerSlot = ownerSlot;
       this.taker = taker;
       this.owner = owner;
       this.slot = slot;
     }
 
     boolean hasEnded() {
-      return !taker.scripts().active().contains(slot) || !owner.scripts().active().contains(slot);
+      return !taker.scripts().active().contains(slot)
+          || !owner.scripts().active().contains(ownerSlot);
     }
   }
 
@@ -82,18 +88,20 @@ final class GuaranteeCheck {
   /** A start script is launched. */
   void onStartLaunched(Machine taker, ResourceSlot slot) {
     for (Machine owner : world.others(taker)) {
-      if (owner.scripts().active().contains(slot)
-          && !taker.scripts().runs(slot)
-          && applies(taker, owner, slot)) {
+      Optional<ResourceSlot> held =
+          owner.scripts().active().contains(slot)
+              ? Optional.of(slot)
+              : owner.scripts().active().stream().filter(slot::hasSameDevice).findFirst();
+      if (held.isPresent() && !taker.scripts().runs(slot) && applies(taker, owner, slot)) {
         require(
-            mayBegin(taker, owner, slot) || heartbeat3.explains(taker, owner, slot.group()),
+            mayBegin(taker, owner, held.get()) || heartbeat3.explains(taker, owner, slot.group()),
             "row %s: %s starts %s at %s s while it is active on %s",
             Row.of(world),
             taker.name(),
             slot.resource(),
             Time.text(world.now()),
             owner.name());
-        overlaps.add(new Overlap(taker, owner, slot));
+        overlaps.add(new Overlap(taker, owner, slot, held.get()));
       }
     }
   }
@@ -170,13 +178,13 @@ final class GuaranteeCheck {
     boolean apart =
         reception.hasTimedOutSince(taker, owner, world.now() - keepalive)
             || reception.hasTimedOutSince(owner, taker, world.now() - keepalive);
-    if (isHungOrDead(owner, overlap.slot)
+    if (isHungOrDead(owner, overlap.ownerSlot)
         || isHungOrDead(taker, overlap.slot)
-        || isAdopting(owner, taker, overlap.slot)
+        || isAdopting(owner, taker, overlap.ownerSlot)
         || isAdopting(taker, owner, overlap.slot)
         || (apart && (Row.of(world) == Row.PLAIN || bothReachTiebreaker()))) {
       overlap.idleNanos = 0;
-    } else if (!history.isStoppingResource(owner, overlap.slot)
+    } else if (!history.isStoppingResource(owner, overlap.ownerSlot)
         && !history.isStoppingResource(taker, overlap.slot)) {
       overlap.idleNanos += keepalive;
     }

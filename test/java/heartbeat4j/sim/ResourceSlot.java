@@ -4,6 +4,7 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A resource at its position in a line of haresources. Instances are ordered by {@link #id}, so a
@@ -21,6 +22,17 @@ record ResourceSlot(Group line, int index) implements Comparable<ResourceSlot> {
   /** Identifies the resource on a host, however it is spelled. */
   String id() {
     return resource().key().what();
+  }
+
+  /** Whether both are file systems on one device, whatever their mount points and options. */
+  boolean hasSameDevice(ResourceSlot other) {
+    return device().isPresent() && device().equals(other.device());
+  }
+
+  private Optional<String> device() {
+    return resource().arguments().stream()
+        .findFirst()
+        .filter(_ -> resource().script().equals("Filesystem"));
   }
 
   /** An address that the kernel removes when its lease expires. */

@@ -97,6 +97,7 @@ class SabotageTest {
     "VOTE_IS_FREED_EARLY, self-fence-hung-stop",
     "VOTE_IS_FORGOTTEN_AT_RESTART, voter-between-two-starts-again",
     "HEALTH_IS_NOT_TOLD, fence-delay-after-a-stall",
+    "RESOURCES_ARE_NOT_LISTED, disk-moves-to-another-mount-point",
     "RESOURCES_ARE_NOT_LISTED, disk-waits-while-files-differ",
     "RESOURCES_ARE_NOT_LISTED, disk-waits-for-its-former-owner",
     "RESOURCES_ARE_NOT_LISTED, disk-wanted-by-both-nodes"
