@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.message.Connectivity;
 import heartbeat4j.protocol.model.message.Connectivity.Holder;
 import heartbeat4j.protocol.model.message.Connectivity.Report;
 import heartbeat4j.protocol.model.message.OwnershipReport;
+import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ public final class ReportRelay {
 
   /** The first heartbeat with the present haresources. */
   private long reloadSequence;
+
+  private Moment reloadedAt = Moment.LONG_AGO;
 
   ReportRelay(Electorate electorate, ConfigConsistency consistency) {
     this.electorate = electorate;
@@ -97,6 +100,7 @@ public final class ReportRelay {
     if (!haresourcesChecksum.equals(consistency.haresourcesChecksum())) {
       haresourcesChecksum = consistency.haresourcesChecksum();
       reloadSequence = electorate.nextMessageSequence();
+      reloadedAt = now;
       absentPeersUnverified = true;
     }
     absentPeersUnverified =
@@ -133,6 +137,11 @@ public final class ReportRelay {
           || (absentPeersUnverified && mayHoldUnderOtherConfig(now, member))) {
         return Optional.of(member.name());
       }
+      for (Holder holder : holdersListedBy(member)) {
+        if (hasReloadedUnseen(holder, member)) {
+          return Optional.of(holder.node());
+        }
+      }
     }
     return absentPeersUnverified
         ? electorate.peers().stream()
@@ -143,15 +152,38 @@ public final class ReportRelay {
   }
 
   /**
-   * The last heartbeat of a dead peer may show this node's new file, although the peer has since
-   * loaded the former one. With a majority, or a node that reaches both, the holder lists tell.
+   * The last heartbeat of a peer that cannot answer may show this node's new file, although the
+   * peer has since loaded the former one. With a majority, or a node that reaches both, the holder
+   * lists tell.
    */
   private boolean hasMissedReload(Moment now, PeerOwnershipState member) {
     return !electorate.majority().isRequired()
-        && member.peer().isDead()
         && member.votes().acknowledgedSequence() < reloadSequence
+        && (member.peer().isDead() || mayPredateReload(member))
         && !member.isGone(now)
         && !electorate.isReachableElsewhere(member);
+  }
+
+  /** Whether a live peer that acknowledges nothing may have sent its report before the reload. */
+  private boolean mayPredateReload(PeerOwnershipState member) {
+    return member.state() instanceof PeerState.OneWay
+        && !member.usesLegacyProtocol()
+        && !member.peer().lastHeartbeatAt().hasReached(reloadedAt.plus(member.peer().deadtime()));
+  }
+
+  /**
+   * Contact outlasts a link by one deadtime. In that time the peer can acquire a group and rename
+   * it, which frees the votes for the old name; only a node with a later heartbeat knows that.
+   */
+  private boolean hasReloadedUnseen(Holder holder, PeerOwnershipState sender) {
+    Optional<Echo> echo = sender.ownershipReport().flatMap(it -> it.findEcho(holder.node()));
+    return echo.isPresent()
+        && !holder.haresources().equals(haresourcesChecksum)
+        && electorate
+            .findPeer(holder.node())
+            .filter(it -> !it.report().haresourcesChecksum().equals(holder.haresources()))
+            .filter(it -> it.peer().isNewerHeartbeat(echo.get().generation(), echo.get().beat()))
+            .isPresent();
   }
 
   private boolean mayHoldUnderOtherConfig(Moment now, PeerOwnershipState member) {
@@ -160,8 +192,12 @@ public final class ReportRelay {
             || electorate.anyPeerMatches(each -> listsAsHolder(each, member.name())));
   }
 
+  private static List<Holder> holdersListedBy(PeerOwnershipState sender) {
+    return connectivityOf(sender).map(Connectivity::holders).orElse(List.of());
+  }
+
   private boolean listsAsHolder(PeerOwnershipState sender, NodeName node) {
-    return connectivityOf(sender).map(Connectivity::holders).orElse(List.of()).stream()
+    return holdersListedBy(sender).stream()
         .filter(it -> it.node().equals(node))
         .anyMatch(it -> !it.haresources().equals(haresourcesChecksum));
   }
