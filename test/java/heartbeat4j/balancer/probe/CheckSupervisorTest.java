@@ -95,6 +95,30 @@ class CheckSupervisorTest {
     assertEquals(-1, in.read());
   }
 
+  /** Without the option, the process answers as it does to a daemon before 4.3.0. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void processSendsCausesOnlyIfItIsStartedWithTheOption(boolean withOption) throws Exception {
+    List<String> command =
+        CheckProcess.launchCommand().stream()
+            .filter(it -> withOption || !it.equals("--causes"))
+            .toList();
+    CompletableFuture<CheckResult> answer = new CompletableFuture<>();
+    try (ServerSocket web = new ServerSocket(0, 50, LOCAL);
+        CheckSupervisor checks = supervisor(command, 300)) {
+      serve(web, "HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n");
+
+      checks.submitCheck(
+          check(web.getLocalPort(), "service = http\nchecktimeout = 600"), answer::complete);
+
+      assertEquals(
+          withOption
+              ? new CheckFailure(CheckFailure.Cause.HTTP_STATUS, 503)
+              : CheckFailure.UNSPECIFIED,
+          answer.get(90, TimeUnit.SECONDS).failure());
+    }
+  }
+
   /**
    * The healthy server replies only at the end, so its check is pending when the process crashes.
    */

@@ -2,6 +2,7 @@ package heartbeat4j.protocol.assessment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.control.status.StatusEditor;
 import heartbeat4j.protocol.model.status.StatusDocument;
@@ -57,6 +58,33 @@ class StatusProblemsTest {
                     critical group_not_running db::secret | groups.1.standing.owners | []
                     critical group_multiple_owners web | groups.0.standing.owners | \
                     [primary,secondary]
+                    warning resource_unknown web | groups.0.resources.1.stateUnknown | true
+                    warning watchdog_failed primary | helpers | \
+                    [{name:n,state:s,reason:r,attention:true,code:watchdog_failed}]
+                    critical fence_device_failed primary | helpers | \
+                    [{name:n,state:unsafe,reason:r,attention:true,code:fence_device_failed}]
+                    critical service_without_server s | balancer | \
+                    {services:1,withoutServer:[s],problems:[],notes:[]}
+                    warning load_balancer_failed primary | balancer | \
+                    {services:1,withoutServer:[],problems:[p],notes:[]}
+                    warning address_failed 192.0.2.10 | addresses.0.attention | true
+                    critical address_failed a | addresses | \
+                    [{address:a,group:'',on:'',state:conflict,reason:r,attention:true}]
+                    warning notify_failed 192.0.2.10 | notified.0.failed | true
+                    warning observer_difference primary | observed | {differences:[d],wanted:{}}
+                    """)
+  void eachFaultYieldsTheExpectedProblemCode(String expected, String path, String value) {
+    status.set(path, value);
+
+    assertEquals(List.of(expected), codes());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
                     warning resource_unknown web | groups.0.resources.1.lastRun | 'status: unknown'
                     warning watchdog_failed primary | helpers | \
                     [{name:'watchdog /dev/w',state:s,reason:r,attention:true}]
@@ -74,16 +102,32 @@ class StatusProblemsTest {
                     [{name:'fence_agent fence_scsi',state:unsafe,reason:r,attention:true}]
                     critical service_without_server s | balancer | {services:1,withoutServer:[s]}
                     warning load_balancer_failed primary | balancer | {services:1,problems:[p]}
-                    warning address_failed 192.0.2.10 | addresses.0.attention | true
                     critical address_failed a | addresses | \
                     [{address:a,on:'',state:conflict,reason:r,attention:true}]
-                    warning notify_failed 192.0.2.10 | notified.0.failed | true
-                    warning observer_difference primary | observed | {differences:[d],wanted:{}}
                     """)
-  void eachFaultYieldsTheExpectedProblemCode(String expected, String path, String value) {
+  void faultOfAnOlderDaemonIsTakenFromItsWording(String expected, String path, String value) {
     status.set(path, value);
 
-    assertEquals(List.of(expected), codes());
+    assertEquals(List.of(expected), codes(StatusProblems.of(status.olderDocument())));
+  }
+
+  @Test
+  void wordingOfThisReleaseCausesNoProblem() {
+    status.set("groups.0.resources.1.lastRun", "'status: unknown'");
+
+    assertEquals(List.of(), codes());
+  }
+
+  @Test
+  void addressInUseIsTakenFromTheWordingOnlyForAnOlderDaemon() {
+    String inUse = "critical address_in_use web";
+    status.peerDead().set("nodes.1.silentMillis", "null").set("groups.0.state", "failed");
+    status.set("groups.0.reason", "'used by a peer, from which no heartbeat was ever received, x'");
+    assertFalse(codes().contains(inUse));
+    assertTrue(codes(StatusProblems.of(status.olderDocument())).contains(inUse));
+
+    status.set("groups.0.reason", "r").set("groups.0.addressInUse", "true");
+    assertTrue(codes().contains(inUse));
   }
 
   @Test

@@ -168,6 +168,7 @@ class ResourceMonitorsTest {
     assertEquals(
         "status: unknown, command check: HTTP 503",
         runner.inspect().view().resources().get(1).lastRun());
+    assertTrue(runner.inspect().view().resources().get(1).stateUnknown());
   }
 
   @Test
@@ -245,6 +246,9 @@ class ResourceMonitorsTest {
     assertEquals(
         "status: unknown, Return code 4 (HTTP 500)",
         runner.inspect().view().resources().get(1).lastRun());
+    assertEquals(
+        List.of(false, true, false),
+        runner.inspect().view().resources().stream().map(it -> it.stateUnknown()).toList());
   }
 
   @Test

@@ -6,6 +6,8 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import heartbeat4j.protocol.assessment.StatusDocuments;
+import heartbeat4j.protocol.model.status.GroupSummary;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import java.util.List;
 
@@ -18,6 +20,7 @@ public final class StatusEditor {
   public StatusEditor() {
     json.getAsJsonArray("nodes").remove(2);
     set("groups", "[]").set("checks", "[]").set("condition.waits", "[]");
+    set("condition.untimedWaits", "[]");
   }
 
   /** Replaces the value at a path such as nodes.1.state; the JSON may be lenient. */
@@ -66,7 +69,17 @@ public final class StatusEditor {
         .set("nodes.1.silentMillis", "45000");
   }
 
+  /** Assesses the status from its codes and flags, as a daemon does, and reads the result. */
   public StatusDocument document() {
+    JsonObject facts = json.deepCopy();
+    facts.add("problems", new JsonArray());
+    StatusJson.objects(facts, "groups")
+        .forEach(it -> it.add("cluster", StatusBinding.toJson(GroupSummary.UNKNOWN)));
+    return read(StatusJson.write(StatusDocuments.assess(read(facts.toString()))));
+  }
+
+  /** Reads the status like that of a daemon before 4.3.0, whose sentences hold some facts. */
+  public StatusDocument olderDocument() {
     return assess(json.toString());
   }
 
@@ -74,15 +87,18 @@ public final class StatusEditor {
   public StatusDocument documentWithProblems(String problems) {
     JsonObject assessed = JsonParser.parseString(StatusJson.write(document())).getAsJsonObject();
     assessed.add("problems", JsonParser.parseString(problems));
-    return assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(assessed.toString()))
-        .document();
+    return read(assessed.toString());
   }
 
   /** Reads an edited status, and assesses it again. */
   public static StatusDocument assess(String text) {
     JsonObject edited = JsonParser.parseString(text).getAsJsonObject();
     edited.remove("problems");
-    return assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(edited.toString()))
-        .document();
+    return read(edited.toString());
+  }
+
+  private static StatusDocument read(String text) {
+    StatusJson.Read result = StatusJson.read(text);
+    return assertInstanceOf(StatusJson.Read.Valid.class, result, result::toString).document();
   }
 }

@@ -288,6 +288,7 @@ class AddressMachineTest implements ClusterView {
     start(FIRST);
     sendHeartbeats(3, 5);
     assertRefused("no heartbeat was ever received");
+    assertTrue(machine.isBlockedByUnseenPeer(GROUP.name()));
     assertEquals(List.of(), reports(Event.StartUnblocked.class));
 
     network.clear();
