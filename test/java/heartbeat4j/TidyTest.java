@@ -3,8 +3,14 @@ package heartbeat4j;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.sun.source.tree.BinaryTree;
 import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.LiteralTree;
+import com.sun.source.tree.MemberSelectTree;
+import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
@@ -18,10 +24,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.lang.model.element.Modifier;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -38,6 +46,24 @@ class TidyTest {
 
   /** The test packages that mirror no package of the product. */
   private static final List<String> TEST_ONLY = List.of("", "sim", "live", "vm");
+
+  private static final Pattern TWO_WORDS = Pattern.compile("[A-Za-z]{2}:? [A-Za-z]{2}");
+  private static final Pattern SEARCH_METHOD =
+      Pattern.compile(
+          "compile|contains|(starts|ends)With|equals|indexOf|lastIndexOf|matches|replace.*|split");
+
+  /** The classes that may search a text for a phrase, by the kind of text. */
+  private static final String PHRASE_READERS =
+      // The output of other programs, and the errors of the system and of libraries.
+      "AgentChecks ControlClient DirectorPrograms FenceAgentApi Firewall FirewallRules IpvsListing"
+          + " Libc LinkFailures NftProcess ProbeRunner ResourceStatus ScriptRun SqlProbe StatusText"
+          // The directives of configuration files.
+          + " ClusterFiles KeepalivedImport ServerPoolReader"
+          // Fixed markers in a file, a stream or a field, which writer and reader share.
+          + " CreationCheck Heartbeat3Notes KeyRotation PeerVersion ProcessTransport ScriptText"
+          + " SecretValues StrayChecks"
+          // Released wording: that of earlier versions, and the log lines of Heartbeat.
+          + " OlderDaemonStatus OlderNodeReplies DemoHostMonitor";
 
   private static final List<Source> SOURCES = new ArrayList<>();
 
@@ -148,6 +174,61 @@ class TidyTest {
     Predicate<Source> checks =
         it -> it.layer().equals("sim") && !exempt.matcher(it.file().toString()).find();
     assertEquals(List.of(), found(match, checks));
+  }
+
+  /** Such code stops working when a message is reworded; a code or a flag does not. */
+  @Test
+  void productDoesNotSearchItsOwnMessagesForPhrases() {
+    Set<String> phraseConstants = new TreeSet<>();
+    scanProduct(
+        (owner, node) -> {
+          if (node instanceof VariableTree field
+              && field.getModifiers().getFlags().contains(Modifier.STATIC)
+              && isPhrase(field.getInitializer())) {
+            phraseConstants.add(owner + "." + field.getName());
+          }
+        });
+    Set<String> searching = new TreeSet<>();
+    scanProduct(
+        (owner, node) -> {
+          if (node instanceof MethodInvocationTree call
+              && call.getMethodSelect() instanceof MemberSelectTree method
+              && SEARCH_METHOD.matcher(method.getIdentifier()).matches()
+              && !call.getArguments().isEmpty()) {
+            Tree sought = call.getArguments().getFirst();
+            if (isPhrase(sought)
+                || phraseConstants.contains(sought.toString())
+                || phraseConstants.contains(owner + "." + sought)) {
+              searching.add(owner);
+            }
+          }
+        });
+
+    assertEquals(new TreeSet<>(List.of(PHRASE_READERS.split(" "))), searching);
+  }
+
+  /** Whether this is a string literal with two words in a row, or a concatenation with one. */
+  private static boolean isPhrase(Tree expression) {
+    if (expression instanceof BinaryTree sum) {
+      return isPhrase(sum.getLeftOperand()) || isPhrase(sum.getRightOperand());
+    }
+    return expression instanceof LiteralTree literal
+        && literal.getValue() instanceof String text
+        && TWO_WORDS.matcher(text).find();
+  }
+
+  /** Visits each node of the product, with the name of its top-level class. */
+  private static void scanProduct(BiConsumer<String, Tree> visitor) {
+    for (Source source : SOURCES.stream().filter(Source::main).toList()) {
+      String owner = source.file().getFileName().toString().replace(".java", "");
+      new TreeScanner<Void, Void>() {
+        @Override
+        public Void scan(Tree node, Void unused) {
+          visitor.accept(owner, node);
+          return super.scan(node, null);
+        }
+      }.scan(source.tree(), null);
+    }
   }
 
   private static List<String> found(Pattern banned, Predicate<Source> where) {

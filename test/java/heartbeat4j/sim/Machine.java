@@ -468,7 +468,7 @@ final class Machine {
     CommandResult prepared = engine.prepareNodeListChange(moment(), setup.policy());
     world.trace(
         name,
-        prepared instanceof CommandResult.Refused(String reason)
+        prepared instanceof CommandResult.Refused(String reason, _)
             ? "reload refused: " + reason
             : "reloads");
     if (prepared.isAccepted()) {

@@ -72,7 +72,7 @@ public final class FakeDaemon implements AutoCloseable {
     }
   }
 
-  static FakeDaemon answering(Path socket, ControlAnswer answer) {
+  public static FakeDaemon answering(Path socket, ControlAnswer answer) {
     return new FakeDaemon(socket, (_, reply) -> reply.accept(answer));
   }
 

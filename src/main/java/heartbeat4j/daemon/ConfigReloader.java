@@ -119,12 +119,16 @@ final class ConfigReloader {
   }
 
   private ControlAnswer refuse(String reason) {
+    return refuse(reason, /* temporary= */ false);
+  }
+
+  private ControlAnswer refuse(String reason, boolean temporary) {
     Log.write(
         new Notice(
             Notice.Level.ERROR,
             "Configuration not reloaded; the previous one remains in effect",
             reason));
-    return new ControlAnswer.Refused(reason);
+    return new ControlAnswer.Refused(reason, temporary);
   }
 
   private ControlAnswer applyConfiguration(Engine engine, Configuration changed) {
@@ -136,8 +140,8 @@ final class ConfigReloader {
         CommandResult.runUnless(
             startup.reloadRefusal(changed, components.auxiliaryServices().watchdog().isOpen()),
             () -> engine.prepareNodeListChange(context.now(), engineConfig.policy()));
-    if (prepared instanceof CommandResult.Refused(String reason)) {
-      return refuse(reason);
+    if (prepared instanceof CommandResult.Refused(String reason, boolean temporary)) {
+      return refuse(reason, temporary);
     }
     LinkSet links = components.links();
     PingLinks pings = components.pingLinks();

@@ -119,7 +119,7 @@ final class DiskCheck implements AutoCloseable {
   void recordReload(ConfigOnDisk disk, ControlAnswer answer) {
     reloads.incrementAndGet();
     refusedChange =
-        disk.error().isEmpty() && answer instanceof ControlAnswer.Refused(String reason)
+        disk.error().isEmpty() && answer instanceof ControlAnswer.Refused(String reason, _)
             ? Optional.of("the reload was refused: " + reason)
             : Optional.empty();
     updateConfigurationFinding(disk);

@@ -115,7 +115,7 @@ final class HistoryService {
     }
     history.record(command.getFirst());
     return answer -> {
-      if (answer instanceof ControlAnswer.Refused(String reason)) {
+      if (answer instanceof ControlAnswer.Refused(String reason, _)) {
         recordFailure(command.getFirst(), "refused", reason);
       } else if (answer instanceof ControlAnswer.Failed(String reason)) {
         recordFailure(command.getFirst(), "failed", reason);

@@ -202,7 +202,7 @@ public final class Heartbeat {
         lines.stream().skip(1).forEach(log::info);
         yield ExitCode.OK;
       }
-      case ControlResult.Refused(String reason) ->
+      case ControlResult.Refused(String reason, _) ->
           reportReloadFailure(pid, RequestFailure.withReason(reason));
       case ControlResult.NotRunning _ ->
           reportReloadFailure(

@@ -27,7 +27,8 @@ record RestartVerdict(Optional<String> obstacle, boolean lastOwner) {
       case ControlResult.Answered(List<String> lines) ->
           new RestartVerdict(
               Optional.empty(), lines.contains(ControlRequest.RestartCheck.LAST_OWNER));
-      case ControlResult.Refused(String reason) -> new RestartVerdict(Optional.of(reason), false);
+      case ControlResult.Refused(String reason, _) ->
+          new RestartVerdict(Optional.of(reason), false);
       case ControlResult.UnknownCommand _, ControlResult.Failed _ -> ofEarlierRelease(paths);
       case ControlResult.Unanswered _ -> NO_OBJECTION;
     };

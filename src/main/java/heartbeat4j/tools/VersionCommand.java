@@ -52,7 +52,7 @@ final class VersionCommand implements Callable<Integer> {
       case ControlResult.Answered(List<String> lines) -> String.join(" ", lines);
       case ControlResult.NotRunning _ -> "nothing";
       case ControlResult.Denied(String reason) -> reason;
-      case ControlResult.Refused(String reason) -> reason;
+      case ControlResult.Refused(String reason, _) -> reason;
       case ControlResult.UnknownCommand(String reason) -> reason;
       case ControlResult.Failed(String reason) -> reason;
       case ControlResult.Hung _ -> "unknown (the daemon is not responding)";

@@ -212,11 +212,11 @@ class ControlServerTest {
         (request, reply) ->
             reply.accept(
                 request instanceof ControlRequest.Stop
-                    ? new ControlAnswer.Refused("in flux")
+                    ? new ControlAnswer.Refused("in flux", true)
                     : new ControlAnswer.Failed("ha.cf:3: bad")));
 
     assertEquals(
-        new ControlResult.Refused("in flux"),
+        new ControlResult.Refused("in flux", true),
         ControlClient.send(socket(), new ControlRequest.Stop(), GENEROUS));
     assertEquals(
         new ControlResult.Failed("ha.cf:3: bad"),

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.membership.PreviousGeneration;
+import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.Fixture;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Holdings;
@@ -290,6 +291,19 @@ class NodeTest {
     assertTrue(
         allActions.contains(
             new Action.Reply(request, false, "node bob is not available to take over")));
+  }
+
+  /** The commands of 4.2.0 depend on the last clause of the reason. */
+  @Test
+  void nodeListChangeIsRefusedTemporarilyUntilTheGroupsAreProbed() {
+    var policy = Fixture.policy(Failback.ON);
+    var refusal = (CommandResult.Refused) alice.nodeListChangeRefusal(policy).orElseThrow();
+    assertTrue(refusal.temporary());
+    assertTrue(refusal.reason().endsWith("; repeat the reload afterwards"), refusal.reason());
+
+    startBothNodes();
+
+    assertEquals(Optional.empty(), alice.nodeListChangeRefusal(policy));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.status.StatusEditor;
 import heartbeat4j.daemon.control.status.StatusFixture;
 import heartbeat4j.daemon.control.status.StatusJson;
 import heartbeat4j.protocol.model.AdminSetting;
@@ -87,6 +88,23 @@ class ProgressReporterTest {
     assertEquals(
         List.of("  2.0 s  192.0.2.11: stopping on secondary", "  4.0 s  192.0.2.11: stopped"),
         steps);
+  }
+
+  @Test
+  void countdownIsNoNewStep() {
+    StatusEditor status = new StatusEditor().set("admin.probing", "true");
+    status.set("condition.untimedWaits", "['Not yet: it ends']");
+    StatusDocument first =
+        status.set("condition.waits", "['Not yet: it ends in 2.0 s']").document();
+    StatusDocument later = status.set("condition.waits", "['Not yet: it ends soon']").document();
+    StatusDocument older =
+        status.set("condition.waits", "['Not yet: it ends in 15 ms']").olderDocument();
+
+    disable(first, later, older, disabled(List.of()));
+
+    assertEquals(
+        List.of("  1.0 s  Not yet: it ends in 2.0 s"),
+        steps.stream().filter(it -> it.contains("s  Not yet")).toList());
   }
 
   @Test

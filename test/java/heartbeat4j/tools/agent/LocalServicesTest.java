@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.daemon.control.ControlAnswer;
+import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.tools.FakeDaemon;
 import heartbeat4j.tools.remote.Services;
 import heartbeat4j.tools.remote.Session;
 import java.io.IOException;
@@ -12,9 +16,13 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The parts of a node's services that the in-process cluster does not reach. */
 class LocalServicesTest {
@@ -41,6 +49,25 @@ class LocalServicesTest {
       assertEquals(List.of("text"), received);
       probe.close();
       assertTrue(probe.listen(port));
+    }
+  }
+
+  /** The fake daemon also refuses to give its version, and so counts as an older one. */
+  @ParameterizedTest
+  @CsvSource({"busy, true, true", "no, false, false", "repeat the reload afterwards, false, true"})
+  void refusalIsTemporaryByItsFlagOrAnOlderDaemonsWording(
+      String reason, boolean flag, boolean temporary, @TempDir Path run) throws IOException {
+    RuntimePaths paths = RuntimePaths.of(Map.of("HA_RUN_DIR", run.toString()));
+    NodeControl control = new LocalNodeControl(paths);
+
+    try (FakeDaemon _ =
+            FakeDaemon.answering(paths.controlSocket(), new ControlAnswer.Refused(reason, flag));
+        Session session =
+            Session.inProcess("bob", new Services().with(NodeControl.class, control))) {
+      NodeControl remote = session.service(NodeControl.class);
+
+      assertEquals(Optional.of(new ControlResult.Refused(reason, temporary)), remote.tryReload());
+      assertEquals(Optional.of(reason), remote.reload());
     }
   }
 

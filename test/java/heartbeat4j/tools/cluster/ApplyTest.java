@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.tools.agent.NodeDirectory;
 import heartbeat4j.tools.agent.NodeFile;
@@ -42,6 +43,35 @@ class ApplyTest {
     alice = cluster.host("alice");
     bob = cluster.host("bob");
     carol = cluster.host("carol");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void temporarilyRefusedReloadIsRepeated(boolean version42) {
+    createPair(false);
+    bob.runsVersion42 = version42;
+    bob.refusals.add(
+        new ControlResult.Refused(version42 ? "busy; repeat the reload afterwards" : "busy", true));
+    alice.append("haresources", LINE);
+
+    apply(alice);
+
+    assertLoaded(alice.onDisk(), alice, bob);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void missingScriptIsReportedOnce(boolean version42) {
+    createPair(false);
+    bob.runsVersion42 = version42;
+    alice.append("haresources", LINE + " ngnix");
+
+    apply(alice, Mode.FORCE);
+
+    assertEquals(
+        1,
+        output().lines().filter(it -> it.contains("no executable script")).count(),
+        this::output);
   }
 
   // ---- offline nodes ----
@@ -369,7 +399,7 @@ class ApplyTest {
     Map<String, String> old = alice.onDisk();
     alice.append("haresources", LINE);
     apply(alice);
-    alice.refusals.add("no");
+    alice.refusals.add(new ControlResult.Refused("no", false));
 
     assertRefused("the reload was refused", alice, Mode.UNDO);
     apply(alice, Mode.UNDO);

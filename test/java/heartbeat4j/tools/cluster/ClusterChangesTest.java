@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.protocol.model.status.GroupStatus;
-import heartbeat4j.protocol.node.NodeListReload;
 import heartbeat4j.tools.cluster.ConfigDistribution.Mode;
 import heartbeat4j.tools.remote.NodeException;
 import java.io.IOException;
@@ -93,7 +93,7 @@ class ClusterChangesTest {
   void refusedReloadRestoresThePeersAndKeepsTheEdit() {
     alice.write("resource.d/web", "rwxr-xr-x", "#!/bin/sh\n");
     alice.append("haresources", "bob web");
-    alice.refusals.add("no");
+    alice.refusals.add(new ControlResult.Refused("no", false));
 
     assertRefused("alice: the reload was refused: no", this::apply);
     assertTrue(bob.file("resource.d/web").exists(), "bob needs the script for the stop");
@@ -195,7 +195,7 @@ class ClusterChangesTest {
     alice.append("ha.cf", "quorum " + quorum);
     cluster.run("alice", this::apply);
     cluster.events.clear();
-    bob.refusals.add(NodeListReload.REPEAT);
+    bob.refusals.add(new ControlResult.Refused("busy", true));
 
     cluster.run("alice", this::addCarol);
 
@@ -211,7 +211,7 @@ class ClusterChangesTest {
 
   @Test
   void refusedAdditionStopsTheNewNode() {
-    bob.refusals.add("no");
+    bob.refusals.add(new ControlResult.Refused("no", false));
     assertRefused("bob: the reload was refused", this::addCarol);
   }
 

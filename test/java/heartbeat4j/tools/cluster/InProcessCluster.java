@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonParser;
 import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.daemon.config.LoadedFiles;
+import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.tools.agent.DaemonView;
@@ -42,10 +43,11 @@ final class InProcessCluster {
   static final String VIP = "198.51.100.100";
 
   private static final Set<String> CHANGES =
-      Set.of("install", "reload", "enableAndStart", "disableAndStop");
+      Set.of("install", "reload", "tryReload", "enableAndStart", "disableAndStop");
 
   private static final Set<String> ADDED_AFTER_42 =
       Set.of(
+          "tryReload",
           "removalObstacle",
           "history",
           "remember",
@@ -215,7 +217,7 @@ final class InProcessCluster {
     Map<String, String> loaded = Map.of();
 
     /** The answers to the next reloads. */
-    final Deque<String> refusals = new ArrayDeque<>();
+    final Deque<ControlResult.Refused> refusals = new ArrayDeque<>();
 
     /** Whether the test has written authkeys itself. */
     private boolean edited;
@@ -334,7 +336,7 @@ final class InProcessCluster {
     }
 
     @Override
-    public Optional<String> reload() {
+    public Optional<ControlResult.Refused> tryReload() {
       if (ignoresReloads) {
         throw new NodeException(NodeException.Kind.UNREACHABLE, "no answer");
       }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.tools.remote.NodeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -122,7 +123,7 @@ class MemberCommandsTest {
   void failedRemovalKeepsTheStateAndARepeatedOneDiscardsWhatIsLeft() throws IOException {
     cluster.run("alice", this::addCarol);
     storeState(carol, "alice bob carol");
-    bob.refusals.add("no");
+    bob.refusals.add(new ControlResult.Refused("no", false));
     assertThrows(NodeException.class, () -> cluster.run("alice", this::removeCarol));
     assertTrue(stateOf(carol).containsAll(STATE));
     cluster.run("alice", this::removeCarol);

@@ -110,7 +110,8 @@ class HistoryViewTest {
         List.of(),
         LastMove.lines(
             _ -> new ControlResult.UnknownCommand("unknown command \"history\""), "web"));
-    assertEquals(List.of(), LastMove.lines(_ -> new ControlResult.Refused("observer"), "web"));
+    assertEquals(
+        List.of(), LastMove.lines(_ -> new ControlResult.Refused("observer", false), "web"));
   }
 
   @Test

@@ -58,6 +58,17 @@ class ShortViewTest {
   }
 
   @Test
+  void commandThatDoesNotFitItsLineStartsANewOne() {
+    String group = "Filesystem::/dev/drbd0::/srv/database::ext4";
+
+    String text =
+        text(new StatusEditor().group("primary", group).set("groups.0.state", "failed"), false);
+
+    assertTrue(
+        text.contains("    next: fix the cause, then run\n      ha clear " + group + "\n"), text);
+  }
+
+  @Test
   void deadPeerComesFirstWithItsNextStep() {
     String text = screen(sixGroups("primary").peerDead());
 

@@ -3,14 +3,17 @@ package heartbeat4j.config.diagnostics;
 import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.util.Comparator;
+import java.util.Optional;
 
 /**
  * One error, warning or note about a configuration file; it never contains a key of authkeys.
  *
  * @param line counted from 1; 0 means the whole file
  * @param column counted from 1; 0 means the whole line
+ * @param newSetting the setting that Heartbeat 3 would refuse, if that is the problem
  */
-public record Problem(String file, int line, int column, Severity severity, String text)
+public record Problem(
+    String file, int line, int column, Severity severity, String text, Optional<String> newSetting)
     implements Comparable<Problem> {
   private static final Comparator<Problem> ORDER =
       Comparator.comparing(Problem::file)
@@ -25,7 +28,7 @@ public record Problem(String file, int line, int column, Severity severity, Stri
   }
 
   public Problem(String file, int line, Severity severity, String text) {
-    this(file, line, 0, severity, text);
+    this(file, line, 0, severity, text, Optional.empty());
   }
 
   @Override

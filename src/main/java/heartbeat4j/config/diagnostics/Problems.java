@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -47,17 +48,22 @@ public final class Problems {
 
     @FormatMethod
     public void error(@FormatString String format, Object... values) {
-      problems.add(this, Severity.ERROR, String.format(format, values));
+      problems.add(this, Severity.ERROR, String.format(format, values), Optional.empty());
     }
 
     @FormatMethod
     public void warn(@FormatString String format, Object... values) {
-      problems.add(this, Severity.WARNING, String.format(format, values));
+      problems.add(this, Severity.WARNING, String.format(format, values), Optional.empty());
     }
 
     @FormatMethod
     public void note(@FormatString String format, Object... values) {
-      problems.add(this, Severity.NOTE, String.format(format, values));
+      problems.add(this, Severity.NOTE, String.format(format, values), Optional.empty());
+    }
+
+    /** Adds a note with a {@link Problem#newSetting}. */
+    public void noteNewSetting(String setting, String text) {
+      problems.add(this, Severity.NOTE, text, Optional.of(setting));
     }
   }
 
@@ -74,13 +80,14 @@ public final class Problems {
     return new Place(this, position.file(), position.line(), position.column());
   }
 
-  private void add(Place place, Severity severity, String text) {
+  private void add(Place place, Severity severity, String text, Optional<String> newSetting) {
     boolean error = severity == Severity.ERROR;
     if (error) {
       filesWithErrors.add(place.file());
     }
     Set<Problem> kept = error ? errors : remarks;
-    Problem problem = new Problem(place.file(), place.line(), place.column(), severity, text);
+    Problem problem =
+        new Problem(place.file(), place.line(), place.column(), severity, text, newSetting);
     if (kept.size() < (error ? errorsMax : remarksMax)) {
       kept.add(problem);
     } else if (!kept.contains(problem)) {

@@ -123,14 +123,12 @@ public final class HealthExplanation {
   /** The detection time: for a failure just before a check, just after one, and for a hang. */
   private static String describeDetectionTime(
       int fall, Duration interval, Duration hangDetectionTime) {
-    String latest = formatDuration(Durations.multiply(interval, fall));
-    String soonest = formatDuration(Durations.multiply(interval, fall - 1L));
-    boolean seconds = soonest.endsWith(" s") && latest.endsWith(" s");
-    return "%s (%s to %s, %s if the check hangs)"
+    return "%s (%s, %s if the check hangs)"
         .formatted(
             fall == 1 ? "one failure" : fall + " failures in a row",
-            seconds ? soonest.replace(" s", "") : soonest,
-            latest,
+            ConfigText.formatRange(
+                Durations.multiply(interval, fall - 1L).toMillis(),
+                Durations.multiply(interval, fall).toMillis()),
             formatDuration(hangDetectionTime));
   }
 

@@ -1,10 +1,10 @@
 package heartbeat4j.config.model;
 
-import heartbeat4j.protocol.model.Formats;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -202,8 +202,24 @@ public final class ConfigText {
 
   /** A duration in seconds or, below one second, in milliseconds. */
   public static String formatDuration(long millis) {
+    return isShownInMillis(millis) ? millis + " ms" : inSeconds(millis) + " s";
+  }
+
+  /** {@code 2 to 3 s}, or {@code 500 ms to 1 s}. */
+  public static String formatRange(long fromMillis, long toMillis) {
+    boolean seconds = !isShownInMillis(fromMillis) && !isShownInMillis(toMillis);
+    return (seconds ? inSeconds(fromMillis) : formatDuration(fromMillis))
+        + " to "
+        + formatDuration(toMillis);
+  }
+
+  private static boolean isShownInMillis(long millis) {
+    return millis < 1000 && millis % 1000 != 0;
+  }
+
+  private static String inSeconds(long millis) {
     return millis % 1000 == 0
-        ? millis / 1000 + " s"
-        : millis < 1000 ? millis + " ms" : Formats.secondsWithMillis(millis);
+        ? Long.toString(millis / 1000)
+        : String.format(Locale.ROOT, "%.3f", millis / 1000.0);
   }
 }

@@ -10,25 +10,23 @@ import java.util.stream.Collectors;
 
 /** The notes about settings that Heartbeat 3 refuses, which matter only during a migration. */
 public final class Heartbeat3Notes {
-  private static final String PREFIX = "Heartbeat 3 does not support ";
-  private static final String SUFFIX = " and would not start";
-
   private Heartbeat3Notes() {}
 
   public static void add(Place place, String setting) {
-    place.note("%s%s%s", PREFIX, setting, SUFFIX);
+    place.noteNewSetting(
+        setting, "Heartbeat 3 does not support " + setting + " and would not start");
   }
 
   /** The problems without these notes; if they are relevant, one last note names all settings. */
   public static List<Problem> mergeOrRemove(List<Problem> problems, boolean relevant) {
-    List<Problem> notes =
-        problems.stream().filter(Heartbeat3Notes::isCompatibilityWarning).toList();
+    List<Problem> notes = problems.stream().filter(it -> it.newSetting().isPresent()).toList();
     List<Problem> folded = new ArrayList<>(problems);
     folded.removeAll(notes);
     if (relevant && !notes.isEmpty()) {
       String settings =
           notes.stream()
-              .map(Heartbeat3Notes::settingWithLocation)
+              .map(
+                  it -> "%s (%s:%d)".formatted(it.newSetting().orElseThrow(), it.file(), it.line()))
               .collect(Collectors.joining(", "));
       String text = "Heartbeat 3 would not start, because it does not support " + settings;
       folded.add(new Problem(notes.getLast().file(), 0, Severity.NOTE, text));
@@ -39,15 +37,5 @@ public final class Heartbeat3Notes {
   /** Whether a peer with this software version makes the notes relevant. */
   public static boolean areRelevantTo(String peerVersion) {
     return peerVersion.equals(PeerVersion.HEARTBEAT_3);
-  }
-
-  private static boolean isCompatibilityWarning(Problem problem) {
-    return problem.text().startsWith(PREFIX) && problem.text().endsWith(SUFFIX);
-  }
-
-  private static String settingWithLocation(Problem note) {
-    String text = note.text();
-    String name = text.substring(PREFIX.length(), text.length() - SUFFIX.length());
-    return "%s (%s:%d)".formatted(name, note.file(), note.line());
   }
 }

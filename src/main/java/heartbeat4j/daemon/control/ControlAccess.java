@@ -28,8 +28,8 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
     return switch (answer) {
       case ControlAnswer.Ok(List<String> lines) ->
           new ControlAnswer.Ok(lines.stream().map(it -> redactLineForClient(it, client)).toList());
-      case ControlAnswer.Refused(String reason) ->
-          new ControlAnswer.Refused(redactLineForClient(reason, client));
+      case ControlAnswer.Refused(String reason, boolean temporary) ->
+          new ControlAnswer.Refused(redactLineForClient(reason, client), temporary);
       case ControlAnswer.Failed(String reason) ->
           new ControlAnswer.Failed(redactLineForClient(reason, client));
     };

@@ -21,8 +21,16 @@ public sealed interface ControlAnswer {
     }
   }
 
-  /** The request is valid but was refused; it may succeed later. */
-  record Refused(String reason) implements ControlAnswer {
+  /**
+   * The request is valid but was refused; it may succeed later.
+   *
+   * @param temporary the obstacle ends by itself, so the client may repeat the request
+   */
+  record Refused(String reason, boolean temporary) implements ControlAnswer {
+    public Refused(String reason) {
+      this(reason, false);
+    }
+
     public Refused {
       check(isSingleNonEmptyLine(reason), "refusal \"%s\"", reason);
     }
@@ -39,7 +47,8 @@ public sealed interface ControlAnswer {
   default ControlResult toResult() {
     return switch (this) {
       case Ok(List<String> lines) -> new ControlResult.Answered(lines);
-      case Refused(String reason) -> new ControlResult.Refused(reason);
+      case Refused(String reason, boolean temporary) ->
+          new ControlResult.Refused(reason, temporary);
       case Failed(String reason) -> new ControlResult.Failed(reason);
     };
   }
@@ -50,7 +59,11 @@ public sealed interface ControlAnswer {
       case Ok(List<String> lines) when lines.isEmpty() -> ReplyCode.OK.prefix() + "\n\n";
       case Ok(List<String> lines) ->
           ReplyCode.OK.prefix() + "\n" + String.join("\n", lines) + "\n\n";
-      case Refused(String reason) -> ReplyCode.REFUSED.prefix() + reason + "\n\n";
+      case Refused(String reason, boolean temporary) ->
+          ReplyCode.REFUSED.prefix()
+              + reason
+              + (temporary ? "\n" + ReplyCode.TEMPORARY : "")
+              + "\n\n";
       case Failed(String reason) -> ReplyCode.ERROR.prefix() + reason + "\n\n";
     };
   }

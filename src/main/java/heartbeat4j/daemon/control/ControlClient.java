@@ -161,7 +161,7 @@ public final class ControlClient {
     String reason = statusLine.substring(code.get().prefix().length());
     return switch (code.get()) {
       case OK -> new ControlResult.Answered(lines);
-      case REFUSED -> new ControlResult.Refused(reason);
+      case REFUSED -> new ControlResult.Refused(reason, lines.contains(ReplyCode.TEMPORARY));
       case UNKNOWN_COMMAND -> new ControlResult.UnknownCommand(reason);
       case ERROR -> new ControlResult.Failed(reason);
     };

@@ -20,8 +20,8 @@ public sealed interface ControlResult {
   /** File permissions deny this user access to the socket. */
   record Denied(String reason) implements Unanswered {}
 
-  /** The daemon refused a valid request. */
-  record Refused(String reason) implements Unanswered {}
+  /** The daemon refused a valid request; see {@link ControlAnswer.Refused}. */
+  record Refused(String reason, boolean temporary) implements Unanswered {}
 
   /** The daemon does not know the command, usually because it is an earlier release. */
   record UnknownCommand(String reason) implements Unanswered {}

@@ -339,9 +339,9 @@ public final class Engine implements EventLoop.Driven {
     if (ended) {
       return CommandResult.accepted();
     }
-    Optional<String> obstacle = node.nodeListChangeObstacle(changed);
-    if (obstacle.isPresent()) {
-      return CommandResult.refused(obstacle.get());
+    Optional<CommandResult> refusal = node.nodeListChangeRefusal(changed);
+    if (refusal.isPresent()) {
+      return refusal.get();
     }
     preparedGeneration = effects.allocateNextGeneration(node.generationFloor());
     return preparedGeneration.isPresent()

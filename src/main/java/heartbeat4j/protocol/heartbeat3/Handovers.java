@@ -143,7 +143,7 @@ final class Handovers {
     String reason = peerState.name() + " requested the handover with hb_takeover";
     CommandResult result =
         begin(now, peerScope.get().fromOtherViewpoint(), MoveReason.OPERATOR, reason);
-    if (result instanceof CommandResult.Refused(String refusal)) {
+    if (result instanceof CommandResult.Refused(String refusal, _)) {
       outbox.log(WARN, "hb_takeover from %s ignored: %s".formatted(peerState.name(), refusal));
     }
   }

@@ -19,6 +19,7 @@ import heartbeat4j.protocol.membership.Roster;
 import heartbeat4j.protocol.membership.SilentNodes;
 import heartbeat4j.protocol.membership.StallDetector;
 import heartbeat4j.protocol.membership.Transmitter;
+import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Holdings;
@@ -607,9 +608,8 @@ public final class Node implements ClusterView {
   }
 
   /** Why this generation cannot pass its groups on to one with other nodes right now. */
-  public Optional<String> nodeListChangeObstacle(Policy changed) {
-    return NodeListReload.refusalReason(
-        policy, changed, ownership, resources, condition.selfFence());
+  public Optional<CommandResult> nodeListChangeRefusal(Policy changed) {
+    return NodeListReload.refusal(policy, changed, ownership, resources, condition.selfFence());
   }
 
   /**
@@ -747,7 +747,7 @@ public final class Node implements ClusterView {
         stopFailures,
         ownership,
         context,
-        waits.describeLoggedWaits(now),
+        waits.loggedWaits(),
         silentNodes,
         assessment.findings(now));
   }

@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.node;
 
+import heartbeat4j.protocol.model.CommandResult;
 import heartbeat4j.protocol.model.policy.MemberList;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.status.Status.GroupState;
@@ -13,38 +14,40 @@ import java.util.Optional;
  * Decides whether a reload may change the node list now. Such a reload begins a new generation,
  * which adopts the running groups as after a planned restart.
  */
-public final class NodeListReload {
-  /** Ends the reason for a temporary refusal. Other releases test for it, so it must not change. */
-  public static final String REPEAT = "repeat the reload afterwards";
-
+final class NodeListReload {
   private static final List<GroupState> BUSY =
       List.of(GroupState.UNKNOWN, GroupState.STARTING, GroupState.STOPPING);
 
-  private static final String BUSY_TEXT =
-      "the node list changed while group %s is being probed, started or stopped; " + REPEAT;
-
   private NodeListReload() {}
 
-  static Optional<String> refusalReason(
+  static Optional<CommandResult> refusal(
       Policy before,
       Policy after,
       PhaseView ownership,
       ResourceTable resources,
       SelfFence selfFence) {
     if (ownership.isLeaving()) {
-      return Optional.of("the node list changed while this node is stopping its groups; " + REPEAT);
+      return Optional.of(refuseWhile("this node is stopping its groups"));
     }
     // Only the generation that has armed the watchdog knows when it may be disarmed.
     if (usesSelfFence(before) != usesSelfFence(after)
         || (selfFence.mustStayArmed() && !usesSelfFence(after))) {
       return Optional.of(
-          "the node list and self_fence changed together; change "
-              + "and reload them one after the other");
+          CommandResult.refused(
+              "the node list and self_fence changed together; change "
+                  + "and reload them one after the other"));
     }
     return resources.groupViews().stream()
         .filter(it -> BUSY.contains(it.state()) || resources.isReclaiming(it.name()))
         .findFirst()
-        .map(it -> BUSY_TEXT.formatted(it.name()));
+        .map(it -> refuseWhile("group " + it.name() + " is being probed, started or stopped"));
+  }
+
+  /** The commands of 4.2.0 recognise the last clause, so it must not change. */
+  private static CommandResult refuseWhile(String activity) {
+    return new CommandResult.Refused(
+        "the node list changed while " + activity + "; repeat the reload afterwards",
+        /* temporary= */ true);
   }
 
   private static boolean usesSelfFence(Policy policy) {

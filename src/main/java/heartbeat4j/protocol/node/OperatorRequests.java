@@ -113,7 +113,7 @@ record OperatorRequests(
   private static Answer toAnswer(CommandResult result) {
     return switch (result) {
       case CommandResult.Accepted _ -> new Answer(/* accepted= */ true, "request accepted");
-      case CommandResult.Refused(String reason) -> new Answer(/* accepted= */ false, reason);
+      case CommandResult.Refused(String reason, _) -> new Answer(/* accepted= */ false, reason);
     };
   }
 

@@ -199,7 +199,8 @@ final class PlannedRestart {
   }
 
   private void reply(RequestId request, CommandResult result) {
-    String text = result instanceof CommandResult.Refused(String reason) ? reason : ACCEPTED_REPLY;
+    String text =
+        result instanceof CommandResult.Refused(String reason, _) ? reason : ACCEPTED_REPLY;
     outbox.add(new Action.Reply(request, result.isAccepted(), text));
   }
 

@@ -79,7 +79,7 @@ final class ScriptMessages {
         };
     switch (result) {
       case CommandResult.Accepted _ -> ipfail.onScriptCommand(type);
-      case CommandResult.Refused(String reason) ->
+      case CommandResult.Refused(String reason, _) ->
           outbox.log(WARN, "message [%s] ignored: %s".formatted(type, reason));
     }
   }

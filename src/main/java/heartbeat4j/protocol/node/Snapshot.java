@@ -17,6 +17,7 @@ import heartbeat4j.protocol.model.status.NodeStatus;
 import heartbeat4j.protocol.model.status.OpenEnum;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.step.Wait;
 import heartbeat4j.protocol.ownership.LocalCondition;
 import heartbeat4j.protocol.ownership.OwnershipStatus;
 import heartbeat4j.protocol.ownership.RuleContext;
@@ -41,7 +42,7 @@ final class Snapshot {
       StopFailures stopFailures,
       OwnershipStatus ownership,
       RuleContext context,
-      List<String> waits,
+      List<Wait> waits,
       SilentNodes silentNodes,
       List<Finding> findings) {
     ResourceTable resources = context.resources();
@@ -69,7 +70,11 @@ final class Snapshot {
             health.score(),
             health.describe(now, policy.timing()),
             ownership.describeTiebreakers(),
-            Stream.concat(waits.stream(), context.mismatches().describe().stream()).toList(),
+            Stream.concat(
+                    waits.stream().map(it -> it.what() + " yet: " + it.describe(now)),
+                    context.mismatches().describe().stream())
+                .toList(),
+            waits.stream().map(it -> it.what() + " yet: " + it.reason()).toList(),
             silentNodes.diagnoses(),
             Stream.concat(
                     condition.memberChange().startObstacles().stream(),

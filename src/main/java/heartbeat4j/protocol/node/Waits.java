@@ -9,7 +9,6 @@ import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.Wait;
 import heartbeat4j.protocol.ownership.OwnershipStatus;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -72,9 +71,8 @@ final class Waits {
     }
   }
 
-  /** The identity of a wait; it ignores numbers, which change while the wait lasts. */
   private static String keyOf(Wait wait) {
-    return wait.what() + wait.reason().replaceAll("[0-9]+", "");
+    return wait.what() + wait.cause();
   }
 
   private boolean isLongEnoughToLog(Moment now, Wait wait) {
@@ -83,10 +81,8 @@ final class Waits {
         : now.hasReached(beganAt.get(keyOf(wait)).plus(LOG_THRESHOLD));
   }
 
-  /** The logged waits that still apply, with their remaining time. */
-  List<String> describeLoggedWaits(Moment now) {
-    List<String> descriptions = new ArrayList<>();
-    logged.values().forEach(wait -> descriptions.add(wait.what() + " yet: " + wait.describe(now)));
-    return descriptions;
+  /** The logged waits that still apply. */
+  List<Wait> loggedWaits() {
+    return List.copyOf(logged.values());
   }
 }

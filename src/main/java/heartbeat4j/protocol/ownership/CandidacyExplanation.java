@@ -26,6 +26,8 @@ record CandidacyExplanation(
       Moment now, Map<GroupName, List<NodeName>> owners) {
     String text = describeStance(now);
     boolean unfit = candidacy.stance() == Stance.UNFIT;
+    boolean listsProblems =
+        candidacy.stance() == Stance.IDLE || candidacy.stance() == Stance.OWNING;
     boolean damped = placement.preemption().isFlapDamped(now);
     Optional<Status.Wanted> wanted = placement.wantedOwner(now);
     return view ->
@@ -35,8 +37,9 @@ record CandidacyExplanation(
                         .voting()
                         .adminRules()
                         .describeRestriction(view.name(), candidacy.claim()),
-                    // Both can report the same failed monitor.
-                    text.contains(view.reason()) ? "" : view.reason(),
+                    listsProblems && context.health().isReasonALocalProblem(view)
+                        ? ""
+                        : view.reason(),
                     context.health().describeStartDelay(view.name()),
                     text))
             .withPlacement(

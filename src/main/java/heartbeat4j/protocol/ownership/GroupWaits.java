@@ -58,7 +58,15 @@ final class GroupWaits {
     String subject = candidacy.bundle().asSubjectAndVerb() + " not acquired";
     return switch (candidacy.stance()) {
       case IDLE -> isNextInLine(candidacy) ? deadPeerWait(candidacy, subject) : Optional.empty();
-      case ASKING, FOUND ->
+      case ASKING ->
+          Optional.of(
+              new Wait(
+                  subject,
+                  table.explanationOf(candidacy).describeStance(now),
+                  "votes " + candidacy.watchdogObstacle(now).orElse(""),
+                  Moment.NEVER,
+                  /* certain= */ false));
+      case FOUND ->
           Optional.of(
               Wait.atMostUntil(
                   Moment.NEVER, subject, table.explanationOf(candidacy).describeStance(now)));

@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.resources.Checks;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
@@ -55,6 +56,12 @@ public final class HealthComparison {
         .filter(reason -> !reason.isEmpty())
         .distinct()
         .collect(Collectors.joining(", "));
+  }
+
+  /** Whether the group's reason is a failed monitor that {@link #describeLocalProblems} lists. */
+  public boolean isReasonALocalProblem(Status.GroupView group) {
+    return !electorate.ownPenalty().isNone()
+        && checks.monitorFailure(group.name()).equals(Optional.of(group.reason()));
   }
 
   /** A clause that says why the group cannot start here yet; may be empty. */

@@ -177,7 +177,7 @@ public final class Moves {
             groups,
             MoveReason.OPERATOR,
             other + " requested the handover with hb_takeover");
-    if (result instanceof CommandResult.Refused(String refusal)) {
+    if (result instanceof CommandResult.Refused(String refusal, _)) {
       outbox.log(WARN, "hb_takeover from %s ignored: %s".formatted(other, refusal));
     }
   }

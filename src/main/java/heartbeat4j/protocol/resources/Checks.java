@@ -307,6 +307,10 @@ public final class Checks {
     return String.join(", ", reasons);
   }
 
+  public Optional<String> monitorFailure(GroupName group) {
+    return resources.monitorFailure(group);
+  }
+
   public List<Status.CheckView> views(Moment now) {
     return states.values().stream().map(state -> view(now, state)).toList();
   }

@@ -13,6 +13,7 @@ import heartbeat4j.tools.common.ExitCode;
 import heartbeat4j.tools.common.RequestSender;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -172,9 +173,10 @@ public final class ProgressReporter {
         lines.add(group.name() + ": " + state);
       }
     }
+    Iterator<String> untimed = status.condition().untimedWaits().iterator();
     for (String wait : status.condition().waits()) {
       // A changed countdown is not a new step.
-      if (printedStates.put(" " + wait.replaceAll("[0-9.]+ m?s$", ""), "") == null) {
+      if (printedStates.put(" " + (untimed.hasNext() ? untimed.next() : wait), "") == null) {
         lines.add(wait);
       }
     }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -23,12 +24,12 @@ import java.util.stream.Collectors;
 record FileValidator(Path directory, DaemonEndpoint daemon) {
   NodeFiles.Validation validate(UnaryOperator<Path> staged) {
     StagedConfig files = StagedConfig.read(directory, staged);
-    List<String> errors = texts(files, Severity.ERROR);
-    List<String> warnings = texts(files, Severity.WARNING);
+    List<String> errors = texts(files, it -> it.severity() == Severity.ERROR);
+    List<String> warnings = texts(files, it -> it.severity() == Severity.WARNING);
     if (!errors.isEmpty()
         || !(files.result() instanceof ConfigResult.Accepted(Configuration changed, _, _))) {
       return new NodeFiles.Validation(
-          errors, warnings, List.of(), List.of(), Optional.empty(), false, false);
+          errors, warnings, List.of(), List.of(), List.of(), Optional.empty(), false, false);
     }
     List<String> missing = findMissing(changed.policy(), files);
     Optional<PlanInput> running = queryDaemon();
@@ -45,15 +46,16 @@ record FileValidator(Path directory, DaemonEndpoint daemon) {
         errors,
         warnings,
         missing,
+        texts(files, it -> missing.contains(it.text())),
         changed.media().stream().flatMap(it -> NodeLink.of(it).stream()).toList(),
         Optional.of(changed.guarantee()),
         changed.nodes().size() > 2 && changed.quorum().required(),
         running.map(it -> hasLoaded(it, changed)).orElse(true));
   }
 
-  private static List<String> texts(StagedConfig files, Severity severity) {
+  private static List<String> texts(StagedConfig files, Predicate<Problem> filter) {
     return files.problems().stream()
-        .filter(it -> it.severity() == severity)
+        .filter(filter)
         .map(Problem::toString)
         .collect(Collectors.toCollection(ArrayList::new));
   }

@@ -4,6 +4,7 @@ import heartbeat4j.daemon.control.ControlClient;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.daemon.control.Version;
 import heartbeat4j.daemon.control.status.StatusJson;
 import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.tools.common.RequestFailure;
@@ -57,14 +58,25 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
   }
 
   @Override
-  public Optional<String> reload() {
+  public Optional<ControlResult.Refused> tryReload() {
     return switch (send(new ControlRequest.Reload())) {
       case ControlResult.Answered _, ControlResult.NotRunning _ -> Optional.empty();
-      case ControlResult.Refused(String reason) -> Optional.of(reason);
+      case ControlResult.Refused refusal ->
+          Optional.of(
+              refusal.temporary() || runsThisVersion()
+                  ? refusal
+                  : OlderNodeReplies.reloadRefusal(refusal.reason()));
       case ControlResult.Hung hung -> throw unconfirmedReload(hung);
       case ControlResult.Failed failed -> throw unconfirmedReload(failed);
-      case ControlResult.Unanswered failure -> Optional.of(RequestFailure.of(failure).reason());
+      case ControlResult.Unanswered failure ->
+          Optional.of(new ControlResult.Refused(RequestFailure.of(failure).reason(), false));
     };
+  }
+
+  /** After an upgrade, the earlier daemon runs until it is restarted. */
+  private boolean runsThisVersion() {
+    return send(new ControlRequest.Version())
+        .equals(new ControlResult.Answered(List.of(Version.text())));
   }
 
   private static NodeException unconfirmedReload(ControlResult.Unanswered failure) {
@@ -76,7 +88,8 @@ public record LocalNodeControl(RuntimePaths paths) implements NodeControl {
 
   @Override
   public Optional<String> removalObstacle() {
-    return send(new ControlRequest.RemovalCheck()) instanceof ControlResult.Refused(String reason)
+    return send(new ControlRequest.RemovalCheck())
+            instanceof ControlResult.Refused(String reason, _)
         ? Optional.of(reason)
         : Optional.empty();
   }

@@ -1,5 +1,6 @@
 package heartbeat4j.tools.agent;
 
+import heartbeat4j.daemon.control.ControlResult;
 import java.util.Optional;
 
 /** A node's daemon and its network. */
@@ -10,7 +11,12 @@ public interface NodeControl {
   Optional<DaemonView> status();
 
   /** Returns why the daemon has refused, if it has. Without an answer, it is unreachable. */
-  Optional<String> reload();
+  Optional<ControlResult.Refused> tryReload();
+
+  /** Takes the place of {@link #tryReload} in a session with 4.2.0. */
+  default Optional<String> reload() {
+    return tryReload().map(ControlResult.Refused::reason);
+  }
 
   /** Why the other nodes could not run the groups without this one. Unknown to 4.2.0. */
   Optional<String> removalObstacle();

@@ -12,12 +12,14 @@ public interface NodeFiles {
    *
    * @param errors why the daemon would not start or reload
    * @param missing what the node lacks to start a resource, unless its daemon lacks that already
+   * @param warningsAboutMissing the warnings that repeat one of these; null from 4.2.0
    * @param loaded false if a reload would change the daemon's nodes, groups or timing
    */
   record Validation(
       List<String> errors,
       List<String> warnings,
       List<String> missing,
+      List<String> warningsAboutMissing,
       List<NodeLink> links,
       Optional<Guarantee> guarantee,
       boolean needsMajority,

@@ -2,6 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.tools.agent.AppliedFiles;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.FileHistory;
@@ -12,6 +13,7 @@ import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeFiles;
 import heartbeat4j.tools.agent.NodeLink;
 import heartbeat4j.tools.agent.NodeNetwork;
+import heartbeat4j.tools.agent.OlderNodeReplies;
 import heartbeat4j.tools.agent.UdpProbe;
 import heartbeat4j.tools.remote.HaCommands;
 import heartbeat4j.tools.remote.NodeException;
@@ -109,6 +111,12 @@ final class ClusterNode {
   /** Empty for version 4.2.0. */
   List<NodeDirectory> directoriesAbove(String file, List<NodeDirectory> templates) {
     return keepsHistory ? files.directoriesAbove(file, templates) : List.of();
+  }
+
+  Optional<ControlResult.Refused> tryReload() {
+    return keepsHistory
+        ? control.tryReload()
+        : control.reload().map(OlderNodeReplies::reloadRefusal);
   }
 
   Optional<AppliedFiles.Change> lastChange() {

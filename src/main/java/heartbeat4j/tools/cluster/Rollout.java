@@ -1,10 +1,11 @@
 package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.protocol.node.NodeListReload;
+import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.tools.agent.NodeDirectory;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeFiles;
+import heartbeat4j.tools.agent.OlderNodeReplies;
 import heartbeat4j.tools.remote.NodeException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -64,8 +65,12 @@ final class Rollout {
       node.warnings = verdict.warnings();
       verdict.errors().forEach(it -> errors.add(node, it));
       verdict.missing().forEach(it -> missing.add(node, it));
+      List<String> repeated =
+          node.keepsHistory
+              ? verdict.warningsAboutMissing()
+              : OlderNodeReplies.warningsAboutMissing(verdict);
       verdict.warnings().stream()
-          .filter(it -> verdict.missing().stream().noneMatch(it::endsWith))
+          .filter(it -> !repeated.contains(it))
           .forEach(it -> warnings.add(node, it));
     }
     warnings.lines().forEach(coordinator::print);
@@ -189,16 +194,16 @@ final class Rollout {
   }
 
   private void reload(ClusterNode node) {
-    Optional<String> refusal = node.control.reload();
+    Optional<ControlResult.Refused> refusal = node.tryReload();
     for (int polls = 0; refusal.isPresent(); polls++) {
-      if (!refusal.get().endsWith(NodeListReload.REPEAT) || polls == RELOAD_POLLS_MAX) {
-        throw node.failure("the reload was refused: " + refusal.get());
+      if (!refusal.get().temporary() || polls == RELOAD_POLLS_MAX) {
+        throw node.failure("the reload was refused: " + refusal.get().reason());
       }
       if (polls == 0) {
         coordinator.print(node.name + ": waiting for a group to start or stop");
       }
       coordinator.pause();
-      refusal = node.control.reload();
+      refusal = node.tryReload();
     }
   }
 

@@ -14,7 +14,7 @@ public record RequestFailure(ExitCode code, String reason) {
       case ControlResult.NotRunning _ ->
           withReason("heartbeat is not running on this machine; start it first");
       case ControlResult.Denied(String reason) -> withReason(reason + "; run it as root (sudo)");
-      case ControlResult.Refused(String reason) -> withReason("refused: " + reason);
+      case ControlResult.Refused(String reason, _) -> withReason("refused: " + reason);
       case ControlResult.UnknownCommand(String reason) -> withReason(reason);
       case ControlResult.Failed(String reason) -> withReason(reason);
       case ControlResult.Hung(Duration waited) ->

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 final class DemoHostMonitor {
   private static final long POLL_MILLIS = 5;
 
-  private static final Pattern RELEVANT =
+  /** Log lines of Heartbeat. The daemon keeps their wording, because monitoring matches them. */
+  private static final Pattern HEARTBEAT_LINE =
       Pattern.compile(
           ".*?(?:info|WARN|notice|ERROR|CRIT): (node \\S+: is dead"
               + "|Resources being acquired from .*"
@@ -108,7 +109,7 @@ final class DemoHostMonitor {
   }
 
   private void recordEvent(String line) {
-    Matcher matcher = RELEVANT.matcher(line);
+    Matcher matcher = HEARTBEAT_LINE.matcher(line);
     if (matcher.matches()) {
       timeline.add(DemoTimeline.nowMicros(), host + ": " + matcher.group(1));
     }

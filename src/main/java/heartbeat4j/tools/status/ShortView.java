@@ -144,20 +144,18 @@ final class ShortView {
         String text = TextLayout.shorten(problem.text(), TEXT_CHARS_MAX);
         String others = collapsed ? " (" + omittedHint(sameCode.size() - 1) + ")" : "";
         TextLayout.wrap("  ", "    ", text + others).forEach(lines::add);
-        addNextStep(problem.nextStep(), lines);
+        addNextStep(problem, lines);
       }
     }
   }
 
   /** A command that does not fit the line starts a new one, so that it can be copied. */
-  private static void addNextStep(String step, StringJoiner lines) {
-    List<String> wrapped = TextLayout.wrap("    next: ", "      ", step);
-    int command = step.indexOf(" ha ");
-    if (wrapped.size() == 1 || command < 0) {
-      wrapped.forEach(lines::add);
-    } else {
-      TextLayout.wrap("    next: ", "      ", step.substring(0, command)).forEach(lines::add);
-      TextLayout.wrap("      ", "      ", step.substring(command)).forEach(lines::add);
+  private static void addNextStep(StatusProblem problem, StringJoiner lines) {
+    String indent = "    next: ";
+    boolean fits = TextLayout.wrap(indent, "", problem.nextStep()).size() == 1;
+    for (String part : fits ? List.of(problem.nextStep()) : problem.nextStepParts()) {
+      TextLayout.wrap(indent, "      ", part).forEach(lines::add);
+      indent = "      ";
     }
   }
 

@@ -149,6 +149,7 @@ public final class StatusFixture {
                 "own health 2 of 4: loop 1.3 s late 20 s ago",
                 "1 of 2 tie-breakers answer here, 1 needed",
                 List.of("Group 192.0.2.11 is not taken yet: it may run in 4.8 s"),
+                List.of("Group 192.0.2.11 is not taken yet: it may run"),
                 new TreeMap<>(),
                 List.of(),
                 List.of()),

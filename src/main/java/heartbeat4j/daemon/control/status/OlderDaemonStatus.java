@@ -46,6 +46,7 @@ final class OlderDaemonStatus {
     objects(status, "addresses")
         .forEach(it -> it.asMap().putIfAbsent("group", new JsonPrimitive("")));
     objects(status, "groups").forEach(OlderDaemonStatus::completeGroup);
+    completeCondition(status.getAsJsonObject("condition"));
     boolean listsFences = !objects(status, "fences").isEmpty();
     objects(status, "helpers").forEach(it -> completeHelper(it, listsFences));
     return StatusDocuments.assess(StatusBinding.toDocument(status));
@@ -58,6 +59,14 @@ final class OlderDaemonStatus {
         addMissing(section, entry.getValue());
       }
     }
+  }
+
+  private static void completeCondition(JsonObject condition) {
+    JsonArray untimed = new JsonArray();
+    condition
+        .getAsJsonArray("waits")
+        .forEach(it -> untimed.add(it.getAsString().replaceFirst(" in [0-9.]+ m?s$", "")));
+    condition.add("untimedWaits", untimed);
   }
 
   private static void completeGroup(JsonObject group) {

@@ -70,6 +70,7 @@ final class StatusBinding implements TypeAdapterFactory {
           "required",
           "shutDown",
           "stateUnknown",
+          "untimedWaits",
           "witness");
 
   private static final Set<Class<?>> OPTIONALS =

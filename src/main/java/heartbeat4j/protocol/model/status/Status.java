@@ -236,6 +236,7 @@ public record Status(
    * @param detail the cause and effect of degraded health; empty if healthy
    * @param tiebreaker how many tie-breakers this node reaches; empty if none is configured
    * @param waits the pending decisions with their reasons, and configuration mismatches with peers
+   * @param untimedWaits the pending decisions among them, in order, without the remaining time
    * @param diagnoses by node, the likely cause of missing heartbeats in either direction, if known
    * @param memberObstacles why no group starts while the cluster settings differ between nodes
    * @param findings the differences between the wanted and the actual state
@@ -245,15 +246,17 @@ public record Status(
       String detail,
       String tiebreaker,
       List<String> waits,
+      List<String> untimedWaits,
       SortedMap<String, String> diagnoses,
       List<MemberObstacle> memberObstacles,
       List<Finding> findings) {
     /** The condition of a node with nothing to report. */
     public static final Condition HEALTHY =
-        new Condition(0, "", "", List.of(), new TreeMap<>(), List.of(), List.of());
+        new Condition(0, "", "", List.of(), List.of(), new TreeMap<>(), List.of(), List.of());
 
     public Condition {
       waits = List.copyOf(waits);
+      untimedWaits = List.copyOf(untimedWaits);
       diagnoses = new TreeMap<>(diagnoses);
       memberObstacles = List.copyOf(memberObstacles);
       findings = List.copyOf(findings);

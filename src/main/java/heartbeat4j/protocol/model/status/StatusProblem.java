@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.model.status;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
@@ -17,7 +18,7 @@ import java.util.function.UnaryOperator;
 public record StatusProblem(
     Code code, Severity severity, String subject, String text, String nextStep) {
   public StatusProblem(Code code, Severity severity, String subject, String text) {
-    this(code, severity, subject, text, code.nextStep.replace("%s", subject));
+    this(code, severity, subject, text, code.nextStep.replace('\n', ' ').replace("%s", subject));
   }
 
   /** A warning means reduced redundancy; critical means that a service or its data is affected. */
@@ -54,7 +55,7 @@ public record StatusProblem(
     NODE_STARTING(
         SubjectType.NODE,
         "node %s has not joined the cluster yet",
-        "wait for its startup to finish, or run ha explain %s"),
+        "wait for its startup to finish, or run\nha explain %s"),
     PING_NODE_DEAD(SubjectType.NODE, "ping node %s does not reply", "check %s and the route to it"),
     LINK_DEAD(
         SubjectType.NODE,
@@ -76,19 +77,19 @@ public record StatusProblem(
     FENCING_PENDING(
         SubjectType.NODE,
         "node %s is being fenced",
-        "wait, or if %s is definitely off, run ha fence-confirm %s"),
+        "wait, or if %s is definitely off, run\nha fence-confirm %s"),
     FENCING_FAILED(
         SubjectType.NODE,
         "fencing of %s has failed",
-        "repair the device, or power %s off and run ha fence-confirm %s"),
+        "repair the device, or power %s off and run\nha fence-confirm %s"),
     TAKEOVER_PENDING(
         SubjectType.NODE,
         "the groups of dead node %s have not been taken over",
-        "run ha explain to see what the takeover waits for"),
+        "run\nha explain to see what the takeover waits for"),
     FENCE_DEVICE_FAILED(
         SubjectType.NODE,
         "a fence device of %s is not operational",
-        "check the device and its credentials; test it with ha fence --dry-run"),
+        "check the device and its credentials; test it with\nha fence --dry-run"),
     WATCHDOG_FAILED(
         SubjectType.NODE,
         "the watchdog of %s needs attention",
@@ -100,7 +101,7 @@ public record StatusProblem(
     TAKEOVER_AT_RISK(
         SubjectType.NODE,
         "a takeover by %s could fail",
-        "run ha check on %s and fix what it reports"),
+        "run\nha check on %s and fix what it reports"),
     METRICS_NOT_LISTENING(
         SubjectType.NODE,
         "the metrics listener of %s cannot use its address",
@@ -108,7 +109,7 @@ public record StatusProblem(
     CONFIGURATION_INVALID(
         SubjectType.NODE,
         "the configuration files of %s cannot be loaded",
-        "run ha check as root on %s, correct the files and run ha reload"),
+        "run\nha check as root on %s, correct the files and run ha reload"),
     STATE_UNWRITABLE(
         SubjectType.NODE,
         "the state directory of %s is full or not writable",
@@ -120,20 +121,20 @@ public record StatusProblem(
     MEMBERS_NOT_LOADED(
         SubjectType.NODE,
         "%s would start with other cluster settings than it has loaded",
-        "on %s, complete the change with ha node or ha apply, or undo the edit; until"
+        "on %s, complete the change with\nha node or ha apply, or undo the edit; until"
             + " then, a reboot may prevent all starts"),
     KEYS_NOT_LOADED(
         SubjectType.NODE,
         "%s would start with other keys than it has loaded",
-        "if ha key rotate was interrupted, run it again; otherwise run ha apply on %s, or"
+        "if\nha key rotate was interrupted, run it again; otherwise run ha apply on %s, or"
             + " undo the edit"),
-    KEY_ROTATION_UNFINISHED(SubjectType.NODE, "%s still accepts the old key", "run ha key rotate"),
+    KEY_ROTATION_UNFINISHED(SubjectType.NODE, "%s still accepts the old key", "run\nha key rotate"),
     SETTINGS_IGNORED(
         SubjectType.NODE, "node %s ignores maintenance, standby and disabled groups", "upgrade %s"),
     MEMBERS_DIFFER(
         SubjectType.NODE,
         "no group starts, because %s has other cluster settings",
-        "on this node (unless a member change was interrupted: repeat that), run ha apply"),
+        "on this node (unless a member change was interrupted: repeat that), run\nha apply"),
     REMOVED_NODE_ALIVE(
         SubjectType.NODE,
         "no group starts, because the removed node %s is alive",
@@ -141,43 +142,43 @@ public record StatusProblem(
     REMOVED_NODE_SILENT(
         SubjectType.NODE,
         "a group may run twice, because the removed node %s has not reported a stop",
-        "power %s off, then on this node run ha fence-confirm %s"),
+        "power %s off, then on this node run\nha fence-confirm %s"),
     NODE_UNACCOUNTED(
         SubjectType.NODE,
         "no group starts, because %s may run groups under other cluster settings",
-        "reconnect %s, or power it off and run ha fence-confirm %s"),
+        "reconnect %s, or power it off and run\nha fence-confirm %s"),
     OMITTED_BY_PEER(
         SubjectType.NODE,
         "no group starts, because the ha.cf of %s does not list this node",
         "start %s with this node in its ha.cf, or disable heartbeat here; if that node"
-            + " is gone for good, see ha accept-members --help"),
+            + " is gone for good, see\nha accept-members --help"),
     MEMBER_CHANGE_PENDING(
         SubjectType.NODE,
         "no group starts, because too few nodes have the new cluster settings of %s",
         "start the missing nodes with the new ha.cf; if they are"
-            + " gone for good, see ha accept-members --help"),
+            + " gone for good, see\nha accept-members --help"),
     PEER_HOLDS_STARTS(
         SubjectType.NODE,
         "no group starts, because %s reports a difference in the cluster settings",
-        "run ha status on %s"),
+        "run\nha status on %s"),
     PROTECTION_DIFFERS(
         SubjectType.NODE,
         "%s lacks the fence device that another node has",
-        "add a fence device to ha.cf on %s and run ha reload there, or remove it from"
+        "add a fence device to ha.cf on %s and run\nha reload there, or remove it from"
             + " all nodes"),
     PROTECTION_MISSING(
         SubjectType.NODE,
         "a takeover waits, because %s relied on a protection that this node lacks",
-        "load the ha.cf of %s on this node, or power it off and run ha fence-confirm %s"),
+        "load the ha.cf of %s on this node, or power it off and run\nha fence-confirm %s"),
     PEER_KEY_DIFFERS(
         SubjectType.NODE,
         "no group starts, because the packets of %s fail authentication",
         "if this node was removed, disable heartbeat here; otherwise give both nodes the"
-            + " same authkeys or, if %s is off, run ha fence-confirm %s"),
+            + " same authkeys or, if %s is off, run\nha fence-confirm %s"),
     WAITING_FOR_ALL(
         SubjectType.NODE,
         "no group starts, because wait_for_all waits for %s",
-        "start heartbeat on %s, or power it off and run ha fence-confirm %s"),
+        "start heartbeat on %s, or power it off and run\nha fence-confirm %s"),
     ADDRESS_IN_USE(
         SubjectType.GROUP,
         "group %s waits for an address that another host uses",
@@ -187,12 +188,12 @@ public record StatusProblem(
     GROUP_FAILED(
         SubjectType.GROUP,
         "group %s has failed on this node",
-        "fix the cause, then run ha clear %s"),
+        "fix the cause, then run\nha clear %s"),
     GROUP_BLOCKED(
         SubjectType.GROUP,
         "group %s could not be stopped",
-        "on that node, stop the resource that ha explain %s names"),
-    GROUP_NOT_RUNNING(SubjectType.GROUP, "group %s runs nowhere", "run ha explain %s"),
+        "on that node, stop the resource that\nha explain %s names"),
+    GROUP_NOT_RUNNING(SubjectType.GROUP, "group %s runs nowhere", "run\nha explain %s"),
     GROUP_MULTIPLE_OWNERS(
         SubjectType.GROUP,
         "group %s runs on several nodes",
@@ -200,7 +201,7 @@ public record StatusProblem(
     MONITOR_FAILED(
         SubjectType.GROUP,
         "a monitored resource of group %s has failed on this node",
-        "fix the cause, then run ha clear %s"),
+        "fix the cause, then run\nha clear %s"),
     RESOURCE_UNKNOWN(
         SubjectType.GROUP,
         "the state of a resource of group %s is unknown",
@@ -212,7 +213,7 @@ public record StatusProblem(
     CHECK_FAILING(
         SubjectType.CHECK,
         "check %s is failing",
-        "repair what it tests; ha status --verbose shows its effect"),
+        "repair what it tests;\nha status --verbose shows its effect"),
     ADDRESS_FAILED(
         SubjectType.ADDRESS,
         "address %s needs attention",
@@ -220,25 +221,25 @@ public record StatusProblem(
     SERVICE_WITHOUT_SERVER(
         SubjectType.SERVICE,
         "service %s has no server",
-        "repair its real servers; ha director shows their health checks"),
+        "repair its real servers;\nha director shows their health checks"),
     LOAD_BALANCER_FAILED(
-        SubjectType.NODE, "the load balancer on %s needs attention", "run ha director"),
+        SubjectType.NODE, "the load balancer on %s needs attention", "run\nha director"),
     OBSERVER_DIFFERENCE(
         SubjectType.NODE,
         "the cluster differs from what heartbeat4j would do, as observed on %s",
-        "run ha explain --observe before you migrate"),
+        "run\nha explain --observe before you migrate"),
     GROUP_INCOMPLETE(
         SubjectType.GROUP,
         "group %s is not running completely",
-        "on the node that has it, run ha explain %s"),
+        "on the node that has it, run\nha explain %s"),
     GROUP_NOT_STOPPED(
         SubjectType.GROUP,
         "group %s is disabled, but has not stopped",
-        "on the node that has it, run ha explain %s"),
+        "on the node that has it, run\nha explain %s"),
     GROUP_UNMANAGED(
         SubjectType.GROUP,
         "group %s is in maintenance",
-        "when the work is done, run ha maintenance --off %s, or omit the group if the"
+        "when the work is done, run\nha maintenance --off %s, or omit the group if the"
             + " whole cluster is in maintenance"),
     STRAY_RESOURCE(
         SubjectType.GROUP,
@@ -247,11 +248,11 @@ public record StatusProblem(
     STANDBY_FAILED(
         SubjectType.GROUP,
         "group %s has failed on a node that should be able to take it over",
-        "fix the cause on that node, and there run ha clear %s"),
+        "fix the cause on that node, and there run\nha clear %s"),
     GROUP_UNCONFIRMED(
         SubjectType.GROUP,
         "group %s is not confirmed to run",
-        "check that the daemon runs on every node, then run ha explain %s"),
+        "check that the daemon runs on every node, then run\nha explain %s"),
     NO_STANDBY(
         SubjectType.GROUP,
         "no node is ready to take over group %s",
@@ -259,15 +260,17 @@ public record StatusProblem(
     CONFIGURATION_DIFFERS(
         SubjectType.NODE,
         "the configuration of %s differs",
-        "on this node (or on %s, to keep a manual edit there), run ha apply"),
+        "on this node (or on %s, to keep a manual edit there), run\nha apply"),
     RELOAD_INCOMPLETE(
         SubjectType.NODE,
         "the resources on %s do not match its haresources",
-        "reload all nodes, or find the resource that does not start or stop with ha explain"),
-    PEER_PROBLEM(SubjectType.NODE, "node %s reports a problem of its own", "run ha status on %s");
+        "reload all nodes, or find the resource that does not start or stop with\nha explain"),
+    PEER_PROBLEM(SubjectType.NODE, "node %s reports a problem of its own", "run\nha status on %s");
 
     private final SubjectType subjectType;
     private final String summary;
+
+    /** A newline takes the place of the space before the first command. */
     private final String nextStep;
 
     Code(SubjectType subjectType, String summary, String nextStep) {
@@ -284,6 +287,12 @@ public record StatusProblem(
     public String id() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  /** The next step, divided before its command; undivided if another release has worded it. */
+  public List<String> nextStepParts() {
+    List<String> parts = code.nextStep.replace("%s", subject).lines().toList();
+    return String.join(" ", parts).equals(nextStep) ? parts : List.of(nextStep);
   }
 
   /** A sentence that depends only on the code and the subject. */
