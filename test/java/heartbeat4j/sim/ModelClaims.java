@@ -49,6 +49,9 @@ final class ModelClaims {
   /** The names whose acquisition was checked, until a heartbeat reports them otherwise. */
   private final Set<GroupName> acquired = new LinkedHashSet<>();
 
+  /** Requests that are reported as releasing, while resources stop that a reload has moved in. */
+  private final Set<GroupName> maskedRequests = new LinkedHashSet<>();
+
   /** The model's {@code lists}, and the protections that are in force. */
   private MemberState stored;
 
@@ -337,6 +340,7 @@ final class ModelClaims {
     }
     reassigned.values().removeIf(former -> !isReportedFound(names(former)));
     requestedFrom.keySet().removeIf(group -> !stance(group).holdsVotes());
+    maskedRequests.retainAll(requestedFrom.keySet());
     for (Entry entry : reported) {
       GroupName group = entry.group();
       checkTransition(before.getOrDefault(group, Entry.idle(group)), entry, sequence);
@@ -364,8 +368,15 @@ final class ModelClaims {
     if (lostOwnVote && was.stance() == Stance.OWNING && entry.stance() == Stance.OWNING) {
       throw view.violation("1", "takes its vote for %s from itself while it owns it", group);
     }
+    boolean wasRequesting = was.stance() == Stance.ASKING || maskedRequests.remove(group);
+    if (wasRequesting
+        && reloaded
+        && entry.stance() == Stance.RELEASING
+        && !acquired.contains(group)) {
+      maskedRequests.add(group);
+    }
     // The node may have been idle between two heartbeats, in which case the request is new.
-    if (entry.stance() == Stance.ASKING && (lostOwnVote || was.stance() != Stance.ASKING)) {
+    if (entry.stance() == Stance.ASKING && (lostOwnVote || !wasRequesting)) {
       requestedFrom.put(group, sequence);
     } else if (entry.stance().holdsVotes()) {
       requestedFrom.putIfAbsent(group, sequence);
