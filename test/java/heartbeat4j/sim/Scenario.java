@@ -69,6 +69,7 @@ final class Scenario {
   private List<String> witnesses = List.of();
   private boolean quorum = true;
   private boolean selfFence;
+  private Method method = Method.SHA1;
   private GroupMoves moves = GroupMoves.TOGETHER;
   private String[] pings = {};
   private boolean probesAddresses = true;
@@ -82,7 +83,7 @@ final class Scenario {
   private StopFailure stopFailure = StopFailure.BLOCK;
   private Optional<World> world = Optional.empty();
 
-  private Scenario(Sabotage sabotage, PlacementFactory placement) {
+  Scenario(Sabotage sabotage, PlacementFactory placement) {
     this.sabotage = sabotage;
     this.placement = placement;
   }
@@ -126,18 +127,26 @@ final class Scenario {
   private static Scenario execute(
       List<String> lines, Sabotage sabotage, PlacementFactory placement) {
     Scenario scenario = new Scenario(sabotage, placement);
-    for (String line : lines) {
-      if (line.startsWith("#") || line.isEmpty()) {
-        scenario.output.add(line);
-      } else if (line.startsWith("> ")) {
-        scenario.output.add(line);
-        scenario.command(line.substring(2).split(" "));
-      } else if (scenario.world.isEmpty()) {
-        scenario.output.add(line);
-        scenario.setting(line.split(" "));
-      }
-    }
+    lines.forEach(scenario::playLine);
     return scenario;
+  }
+
+  /** Applies a setting or runs a command; a line of an earlier transcript is skipped. */
+  void playLine(String line) {
+    if (line.startsWith("#") || line.isEmpty()) {
+      output.add(line);
+    } else if (line.startsWith("> ")) {
+      output.add(line);
+      command(line.substring(2).split(" "));
+    } else if (world.isEmpty()) {
+      output.add(line);
+      setting(line.split(" "));
+    }
+  }
+
+  /** The lines that were played so far, with their transcript. */
+  List<String> output() {
+    return output;
   }
 
   private void setting(String... words) {
@@ -172,6 +181,7 @@ final class Scenario {
       case "witness" -> witnesses = List.of(words).subList(1, words.length);
       case "groups_move" -> moves = GroupMoves.valueOf(words[1].toUpperCase(Locale.ROOT));
       case "self_fence" -> selfFence = words[1].equals("watchdog");
+      case "auth" -> method = Method.valueOf(words[1].toUpperCase(Locale.ROOT));
       case "quorum" -> quorum = words[1].equals("on");
       default -> throw new IllegalArgumentException("no such setting: " + words[0]);
     }
@@ -190,7 +200,7 @@ final class Scenario {
     return (quorum ? clusterSetup : clusterSetup.withoutQuorum()).with(moves);
   }
 
-  private World world() {
+  World world() {
     if (world.isEmpty()) {
       if (groups.isEmpty()) {
         groups.add(World.group("alice", "web"));
@@ -210,7 +220,7 @@ final class Scenario {
                   clusterSetup(),
                   groups,
                   sabotage,
-                  Method.SHA1,
+                  method,
                   this::appendToTranscript));
       if (defaultTimeouts) {
         world.get().setLimits(DefaultPolicy.POLICY.limits());
@@ -289,6 +299,7 @@ final class Scenario {
       case "lose" -> lose(words[1], Integer.parseInt(words[2]));
       case "replay" -> world().network().replayAll(machine(words[1]).index());
       case "fail", "hang", "refuse" -> breakScript(words);
+      case "slow" -> delayScript(words);
       // fence fail|hang TIMES
       case "fence" -> breakFenceDevice(words);
       // reset NODE on MACHINE: an operator on MACHINE fences NODE
@@ -373,6 +384,12 @@ final class Scenario {
             Verb.valueOf(words[4].toUpperCase(Locale.ROOT)),
             new SimulatedScripts.InjectedFailure(
                 Integer.parseInt(words[5]), !words[0].equals("fail"), words[0].equals("refuse")));
+  }
+
+  /** "slow RESOURCE on MACHINE VERB SECONDS". */
+  private void delayScript(String... words) {
+    Verb verb = Verb.valueOf(words[4].toUpperCase(Locale.ROOT));
+    machine(words[3]).scripts().delay(words[1], verb, Long.parseLong(words[5]) * Time.SECOND);
   }
 
   private void breakFenceDevice(String... words) {
