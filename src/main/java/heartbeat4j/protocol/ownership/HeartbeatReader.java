@@ -32,8 +32,10 @@ record HeartbeatReader(
       Body.Status status,
       Acknowledgement acknowledgement) {
     if (status.ownership().isEmpty()) {
-      if (status.state().equals(Peer.ACTIVE) && policy.nodes().size() > 2) {
+      if (policy.nodes().size() > 2 && status.state().equals(Peer.ACTIVE)) {
         markPeerIncompatible(member);
+      } else if (policy.nodes().size() > 2) {
+        member.report().applyConfigDigestIfUnknown(status.files());
       }
       return;
     }

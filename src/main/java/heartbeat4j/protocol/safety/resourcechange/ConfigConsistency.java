@@ -171,6 +171,12 @@ public final class ConfigConsistency {
     return lastHeartbeatOf(peer).files();
   }
 
+  /** Whether the peer's last heartbeat has a report, readable or not, that omits this node. */
+  public boolean hasOneWayLink(Peer peer) {
+    PeerFiles last = lastHeartbeatOf(peer);
+    return last.acknowledged() == 0 && last.report().isPresent();
+  }
+
   /** Whether all checksums in the peer's last heartbeat equal those of this node. */
   public boolean hasIdenticalFiles(Peer peer) {
     return peer.generation().equals(identical.get(peer.name()));

@@ -118,8 +118,7 @@ public final class ResourceExclusion {
       return Obstacle.FORMERLY_FOREIGN.when(formerlyForeign.contains(checksum));
     }
     ConfigConsistency.PeerFiles last = consistency.lastHeartbeatOf(peer);
-    boolean oneWayLink = last.acknowledged() == 0 && last.report().isPresent();
-    if (last.files().sums().isEmpty() || oneWayLink) {
+    if (last.files().sums().isEmpty() || consistency.hasOneWayLink(peer)) {
       // The peer cannot answer, so rule H6 applies instead.
       return Optional.empty();
     }

@@ -117,6 +117,13 @@ public final class PeerReport {
             : digest.sums().getOrDefault(ConfigDigest.GROUPS, NO_CHECKSUM);
   }
 
+  /** For a peer that still probes its resources; the file of its last report takes precedence. */
+  public void applyConfigDigestIfUnknown(ConfigDigest digest) {
+    if (haresourcesChecksum.equals(NO_CHECKSUM)) {
+      haresourcesChecksum = digest.sums().getOrDefault(ConfigDigest.GROUPS, NO_CHECKSUM);
+    }
+  }
+
   /** Clears the peer's recent start failure, because the peer requests the group itself. */
   public void clearStartFailure(GroupName group) {
     Entry last = entries.get(group);
@@ -164,14 +171,14 @@ public final class PeerReport {
 
   /**
    * Whether the peer may run resources that the haresources with this checksum assigns to other
-   * groups.
+   * groups. A restart voids its report, but stops none of its resources.
    */
   boolean mayHoldUnderOtherConfig(String checksum) {
     boolean same = haresourcesChecksum.equals(checksum) && !checksum.equals(Holder.UNDEFINED);
     return !same
         && !haresourcesChecksum.equals(NO_CHECKSUM)
         && !checksum.equals(NO_CHECKSUM)
-        && claimsAnyGroup();
+        && (claimsAnyGroup() || (received.isEmpty() && relayed.isEmpty()));
   }
 
   /** The peer's claims, for nodes that do not receive its heartbeats. */

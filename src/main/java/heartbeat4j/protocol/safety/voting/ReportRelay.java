@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.safety.voting;
 
+import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Connectivity;
@@ -10,8 +11,13 @@ import heartbeat4j.protocol.model.message.OwnershipReport.Echo;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /**
  * Passes on what a peer may run to the nodes that do not receive its heartbeats. Any two majorities
@@ -22,20 +28,22 @@ import java.util.Optional;
  * vote for a group name does not protect the resources that another node runs under another name.
  */
 public final class ReportRelay {
+  private static final Comparator<Echo> ECHO_ORDER =
+      Comparator.comparing(Echo::generation).thenComparingLong(Echo::beat);
+
   private final Electorate electorate;
   private final ConfigConsistency consistency;
+
+  /** For each holder, its newest heartbeat that a peer has received; it outlasts that peer. */
+  private final Map<NodeName, Echo> newestEchoes = new TreeMap<>();
+
   private String haresourcesChecksum;
 
   /**
-   * Set by a reload, and while an unreachable peer may run resources under another haresources.
-   * Cleared once the peers in contact have reported that there is no such peer.
+   * The heartbeat that the peers must acknowledge before anything new starts without all of them.
+   * Set by a reload and while there is an unreachable holder; cleared by those acknowledgements.
    */
-  private boolean absentPeersUnverified;
-
-  /** The first heartbeat with the present haresources. */
-  private long reloadSequence;
-
-  private Moment reloadedAt = Moment.LONG_AGO;
+  private OptionalLong unverifiedSince = OptionalLong.empty();
 
   ReportRelay(Electorate electorate, ConfigConsistency consistency) {
     this.electorate = electorate;
@@ -97,32 +105,23 @@ public final class ReportRelay {
    * gone.
    */
   public void updateAbsentPeerVerification(Moment now) {
-    if (!haresourcesChecksum.equals(consistency.haresourcesChecksum())) {
+    electorate.peers().forEach(this::recordEchoesOfHolders);
+    if (!haresourcesChecksum.equals(consistency.haresourcesChecksum())
+        || electorate.anyPeerMatches(each -> isUnreachableHolder(now, each))) {
       haresourcesChecksum = consistency.haresourcesChecksum();
-      reloadSequence = electorate.nextMessageSequence();
-      reloadedAt = now;
-      absentPeersUnverified = true;
+      unverifiedSince = OptionalLong.of(electorate.nextMessageSequence());
+    } else if (unverifiedSince.isPresent() && areAbsentPeersVerified(now)) {
+      unverifiedSince = OptionalLong.empty();
     }
-    absentPeersUnverified =
-        electorate.anyPeerMatches(each -> mayHoldUnderOtherConfig(now, each))
-            || (absentPeersUnverified && !areHolderListsComplete(now));
   }
 
-  private boolean areHolderListsComplete(Moment now) {
-    return !electorate.majority().isRequired()
-        || !electorate.anyPeerMatches(each -> !each.hasTwoWayContact())
-        || (electorate.hasQuorum(now)
-            && !electorate.anyPeerMatches(
-                each -> each.hasTwoWayContact() && !hasCompleteHolderList(now, each)));
-  }
-
-  /**
-   * A peer lists holders only once it knows this node's file. After a restart it cannot list an
-   * owner that still relies on its previous generation's vote.
-   */
-  private boolean hasCompleteHolderList(Moment now, PeerOwnershipState peer) {
-    return peer.votes().acknowledgedSequence() >= reloadSequence
-        && peer.hasReportedFor(now, electorate.longestVoteTimeout());
+  private void recordEchoesOfHolders(PeerOwnershipState sender) {
+    for (Holder holder : holdersListedBy(sender)) {
+      sender
+          .ownershipReport()
+          .flatMap(it -> it.findEcho(holder.node()))
+          .ifPresent(it -> newestEchoes.merge(it.node(), it, BinaryOperator.maxBy(ECHO_ORDER)));
+    }
   }
 
   /**
@@ -133,63 +132,78 @@ public final class ReportRelay {
   public Optional<NodeName> findUnreachableHolder(Moment now) {
     for (PeerOwnershipState member : electorate.peers()) {
       if (member.hasUnknownResources(now)
-          || hasMissedReload(now, member)
-          || (absentPeersUnverified && mayHoldUnderOtherConfig(now, member))) {
+          || (unverifiedSince.isPresent() && isUnreachableHolder(now, member))) {
         return Optional.of(member.name());
       }
-      for (Holder holder : holdersListedBy(member)) {
-        if (hasReloadedUnseen(holder, member)) {
-          return Optional.of(holder.node());
-        }
-      }
     }
-    return absentPeersUnverified
-        ? electorate.peers().stream()
-            .filter(each -> !each.hasTwoWayContact())
-            .map(PeerOwnershipState::name)
-            .findFirst()
-        : Optional.empty();
+    return unverifiedSince.isPresent() ? findUnverifiedPeer(now) : Optional.empty();
+  }
+
+  private Optional<NodeName> findUnverifiedPeer(Moment now) {
+    return electorate.peers().stream()
+        .filter(
+            it -> !isInContact(it) && (electorate.majority().isRequired() || isAwaited(now, it)))
+        .map(PeerOwnershipState::name)
+        .findFirst();
   }
 
   /**
-   * The last heartbeat of a peer that cannot answer may show this node's new file, although the
-   * peer has since loaded the former one. With a majority, or a node that reaches both, the holder
-   * lists tell.
+   * Whether rules H2 to H5 cover the peer. Two-way contact outlasts a link by one deadtime, in
+   * which the peer can acquire a group and rename it. It also outlasts reports that are unreadable.
    */
-  private boolean hasMissedReload(Moment now, PeerOwnershipState member) {
-    return !electorate.majority().isRequired()
-        && member.votes().acknowledgedSequence() < reloadSequence
-        && (member.peer().isDead() || mayPredateReload(member))
-        && !member.isGone(now)
-        && !electorate.isReachableElsewhere(member);
+  private boolean isInContact(PeerOwnershipState member) {
+    Echo echo = newestEchoes.get(member.name());
+    return member.hasTwoWayContact()
+        && !consistency.hasOneWayLink(member.peer())
+        && (echo == null || !member.peer().isNewerHeartbeat(echo.generation(), echo.beat()));
   }
 
-  /** Whether a live peer that acknowledges nothing may have sent its report before the reload. */
-  private boolean mayPredateReload(PeerOwnershipState member) {
-    return member.state() instanceof PeerState.OneWay
-        && !member.usesLegacyProtocol()
-        && !member.peer().lastHeartbeatAt().hasReached(reloadedAt.plus(member.peer().deadtime()));
-  }
-
-  /**
-   * Contact outlasts a link by one deadtime. In that time the peer can acquire a group and rename
-   * it, which frees the votes for the old name; only a node with a later heartbeat knows that.
-   */
-  private boolean hasReloadedUnseen(Holder holder, PeerOwnershipState sender) {
-    Optional<Echo> echo = sender.ownershipReport().flatMap(it -> it.findEcho(holder.node()));
-    return echo.isPresent()
-        && !holder.haresources().equals(haresourcesChecksum)
-        && electorate
-            .findPeer(holder.node())
-            .filter(it -> !it.report().haresourcesChecksum().equals(holder.haresources()))
-            .filter(it -> it.peer().isNewerHeartbeat(echo.get().generation(), echo.get().beat()))
-            .isPresent();
-  }
-
-  private boolean mayHoldUnderOtherConfig(Moment now, PeerOwnershipState member) {
-    return !member.hasTwoWayContact()
+  private boolean isUnreachableHolder(Moment now, PeerOwnershipState member) {
+    return !isInContact(member)
         && ((member.report().mayHoldUnderOtherConfig(haresourcesChecksum) && !member.isGone(now))
             || electorate.anyPeerMatches(each -> listsAsHolder(each, member.name())));
+  }
+
+  /** Whether the answers so far rule out a holder among the peers that have not answered. */
+  private boolean areAbsentPeersVerified(Moment now) {
+    if (!electorate.majority().isRequired()) {
+      return !electorate.anyPeerMatches(each -> isAwaited(now, each));
+    }
+    long informed = electorate.peers().stream().filter(it -> knowsAllHolders(now, it)).count();
+    return electorate.peers().stream().allMatch(this::hasAnswered)
+        || (1 + informed >= electorate.majority().votesNeeded()
+            && !electorate.anyPeerMatches(PeerOwnershipState::awaitsFence));
+  }
+
+  /** A peer lists holders only once it knows this node's file. */
+  private boolean hasAnswered(PeerOwnershipState member) {
+    return isInContact(member)
+        && member.votes().acknowledgedSequence() >= unverifiedSince.orElseThrow();
+  }
+
+  /**
+   * After a restart, a peer cannot list an owner that it has not received. That owner has lost its
+   * previous generation's vote after one vote timeout; once the peer is active, it has it fenced.
+   */
+  private boolean knowsAllHolders(Moment now, PeerOwnershipState member) {
+    return hasAnswered(member)
+        && member.hasReportedFor(now, electorate.longestVoteTimeout())
+        && member.peer().state().equals(Peer.ACTIVE);
+  }
+
+  /**
+   * Without a majority, every peer must answer, be gone, or reach a peer that has answered. Only
+   * fencing promises exclusion under a one-way link, and Heartbeat 3 never answers.
+   */
+  private boolean isAwaited(Moment now, PeerOwnershipState member) {
+    if (isInContact(member)) {
+      return !hasAnswered(member) && !member.usesLegacyProtocol();
+    }
+    return !member.isGone(now)
+        && (member.peer().isDead()
+            || (electorate.reliesOnFencing() && !member.usesLegacyProtocol()))
+        && !electorate.anyPeerMatches(
+            each -> hasAnswered(each) && each.report().lastReceptionOf(member.name()).isPresent());
   }
 
   private static List<Holder> holdersListedBy(PeerOwnershipState sender) {
