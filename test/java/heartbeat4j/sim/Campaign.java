@@ -30,6 +30,9 @@ final class Campaign {
   /** In one seed of this many, operators use maintenance, standby and disabled groups. */
   private static final int ADMINISTERED_EVERY = 7;
 
+  /** One number in this many is a {@link ReloadTrial}, except among those of the fixed seeds. */
+  private static final int RELOAD_TRIAL_EVERY = 11;
+
   /** Shared, so that campaigns running at the same time do not overload the CPUs. */
   private static final ExecutorService CPUS =
       Executors.newFixedThreadPool(
@@ -105,7 +108,7 @@ final class Campaign {
     return coverage;
   }
 
-  /** Three of four seeds are spread evenly over the rows of the guarantee table. */
+  /** Three of four ordinary seeds are spread evenly over the rows of the guarantee table. */
   private long seed(long number) {
     if (row.isPresent()) {
       return Topology.seed(row.get(), number);
@@ -115,6 +118,12 @@ final class Campaign {
     }
     if (nodes.isPresent()) {
       return multiNodeSeed(number, nodes.getAsInt());
+    }
+    if (number >= ReloadTrial.SEEDS_FROM) {
+      return number;
+    }
+    if (number >= OfflineApplyChaos.SEEDS_FROM && number % RELOAD_TRIAL_EVERY == 0) {
+      return ReloadTrial.SEEDS_FROM + number;
     }
     long first = number % ADMINISTERED_EVERY == 0 ? AdminChaos.SEEDS_FROM : Topology.SEEDS_FROM;
     return number % 4 == 3 ? featureSeed(number / 4) : first + number - number / 4;

@@ -1,5 +1,7 @@
 package heartbeat4j.sim;
 
+import java.util.List;
+
 /** A row of the manual's guarantee table. */
 enum Row {
   /** A fencing device, with or without quorum. */
@@ -10,6 +12,9 @@ enum Row {
   QUORUM,
   /** A plain pair, or {@code quorum off}. */
   PLAIN;
+
+  /** The rows that exclude two owners whenever an owner falls silent. */
+  static final List<Row> SAFE = List.of(FENCING, WATCHDOG);
 
   static Row of(World world) {
     if (world.row().isPresent()) {

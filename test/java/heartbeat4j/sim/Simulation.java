@@ -35,6 +35,18 @@ final class Simulation {
       long restarts,
       Row row,
       Coverage coverage) {
+    static Report of(long seed, Optional<String> failure, World world, long restarts) {
+      return new Report(
+          seed,
+          failure,
+          world.traceHash(),
+          world.now(),
+          world.packets(),
+          restarts,
+          Row.of(world),
+          world.verifier().coverage());
+    }
+
     String replayLine() {
       return "seed %d: %s; replay: mvn test -Dtest=SimulationTest -Dsim.seed=%d"
           .formatted(seed, failure.orElse("ok"), seed);
@@ -178,6 +190,9 @@ final class Simulation {
 
   /** Runs the seed with the given rule for which groups move together. */
   static Report run(long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
+    if (seed >= ReloadTrial.SEEDS_FROM) {
+      return ReloadTrial.run(seed, moves, sabotage, transcript);
+    }
     Simulation simulation = new Simulation(seed, moves, sabotage, transcript);
     Optional<String> failure = Optional.empty();
     try {
@@ -189,16 +204,7 @@ final class Simulation {
         transcript.accept("    at " + element);
       }
     }
-    World world = simulation.world;
-    return new Report(
-        seed,
-        failure,
-        world.traceHash(),
-        world.now(),
-        world.packets(),
-        simulation.chaos.restarts(),
-        Row.of(world),
-        world.verifier().coverage());
+    return Report.of(seed, failure, simulation.world, simulation.chaos.restarts());
   }
 
   private static Timing timing(Random random, int slowest, int retransmitMillisMin) {

@@ -31,9 +31,6 @@ class SimulationTest {
   private static final long ALL_KINDS_FROM = 10_000_000;
   private static final long SAMPLE_FROM = 11_000_000;
 
-  /** The rows of the guarantee table that exclude two owners whenever an owner falls silent. */
-  private static final List<Row> SAFE_ROWS = List.of(Row.FENCING, Row.WATCHDOG);
-
   private static final int FIXED = 100;
   private static final int FIXED_WITH_PINGS = 100;
   private static final int FIXED_MIXED = 150;
@@ -45,6 +42,7 @@ class SimulationTest {
   private static final int FIXED_MANY_GROUPS = 12;
   private static final int FIXED_RELEASE_SWITCHES = 60;
   private static final int FIXED_OFFLINE_APPLY = 40;
+  private static final int FIXED_RELOAD_TRIALS = 90;
   private static final int FIXED_ALL_KINDS = 300;
 
   private static final int SAMPLE = 64;
@@ -114,6 +112,15 @@ class SimulationTest {
 
     assertEquals(
         List.of(), Campaign.failures(LongStream.range(first, first + FIXED_OFFLINE_APPLY)));
+  }
+
+  @Test
+  @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+  void fixedSeedsWithReloadsAroundALinkFailurePass() {
+    long first = ReloadTrial.SEEDS_FROM;
+
+    assertEquals(
+        List.of(), Campaign.failures(LongStream.range(first, first + FIXED_RELOAD_TRIALS)));
   }
 
   /** Negative seeds have ping nodes. */
@@ -189,7 +196,7 @@ class SimulationTest {
     Campaign campaign = new Campaign(Optional.empty(), OptionalInt.empty(), false);
 
     assertEquals(List.of(), campaign.runFrom(ALL_KINDS_FROM, FIXED_ALL_KINDS, Long.MAX_VALUE));
-    for (Row row : SAFE_ROWS) {
+    for (Row row : Row.SAFE) {
       assertTrue(coverage(campaign, row).checked() > 0, "no owner fell silent in row " + row);
     }
     assertTrue(
@@ -227,7 +234,7 @@ class SimulationTest {
   }
 
   private static void assertNothingExempt(Campaign campaign) {
-    for (Row row : SAFE_ROWS) {
+    for (Row row : Row.SAFE) {
       Coverage coverage = coverage(campaign, row);
       assertEquals(0, coverage.exempt(), row + ": " + coverage);
     }

@@ -36,6 +36,10 @@ record Topology(Row row, int machines, int witnesses, boolean quorum) {
     if (seed < SEEDS_FROM) {
       return Optional.empty();
     }
+    if (seed >= ReloadTrial.SEEDS_FROM) {
+      List<Topology> safe = ALL.stream().filter(it -> Row.SAFE.contains(it.row())).toList();
+      return Optional.of(safe.get((int) (seed % safe.size())));
+    }
     Row[] rows = Row.values();
     long number = seed - SEEDS_FROM;
     Row row = rows[(int) (number % rows.length)];
