@@ -272,6 +272,7 @@ final class Machine {
     directories.takeRestartState();
     announcedRestartEnd = Moment.LONG_AGO;
     scripts.powerCut();
+    world.verifier().verdicts().resourcesChanged();
     world.verifier().roles().onPowerCut(this);
   }
 
