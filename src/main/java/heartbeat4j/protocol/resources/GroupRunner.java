@@ -161,6 +161,11 @@ public final class GroupRunner {
     return runState.areAllResourcesStarted() && !line.hasPendingChange();
   }
 
+  /** As {@link #isFullyStarted}, and no part of the line is held back after a reload. */
+  boolean runsWholeLine() {
+    return isFullyStarted() && !starts.isLineTruncated();
+  }
+
   /** Schedules a lost address to be restored, with any other resource that has stopped. */
   void onAddressLost(String address, String cause, boolean expired) {
     for (Resource resource : resourcesWithKey(address)) {

@@ -120,7 +120,7 @@ public final class RoleNotifier {
     }
     switch (group.state()) {
       case RUNNING -> {
-        if (group.isFullyStarted()) {
+        if (group.runsWholeLine()) {
           notifyMaster(group);
         }
       }
