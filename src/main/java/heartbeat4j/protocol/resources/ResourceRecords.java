@@ -52,7 +52,14 @@ final class ResourceRecords {
     unknown.keySet().retainAll(new TreeSet<>(lines.stream().map(Group::name).toList()));
     records.values().forEach(ResourceRecord::clearLines);
     for (Group line : lines) {
-      line.resources().forEach(it -> of(it).addLine(line.name(), limits));
+      for (Resource resource : line.resources()) {
+        ResourceRecord record = of(resource);
+        record.addLine(line.name(), limits);
+        if (record.wasLastRunInconclusive() && !record.users().isEmpty()) {
+          // The group that asked may have been renamed or removed.
+          unknownOf(line.name()).add(resource);
+        }
+      }
     }
   }
 
