@@ -394,6 +394,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   @Override
   public void storeAdminState(AdminState state) {
     machine.admin().store(state);
+    world.verifier().verdicts().settingsChanged();
   }
 
   @Override

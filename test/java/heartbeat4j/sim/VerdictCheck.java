@@ -52,6 +52,18 @@ final class VerdictCheck {
     wrongSince.keySet().removeIf(this::runsOnce);
   }
 
+  /** Called when a node stores its settings, so that no disabling falls between two samples. */
+  void settingsChanged() {
+    if (world.machines().stream().anyMatch(VerdictCheck::hasDisabledGroup)) {
+      wrongSince.clear();
+    }
+  }
+
+  private static boolean hasDisabledGroup(Machine machine) {
+    return machine.admin().activeSettings().stream()
+        .anyMatch(it -> it.kind() == AdminSetting.Kind.DISABLED);
+  }
+
   private boolean runsOnce(Group line) {
     List<SimulatedScripts> hosts = world.machines().stream().map(Machine::scripts).toList();
     return hosts.stream().anyMatch(it -> it.runsAll(line.name()) && !it.failsApplicationCheck(line))
@@ -86,12 +98,9 @@ final class VerdictCheck {
     }
     boolean monitored = monitors(line).findAny().isPresent();
     for (Machine machine : world.machines()) {
-      boolean disabled =
-          machine.admin().activeSettings().stream()
-              .anyMatch(it -> it.kind() == AdminSetting.Kind.DISABLED);
       boolean heartbeat3 =
           world.kind(machine.index()) == NodeProgram.Kind.C && machine.daemonRuns();
-      if (disabled
+      if (hasDisabledGroup(machine)
           || heartbeat3
           || (!monitored && machine.scripts().hasCrashedSince(line.name(), 0))) {
         return true;
