@@ -93,7 +93,6 @@ public final class StepRecorder {
     return new MessageId(message.header().generation().number(), message.header().sequence());
   }
 
-  // Not a pattern switch, which is slow under C1 and would run for every heartbeat.
   private void record(Moment now, Event input) {
     if (input instanceof Event.MessageArrived(Message message, _, _)) {
       if (message.header().sequence() > 0) {

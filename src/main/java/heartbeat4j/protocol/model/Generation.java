@@ -10,17 +10,6 @@ public record Generation(long number) implements Comparable<Generation> {
     check(number >= 0, "negative generation %d", number);
   }
 
-  // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof Generation that && number == that.number;
-  }
-
-  @Override
-  public int hashCode() {
-    return Long.hashCode(number);
-  }
-
   @Override
   public int compareTo(Generation other) {
     return Long.compare(number, other.number);

@@ -38,17 +38,6 @@ public record Moment(long nanos) implements Comparable<Moment> {
     return one.compareTo(other) >= 0 ? one : other;
   }
 
-  // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof Moment that && nanos == that.nanos;
-  }
-
-  @Override
-  public int hashCode() {
-    return Long.hashCode(nanos);
-  }
-
   @Override
   public int compareTo(Moment other) {
     return Long.compare(nanos, other.nanos);

@@ -33,17 +33,6 @@ public record NodeName(String text) implements Comparable<NodeName> {
         && text.indexOf(0) < 0;
   }
 
-  // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof NodeName that && text.equals(that.text);
-  }
-
-  @Override
-  public int hashCode() {
-    return text.hashCode();
-  }
-
   @Override
   public int compareTo(NodeName other) {
     return text.compareTo(other.text);

@@ -10,17 +10,6 @@ public record GroupName(String text) implements Comparable<GroupName> {
     check(!text.isEmpty(), "empty group name");
   }
 
-  // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof GroupName that && text.equals(that.text);
-  }
-
-  @Override
-  public int hashCode() {
-    return text.hashCode();
-  }
-
   @Override
   public int compareTo(GroupName other) {
     return text.compareTo(other.text);

@@ -22,17 +22,6 @@ public record ResourceKey(String what, String place) {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,3}");
   private static final int V6_PARTS = 8;
 
-  // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof ResourceKey that && what.equals(that.what) && place.equals(that.place);
-  }
-
-  @Override
-  public int hashCode() {
-    return 31 * what.hashCode() + place.hashCode();
-  }
-
   static ResourceKey of(Resource resource) {
     return AddressArgument.of(resource).flatMap(ResourceKey::of).orElse(resource.key());
   }
