@@ -101,6 +101,10 @@ training_directory=$home/lib/training.aot.d
 # one.
 archive_options="-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"
 
+# With the profiles of the training run, the JVM would queue thousands of methods for compilation at
+# startup, ahead of those that the heartbeats need.
+archive_options="$archive_options -XX:-AOTRecordTraining -XX:-AOTReplayTraining"
+
 # The JVM logs errors to standard error, except those about CDS and AOT caches.
 jvm_log="-Xlog:all=error,cds*=off,aot*=off:stderr"
 
@@ -116,9 +120,8 @@ run_tool() {
     terminal_err=false
     [ -t 1 ] && terminal_out=true
     [ -t 2 ] && terminal_err=true
-    # -AOTReplayTraining: one command needs few of the methods that the training run of all compiled.
     # shellcheck disable=SC2086 # Several options.
-    exec "$java" $archive_options "$archive" -XX:-AOTReplayTraining -Xlog:disable "$jvm_log" \
+    exec "$java" $archive_options "$archive" -Xlog:disable "$jvm_log" \
         -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData "-Xmx${tool_heap}m" --enable-native-access=ALL-UNNAMED \
         -Dheartbeat.command="$0" -Dheartbeat.home="$home" \
         -Dheartbeat.terminal="$terminal_out" -Dheartbeat.terminal.err="$terminal_err" \
