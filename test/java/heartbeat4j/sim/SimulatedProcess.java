@@ -62,6 +62,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   /** For so long a new daemon advertises a deadtime of at least {@link #WARM_UP_DEADTIME}. */
   private static final long WARM_UP = 3 * Time.SECOND;
 
+  private static final long WARM_UP_MAX = 60 * Time.SECOND;
   private static final long WARM_UP_DEADTIME = 250 * Time.MILLISECOND;
 
   /** As in the daemon's {@code MembersFile}. */
@@ -88,6 +89,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   private final NodeProgram program;
   private boolean paused;
   private long pausedAt;
+  private long warmUpNanos = WARM_UP;
   private boolean gone;
   private boolean shuttingDown;
   private boolean needsNewGeneration;
@@ -215,7 +217,10 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   private boolean endStallAndCheckTimeout() {
     long stallNanos = machine.endStall();
     Timing timing = world.timing();
-    boolean warmingUp = world.now() - stallNanos < machine.startedAt() + WARM_UP;
+    boolean warmingUp = world.now() - stallNanos < machine.startedAt() + warmUpNanos;
+    if (warmingUp && stallNanos > timing.deadtime().toNanos() / 3) {
+      warmUpNanos = Math.min(world.now() - machine.startedAt() + WARM_UP, WARM_UP_MAX);
+    }
     long deadtime = Math.max(timing.deadtime().toNanos(), warmingUp ? WARM_UP_DEADTIME : 0);
     return stallNanos > (deadtime + timing.keepalive().toNanos()) * 1.01;
   }

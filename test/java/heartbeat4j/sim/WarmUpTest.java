@@ -71,6 +71,20 @@ class WarmUpTest {
     assertTrue(bob.scripts().runsAll(WEB));
   }
 
+  @Test
+  void eachStallProlongsTheWarmUpForUpToAMinute() {
+    for (int i = 0; i < 25; i++) {
+      runFor(1700);
+      stallAlice(100);
+    }
+    assertEquals(List.of(), deaths());
+
+    runFor(2400);
+    stallAlice(100);
+
+    assertEquals(2, deaths().size(), deaths()::toString);
+  }
+
   private void stallAlice(long millis) {
     alice.pause();
     runFor(millis);

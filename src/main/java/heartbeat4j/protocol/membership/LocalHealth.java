@@ -29,6 +29,9 @@ public final class LocalHealth {
   /** So long after its start, the JVM may still stall the event loop to load and compile code. */
   static final Duration WARM_UP = Duration.ofSeconds(3);
 
+  /** On a busy host the JIT compiler needs longer; after this time, delays count as stalls. */
+  static final Duration WARM_UP_MAX = Duration.ofMinutes(1);
+
   /** The shortest deadtime during {@link #WARM_UP}. */
   static final Duration WARM_UP_DEADTIME = Duration.ofMillis(250);
 
@@ -40,15 +43,22 @@ public final class LocalHealth {
   private Moment lastFaultAt = Moment.LONG_AGO;
   private String lastFault = "";
   private Optional<Moment> warmUpEndsAt = Optional.empty();
+  private Moment warmUpLimit = Moment.LONG_AGO;
 
   /** Call for a daemon's first generation only. */
   public void onProcessStarted(Moment now) {
     warmUpEndsAt = Optional.of(now.plus(WARM_UP));
+    warmUpLimit = now.plus(WARM_UP_MAX);
   }
 
   /** The deadtime that this node advertises, and by which it evaluates its own delays. */
   public Duration deadtimeWithWarmUp(Duration configured) {
     return warmUpEndsAt.isPresent() ? Durations.longer(configured, WARM_UP_DEADTIME) : configured;
+  }
+
+  /** A delay that only the warm-up makes harmless shows that the warm-up is still needed. */
+  void prolongWarmUp(Moment now) {
+    warmUpEndsAt = warmUpEndsAt.map(_ -> Moment.earlier(now.plus(WARM_UP), warmUpLimit));
   }
 
   // ---- signs of a local fault ----
@@ -104,7 +114,10 @@ public final class LocalHealth {
   }
 
   public Moment wakeAt(Timing timing) {
-    return steps > 0 ? since.plus(recoveryPeriod(timing)) : Moment.NEVER;
+    Moment wake = steps > 0 ? since.plus(recoveryPeriod(timing)) : Moment.NEVER;
+    return timing.deadtime().compareTo(WARM_UP_DEADTIME) < 0
+        ? Moment.earlier(wake, warmUpEndsAt.orElse(Moment.NEVER))
+        : wake;
   }
 
   /** 0 is healthy. Peers prefer to hand groups to nodes whose score is no worse than theirs. */

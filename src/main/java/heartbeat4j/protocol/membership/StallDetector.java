@@ -62,6 +62,10 @@ public final class StallDetector {
     }
     Duration delay = now.since(expectedWakeAt);
     expectedWakeAt = Moment.NEVER;
+    if (delay.compareTo(toleratedDelay(policy, policy.timing().deadtime())) <= 0) {
+      return Lateness.PUNCTUAL;
+    }
+    health.prolongWarmUp(now);
     Duration deadtime = health.deadtimeWithWarmUp(policy.timing().deadtime());
     if (delay.compareTo(toleratedDelay(policy, deadtime)) <= 0) {
       return Lateness.PUNCTUAL;
