@@ -18,7 +18,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** Runs conflict probes and waits for duplicate address detection, off the event loop's thread. */
@@ -29,14 +31,20 @@ final class AddressProber implements AutoCloseable {
   private final DaemonContext context;
   private final WorkerPool pool;
 
-  /** Its thread stays, and runs the pool's tasks while the host refuses new threads. */
+  /**
+   * Its realtime thread stays. It runs a probe whenever it is free, and the pool's tasks while the
+   * host refuses new threads.
+   */
   private final WorkerPool reserve;
+
+  /** Set while a probe runs there. */
+  private final AtomicBoolean reserveBusy = new AtomicBoolean();
 
   AddressProber(DaemonContext context) {
     this.context = context;
     ThreadFactory threads = context.prioritizedThreads("address probe");
     this.pool = Threads.pool(threads, THREADS_MAX).withIdleTimeout(Duration.ofSeconds(1));
-    this.reserve = Threads.pool(threads, 1);
+    this.reserve = Threads.pool(context.realtimeThreads("address probe"), 1);
   }
 
   /** Runs work that may block in the kernel. */
@@ -48,9 +56,15 @@ final class AddressProber implements AutoCloseable {
   }
 
   void startProbe(AddressAction.Probe probe, List<AddressResource> addresses) {
-    execute(
+    // A new thread would need milliseconds to start, and queue behind the JIT compiler.
+    boolean onReserve = !reserveBusy.getAndSet(true);
+    Executor executor = onReserve ? reserve : this::execute;
+    executor.execute(
         () -> {
           List<ProbeResult> results = runProbes(addresses, probe.time(), probe.sources());
+          if (onReserve) {
+            reserveBusy.set(false);
+          }
           AddressEvent event = new AddressEvent.Probed(probe, context.now(), results);
           context.eventLoop().post(engine -> engine.onAddressEvent(context.now(), event));
         });
