@@ -332,7 +332,9 @@ final class DaemonComponents implements LinkListener {
 
   /** On the loop's thread, in each iteration. */
   void sampleGroupPlacements(Engine engine) {
-    groupAges.sample(context.now(), now -> recordPlacements(engine, now));
+    if (!engine.isSteady()) {
+      groupAges.sample(context.now(), now -> recordPlacements(engine, now));
+    }
   }
 
   private List<GroupPlacement> recordPlacements(Engine engine, Moment now) {

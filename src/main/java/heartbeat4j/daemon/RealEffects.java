@@ -46,6 +46,7 @@ import heartbeat4j.protocol.model.step.TakeoverWaits;
 import heartbeat4j.protocol.wire.Field;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Performs the engine's actions on this host; called on the event loop's thread only. */
 final class RealEffects implements Effects {
@@ -274,10 +274,10 @@ final class RealEffects implements Effects {
 
   @Override
   public List<Message.Text> extraHeartbeatFields() {
-    return Stream.concat(
-            components.vipManager().macHeartbeatFields().stream(),
-            Stream.of(version, components.linkExpectations().heartbeatField()))
-        .toList();
+    List<Message.Text> fields = new ArrayList<>(components.vipManager().macHeartbeatFields());
+    fields.add(version);
+    fields.add(components.linkExpectations().heartbeatField());
+    return fields;
   }
 
   @Override

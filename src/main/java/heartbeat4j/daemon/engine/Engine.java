@@ -38,11 +38,11 @@ import heartbeat4j.protocol.resources.address.AddressStatus;
 import heartbeat4j.protocol.resources.address.Vip;
 import heartbeat4j.protocol.wire.Encoded;
 import heartbeat4j.protocol.wire.MessageCodec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Verifies and decodes packets, steps the core, and performs the resulting actions through {@link
@@ -200,6 +200,10 @@ public final class Engine implements EventLoop.Driven {
               NodeUuid.UNKNOWN);
       send(now, new Message(header, type, fields));
     }
+  }
+
+  public EngineConfig config() {
+    return config;
   }
 
   /** The membership table; not to be kept or read on other threads. */
@@ -404,6 +408,11 @@ public final class Engine implements EventLoop.Driven {
   /** See {@link Node#lastMemberChangeAt}. */
   public Moment lastMemberChangeAt(Moment now) {
     return node.lastMemberChangeAt(now);
+  }
+
+  /** See {@link Node#isSteady}. */
+  public boolean isSteady() {
+    return node.isSteady();
   }
 
   public List<GroupPlacement> groupPlacements(Moment now) {
@@ -659,7 +668,11 @@ public final class Engine implements EventLoop.Driven {
     if (message.header().sentAt() != 0) {
       return message;
     }
-    if (message.header().sequence() == 0 || !message.equals(lastUnstamped)) {
+    long sequence = message.header().sequence();
+    if (sequence == 0
+        || lastUnstamped == null
+        || sequence != lastUnstamped.header().sequence()
+        || !message.equals(lastUnstamped)) {
       lastUnstamped = message;
       lastStamped = withTimeAndHostFields(message);
     }
@@ -668,23 +681,14 @@ public final class Engine implements EventLoop.Driven {
 
   private Message withTimeAndHostFields(Message message) {
     Message.Header header = message.header();
+    // A local message, which is never sent, has no load field.
+    String load = header.ttl() > 0 ? effects.loadAverage() : "";
+    List<Message.Text> extra = new ArrayList<>(message.extra());
+    if (message.body() instanceof Body.Status) {
+      extra.addAll(effects.extraHeartbeatFields());
+    }
     return new Message(
-        new Message.Header(
-            header.source(),
-            header.uuid(),
-            header.sequence(),
-            header.generation(),
-            effects.wallSeconds(),
-            // A local message, which is never sent, has no load field.
-            header.ttl() > 0 ? effects.loadAverage() : "",
-            header.ttl(),
-            header.destination(),
-            header.destinationUuid()),
-        message.body(),
-        message.body() instanceof Body.Status
-            ? Stream.concat(message.extra().stream(), effects.extraHeartbeatFields().stream())
-                .toList()
-            : message.extra());
+        header.withStamp(header.sequence(), effects.wallSeconds(), load), message.body(), extra);
   }
 
   /** Starts a new generation after releasing all groups; it learns ownership from the peers. */

@@ -9,6 +9,7 @@ import heartbeat4j.protocol.wire.Encoding;
 import heartbeat4j.protocol.wire.EncodingOptions;
 import heartbeat4j.protocol.wire.Envelope;
 import heartbeat4j.protocol.wire.Field;
+import heartbeat4j.protocol.wire.HeartbeatTemplate;
 import heartbeat4j.protocol.wire.MessageCodec;
 import heartbeat4j.protocol.wire.Packet;
 import heartbeat4j.protocol.wire.PacketCodec;
@@ -42,6 +43,11 @@ public final class SignedMessageCodec {
 
   private Result lastResult;
 
+  /** The last heartbeat that was encoded, and its template if that was a repetition. */
+  private Optional<Message> lastHeartbeat = Optional.empty();
+
+  private Optional<HeartbeatTemplate> template = Optional.empty();
+
   public SignedMessageCodec(Keyring keyring, EncodingOptions encodingOptions) {
     this.keyring = keyring;
     this.encodingOptions = encodingOptions;
@@ -51,6 +57,7 @@ public final class SignedMessageCodec {
   void reconfigure(Keyring changedKeyring, EncodingOptions changedOptions) {
     keyring = changedKeyring;
     encodingOptions = changedOptions;
+    lastHeartbeat = Optional.empty();
     lastPacket = new byte[0];
     lastResult = verifyAndDecodeUncached(lastPacket);
   }
@@ -110,11 +117,29 @@ public final class SignedMessageCodec {
 
   /** Encodes without signing, because the keys may change before a retransmission. */
   Encoded encodeBody(Message message) {
+    if (message.body() instanceof Body.Status) {
+      Optional<byte[]> repetition = encodeIfRepeated(message);
+      if (repetition.isPresent()) {
+        return new Encoded.Body(repetition.get());
+      }
+    }
     List<Field> fields = MessageCodec.encode(message);
     Encoded encoded = PacketCodec.encode(fields, encodingOptions, keyring::sign);
     return encoded instanceof Encoded.Refused && message.body() instanceof Body.Status
         ? PacketCodec.encode(fields, COMPRESSED, keyring::sign)
         : encoded;
+  }
+
+  private Optional<byte[]> encodeIfRepeated(Message heartbeat) {
+    if (lastHeartbeat.isEmpty() || !heartbeat.repeats(lastHeartbeat.get())) {
+      template = Optional.empty();
+    } else if (template.isEmpty()) {
+      template = HeartbeatTemplate.of(heartbeat, encodingOptions);
+    }
+    lastHeartbeat = Optional.of(heartbeat);
+    return template.isEmpty()
+        ? Optional.empty()
+        : template.get().encode(heartbeat, encodingOptions, keyring::sign);
   }
 
   /**

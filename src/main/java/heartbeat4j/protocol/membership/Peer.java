@@ -14,6 +14,7 @@ import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.FencingState;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.message.Message;
+import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.message.ServiceReport;
 import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Policy;
@@ -284,6 +285,11 @@ public final class Peer {
 
   public long lastHeartbeatSequence() {
     return lastHeartbeatSequence;
+  }
+
+  /** Acknowledges its newest heartbeat. */
+  public OwnershipReport.Echo toEcho() {
+    return new OwnershipReport.Echo(name, generation, lastHeartbeatSequence);
   }
 
   /** This node's claim on resource sets, which acknowledges the peer's newest heartbeat. */

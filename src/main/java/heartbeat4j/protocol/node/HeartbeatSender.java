@@ -17,6 +17,7 @@ import heartbeat4j.protocol.ownership.LocalCondition;
 import heartbeat4j.protocol.ownership.ReportCompactor;
 import heartbeat4j.protocol.ownership.RuleContext;
 import heartbeat4j.protocol.safety.voting.Phase;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,6 +35,12 @@ final class HeartbeatSender {
   private Moment lastHeartbeatAt = Moment.LONG_AGO;
   private Optional<Body.Status> lastHeartbeat = Optional.empty();
   private MemberReport lastMembers;
+
+  /** The last heartbeat with all its parts, as it was sent. */
+  private Optional<Body.Status> lastSent = Optional.empty();
+
+  /** Whether that heartbeat repeated the one before it. */
+  private boolean repeated;
 
   HeartbeatSender(
       Moment now,
@@ -87,6 +94,25 @@ final class HeartbeatSender {
     return true;
   }
 
+  boolean isDue(Moment now) {
+    return now.hasReached(nextHeartbeatAt);
+  }
+
+  boolean hasRepeatedHeartbeat() {
+    return repeated;
+  }
+
+  /** Sends the last heartbeat again with new acknowledgements; all peers must be alive. */
+  void repeat(Moment now, Policy policy) {
+    List<OwnershipReport.Echo> echoes = new ArrayList<>();
+    for (Peer peer : membership.peers()) {
+      echoes.add(peer.toEcho());
+    }
+    long beat = echoes.isEmpty() ? 0 : echoes.getFirst().beat();
+    transmit(now, policy, lastSent.orElseThrow().withAcknowledgements(echoes, beat));
+    nextHeartbeatAt = now.plus(policy.timing().keepalive());
+  }
+
   /** An owner may depend on the member report of a node that has not joined yet. */
   private boolean hasChanges(Body.Status heartbeat) {
     LocalCondition condition = context.condition();
@@ -105,21 +131,25 @@ final class HeartbeatSender {
 
   private void send(Moment now, Policy policy, Body.Status heartbeat) {
     lastHeartbeat = Optional.of(heartbeat);
-    lastHeartbeatAt = now;
     lastMembers = context.condition().memberChange().memberReport();
     Body.Status compacted =
         context.consistency().isIdenticalOnAllPeers() ? compactor.encode(heartbeat) : heartbeat;
     List<OwnershipReport.Echo> usedGenerations = ownership.fences().reusedPeerGenerations();
-    context
-        .transmitter()
-        .sendHeartbeat(
-            now,
-            compacted
-                .withReceptionAndAdmin(
-                    rollbackDetector.receptionReport(membership.peers(), usedGenerations),
-                    Optional.of(context.condition().admin().takeHeartbeatReport(now)))
-                .withMembers(lastMembers)
-                .withServices(assessment.localServiceReport(now)));
+    Body.Status complete =
+        compacted
+            .withReceptionAndAdmin(
+                rollbackDetector.receptionReport(membership.peers(), usedGenerations),
+                Optional.of(context.condition().admin().takeHeartbeatReport(now)))
+            .withMembers(lastMembers)
+            .withServices(assessment.localServiceReport(now));
+    repeated = lastSent.filter(complete::repeats).isPresent();
+    transmit(now, policy, complete);
+  }
+
+  private void transmit(Moment now, Policy policy, Body.Status heartbeat) {
+    lastSent = Optional.of(heartbeat);
+    lastHeartbeatAt = now;
+    context.transmitter().sendHeartbeat(now, heartbeat);
     builder.onHeartbeatSent(policy, heartbeat, context.transmitter().lastSentSequence());
     stallDetector.onHeartbeatSent(now);
   }

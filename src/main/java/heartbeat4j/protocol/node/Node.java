@@ -113,9 +113,14 @@ public final class Node implements ClusterView {
   private final SilentNodes silentNodes;
   private final RollbackDetector rollbackDetector;
   private final ClusterAssessment assessment;
+  private final SteadyState steadyState;
   private Policy policy;
 
   private Moment wake;
+
+  /** As {@link #wake}, but without the regular heartbeat. */
+  private Moment nextTimer;
+
   private Moment nodeListLoadedAt = Moment.LONG_AGO;
 
   /**
@@ -192,7 +197,9 @@ public final class Node implements ClusterView {
     this.predictor = new TakeoverPredictor(membership, outbox);
     this.roleNotifier = new RoleNotifier(policy, resources, condition.checks(), outbox);
 
+    this.steadyState = new SteadyState(now, membership, ownership, condition);
     this.wake = now;
+    this.nextTimer = now;
     stallDetector.expectWakeAt(now);
   }
 
@@ -269,14 +276,20 @@ public final class Node implements ClusterView {
     ownership.beginStep(now, stallDetector, event);
     stallResponse.warnOrRejoin(
         lateness, policy.nodes().size() > 1 || condition.memberChange().isChanging());
+    steadyState.onEvent(now, policy, event);
     dispatch(now, event);
     if (shouldDeferEvaluation(now, event)) {
       Duration delay = Durations.divide(ownership.batchDelay(), EVALUATIONS_PER_BATCH);
       wake = Moment.earlier(wake, now.plus(delay));
     } else {
-      evaluate(now);
-      wake = computeNextWake();
+      evaluateUnlessSteady(now);
+      nextTimer = computeNextTimer();
+      wake =
+          ownership.areHeartbeatsSuspended()
+              ? nextTimer
+              : Moment.earlier(nextTimer, heartbeatSender.dueAt());
     }
+    steadyState.onActions(outbox.pendingActions());
     // A timer that this step has moved into the past is no sign of a stall.
     stallDetector.expectWakeAt(Moment.later(wake, now));
     checkInvariants();
@@ -343,6 +356,20 @@ public final class Node implements ClusterView {
         && !now.hasReached(wake.plus(ownership.batchDelay()));
   }
 
+  private void evaluateUnlessSteady(Moment now) {
+    boolean heartbeatDue = heartbeatSender.isDue(now);
+    if (now.hasReached(nextTimer)
+        || !steadyState.maySkipEvaluation(now, policy, outbox.pendingActions(), heartbeatDue)) {
+      evaluate(now);
+      return;
+    }
+    assessment.sampleIfDue(now);
+    if (heartbeatDue) {
+      heartbeatSender.repeat(now, policy);
+      pingAll(now);
+    }
+  }
+
   /** Derives all decisions again from the current state. */
   private void evaluate(Moment now) {
     awaitedPeers.update(policy);
@@ -374,9 +401,14 @@ public final class Node implements ClusterView {
     waits.trackAndLogLongWaits(now, Waits.currentWaits(membership, ownership));
     assessment.sampleIfDue(now);
     if (heartbeatSender.sendIfDue(now, policy)) {
-      pingMonitor.pingAll(now);
-      condition.tiebreaker().pingAll(now);
+      pingAll(now);
+      steadyState.onHeartbeatBuilt(now, policy, heartbeatSender.hasRepeatedHeartbeat());
     }
+  }
+
+  private void pingAll(Moment now) {
+    pingMonitor.pingAll(now);
+    condition.tiebreaker().pingAll(now);
   }
 
   private MemberChange.LocalState localStateForMemberChange() {
@@ -459,7 +491,9 @@ public final class Node implements ClusterView {
           ipfail.onMessage(now, message);
           dispatchByType(now, peer, message, acknowledgement);
           clients.onMessage(wireMessage);
-          predictor.prepareIncomingHandover(ownership);
+          if (!steadyState.isSteady()) {
+            predictor.prepareIncomingHandover(ownership);
+          }
         }
       }
     }
@@ -576,17 +610,21 @@ public final class Node implements ClusterView {
     return outbox.lastStepChanges();
   }
 
+  /** Whether nothing has changed for a vote timeout, so that the groups are where they were. */
+  public boolean isSteady() {
+    return steadyState.isSteady();
+  }
+
   /** The deadline for the next step. */
   public Moment wakeAt() {
     return wake;
   }
 
-  private Moment computeNextWake() {
+  private Moment computeNextTimer() {
     if (ownership.areHeartbeatsSuspended()) {
       return ownership.wakeAt();
     }
-    Moment next = Moment.earlier(heartbeatSender.dueAt(), membership.wakeAt(stallDetector));
-    next = Moment.earlier(next, predictor.wakeAt(policy));
+    Moment next = Moment.earlier(membership.wakeAt(stallDetector), predictor.wakeAt(policy));
     next = Moment.earlier(next, pingMonitor.wakeAt(stallDetector));
     next = Moment.earlier(next, ipfail.wakeAt());
     next = Moment.earlier(next, plannedRestart.wakeAt());
@@ -766,7 +804,9 @@ public final class Node implements ClusterView {
         .map(it -> it.captureSnapshot(now, ipfail.arePingCountsBalanced()));
   }
 
+  /** The caller may change that state, so the next steps evaluate all rules. */
   public Optional<OwnershipState> ownershipState() {
+    steadyState.recordChange(outbox.now());
     return ownership.ownershipState();
   }
 

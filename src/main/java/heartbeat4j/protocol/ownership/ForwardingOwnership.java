@@ -109,6 +109,11 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
   }
 
   @Override
+  public boolean isAtRest() {
+    return !usesLegacyProtocol() && delegate().isAtRest();
+  }
+
+  @Override
   public List<Wait> acquisitionWaits() {
     return delegate().acquisitionWaits();
   }

@@ -5,7 +5,9 @@ import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.membership.TiebreakerMonitor;
 import heartbeat4j.protocol.membership.Transmitter;
 import heartbeat4j.protocol.model.Moment;
+import heartbeat4j.protocol.model.policy.Check;
 import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.resources.Checks;
 import heartbeat4j.protocol.resources.FailbackSchedule;
@@ -43,6 +45,15 @@ public record LocalCondition(
         new SelfFence(now, policy, resources, outbox),
         new Administration(policy, peers, resources, outbox),
         new MemberChange(now, policy, transmitter, outbox));
+  }
+
+  /** Whether the event reports a check result or a setting that this node already has. */
+  public boolean isAlreadyKnown(Event event) {
+    return (event instanceof Event.CheckFinished result && checks.isConfirmedBy(result))
+        || (event instanceof Event.AddressInterfaces(List<Check> interfaces)
+            && interfaces.equals(checks.interfaceChecks()))
+        || (event instanceof Event.FailbackWindow(boolean open)
+            && open == failbackSchedule.isWindowOpen());
   }
 
   public void setPolicy(Moment now, Policy changed) {

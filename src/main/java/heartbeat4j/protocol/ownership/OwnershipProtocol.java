@@ -62,4 +62,7 @@ public interface OwnershipProtocol
   void evaluate(boolean communicationUp);
 
   Moment wakeAt();
+
+  /** Whether, after the last evaluation, no decision waits for anything but a timer or a change. */
+  boolean isAtRest();
 }

@@ -571,6 +571,16 @@ public final class VotingOwnership implements OwnershipProtocol {
     return Moment.earlier(wake, phaseTracker.wakeAt());
   }
 
+  @Override
+  public boolean isAtRest() {
+    return context.placementFactory().allowsIncrementalEvaluation()
+        && isSettledLocally()
+        && !resources.hasPendingReclaim()
+        && electorate.isConfigIdenticalOnAllPeers()
+        && candidacies.all().stream().allMatch(Candidacy::isAtRest)
+        && acquisitionWaits().isEmpty();
+  }
+
   // ---- queries ----
 
   @Override

@@ -11,7 +11,7 @@ public interface PlacementFactory {
 
   BundlePlacement create(ClaimState claim, PlacementContext context);
 
-  /** Whether a step may skip the groups whose inputs have not changed. */
+  /** Whether a step may skip the groups and rules whose inputs have not changed. */
   default boolean allowsIncrementalEvaluation() {
     return true;
   }

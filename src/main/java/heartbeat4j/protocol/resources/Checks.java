@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.resources;
 
+import static heartbeat4j.protocol.model.Invariants.check;
 import static heartbeat4j.protocol.model.Notice.Level.INFO;
 import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
@@ -107,6 +108,16 @@ public final class Checks {
         states.put(check.name(), state);
       }
     }
+  }
+
+  /** Whether the result confirms the state of its check, which has not begun to change. */
+  public boolean isConfirmedBy(Event.CheckFinished result) {
+    CheckState state = states.get(result.name());
+    return state != null && state.streak == 0 && state.passing.equals(Optional.of(result.good()));
+  }
+
+  public List<Check> interfaceChecks() {
+    return interfaceChecks;
   }
 
   /** Records a result. The first sets the state; later changes need fall or rise in a row. */

@@ -24,6 +24,10 @@ public final class FailbackSchedule {
     rules = changed;
   }
 
+  public boolean isWindowOpen() {
+    return windowOpen;
+  }
+
   /** Records that the failback window has opened or closed. */
   public void setWindowOpen(boolean isOpen) {
     windowOpen = isOpen;

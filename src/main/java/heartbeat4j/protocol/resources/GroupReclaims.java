@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * Schedules the {@link Reclaim} of one running group. It needs no timer, because the groups are
- * evaluated at each heartbeat.
+ * evaluated at each heartbeat while one is pending.
  */
 final class GroupReclaims {
   /**
@@ -86,7 +86,7 @@ final class GroupReclaims {
 
   /** Begins a request that is due; returns the index of the address to start now. */
   Optional<Integer> advance(Moment now, Group line) {
-    if ((requested.isEmpty() && addresses.isEmpty()) || !now.hasReached(dueAt)) {
+    if (!isPending() || !now.hasReached(dueAt)) {
       return Optional.empty();
     }
     requested.ifPresent(it -> begin(it, line));
@@ -128,6 +128,10 @@ final class GroupReclaims {
         "%s may still lead to another node; retrying in %s"
             .formatted(address, Formats.seconds(RETRY)),
         result.describeForLog(Verb.START));
+  }
+
+  boolean isPending() {
+    return requested.isPresent() || !addresses.isEmpty();
   }
 
   boolean hasFailed() {

@@ -576,6 +576,10 @@ public final class ResourceTable implements LocalResources {
     return true;
   }
 
+  public boolean hasPendingReclaim() {
+    return runners.values().stream().anyMatch(it -> it.reclaims().isPending());
+  }
+
   /** Whether no resource or script of these resource sets runs here. */
   public boolean isReleased(Holdings scope) {
     for (GroupRunner runner : runners.values()) {

@@ -13,20 +13,24 @@ final class FieldWriter {
     ByteBuilder bytes = new ByteBuilder(fields.size() * FIELD_BYTES_ESTIMATE);
     bytes.addAscii(Encoding.NETSTRING.startMarker());
     for (Field field : fields) {
-      byte[] name = LosslessUtf8.encode(field.name());
-      byte[] value = encodeNetstringValue(field.value());
-      bytes
-          .addAscii(Integer.toString(name.length + value.length + 4))
-          .add(':')
-          .add('(')
-          .add(field.value().typeDigit())
-          .add(')')
-          .add(name)
-          .add('=')
-          .add(value)
-          .add(',');
+      addNetstring(bytes, field);
     }
     return bytes.addAscii(Encoding.NETSTRING.endMarker()).toByteArray();
+  }
+
+  static void addNetstring(ByteBuilder bytes, Field field) {
+    byte[] name = LosslessUtf8.encode(field.name());
+    byte[] value = encodeNetstringValue(field.value());
+    bytes
+        .addAscii(Integer.toString(name.length + value.length + 4))
+        .add(':')
+        .add('(')
+        .add(field.value().typeDigit())
+        .add(')')
+        .add(name)
+        .add('=')
+        .add(value)
+        .add(',');
   }
 
   private static byte[] encodeNetstringValue(Field.Value value) {

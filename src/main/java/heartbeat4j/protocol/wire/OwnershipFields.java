@@ -46,13 +46,7 @@ final class OwnershipFields {
     addTextField(fields, "h4j_ready", report.ready() ? "1" : "0");
     addTextField(fields, "h4j_quorate", report.quorate() ? "1" : "0");
     addTextField(fields, "h4j_patience", Long.toHexString(report.voteTimeout().toMillis()));
-    StringBuilder echoes = new StringBuilder();
-    for (OwnershipReport.Echo echo : report.echoes()) {
-      append(echoes, echo.node().text());
-      append(echoes, Long.toHexString(echo.generation().number()));
-      append(echoes, Long.toHexString(echo.beat()));
-    }
-    addTextField(fields, "h4j_echo", echoes.toString());
+    addTextField(fields, "h4j_echo", formatEchoes(report.echoes()));
     StringBuilder groups = new StringBuilder();
     for (OwnershipReport.Entry entry : report.entries()) {
       appendRow(groups, entry.group().text(), entry.stance(), entry.vote(), entry.handover());
@@ -65,6 +59,16 @@ final class OwnershipFields {
     // A different field name keeps earlier releases from reading runs as groups.
     addTextField(fields, report.runs().isPresent() ? "h4j_short" : "h4j_groups", groups.toString());
     report.connectivity().ifPresent(it -> ConnectivityFields.write(it, fields));
+  }
+
+  static String formatEchoes(List<OwnershipReport.Echo> echoes) {
+    StringBuilder text = new StringBuilder();
+    for (OwnershipReport.Echo echo : echoes) {
+      append(text, echo.node().text());
+      append(text, Long.toHexString(echo.generation().number()));
+      append(text, Long.toHexString(echo.beat()));
+    }
+    return text.toString();
   }
 
   private static void appendRow(
@@ -103,8 +107,7 @@ final class OwnershipFields {
     boolean ready = map.optionalFlag("h4j_ready").orElse(false);
     boolean quorate = map.optionalFlag("h4j_quorate").orElse(false);
     long voteTimeout = map.requiredHex("h4j_patience");
-    Optional<List<OwnershipReport.Echo>> echoes =
-        parseRows(map.requiredText("h4j_echo"), ECHO_TOKENS, NODES_MAX, OwnershipFields::parseEcho);
+    Optional<List<OwnershipReport.Echo>> echoes = parseEchoes(map.requiredText("h4j_echo"));
     Optional<List<OwnershipReport.Entry>> entries =
         compact
             ? Optional.of(List.of())
@@ -132,6 +135,10 @@ final class OwnershipFields {
       return Optional.empty();
     }
     return Optional.of(new OwnershipReport.Runs(map.requiredText("h4j_list"), runs.get()));
+  }
+
+  static Optional<List<OwnershipReport.Echo>> parseEchoes(String text) {
+    return parseRows(text, ECHO_TOKENS, NODES_MAX, OwnershipFields::parseEcho);
   }
 
   private static Optional<List<OwnershipReport.Entry>> parseGroups(String text) {

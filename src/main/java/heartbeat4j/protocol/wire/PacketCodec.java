@@ -9,7 +9,8 @@ import java.util.function.Function;
 public final class PacketCodec {
   private static final String PAYLOAD = "_compressed_payload";
   private static final String ALGORITHM = "_compression_algorithm";
-  private static final String AUTH = "auth";
+  static final String AUTH = "auth";
+  static final int BODY_BYTES_MAX = Limits.PACKET_BYTES_MAX - Limits.TRAILER_BYTES_MAX;
 
   private PacketCodec() {}
 
@@ -103,10 +104,7 @@ public final class PacketCodec {
       List<Field> fields, EncodingOptions options, Function<byte[], String> sign) {
     // No receiver verifies the inner signature, so it is omitted where the classic format
     // cannot represent the fields.
-    boolean withInnerSignature =
-        options.innerSignature()
-            && fields.stream().allMatch(PacketCodec::hasNoNestedFields)
-            && FieldValidator.findProblem(fields, true).isEmpty();
+    boolean withInnerSignature = options.innerSignature() && fitsClassicFormat(fields);
     Optional<String> problem =
         withInnerSignature ? Optional.empty() : FieldValidator.findProblem(fields, false);
     if (problem.isPresent()) {
@@ -114,15 +112,26 @@ public final class PacketCodec {
     }
     List<Field> complete = withInnerSignature ? withField(fields, authField(fields, sign)) : fields;
     byte[] body = FieldWriter.encodeNetstring(complete);
-    // The threshold applies to the classic text. Even with base64 that is less than twice the
-    // size of the netstring, so ordinary packets need not generate it.
-    if (options.shouldCompress(2 * body.length)) {
+    if (mayNeedCompression(body, options)) {
       byte[] text = withInnerSignature ? FieldWriter.encodeClassic(complete) : body;
       if (options.shouldCompress(text.length)) {
         body = compress(withInnerSignature ? withTrailingNul(text) : text, options.compression());
       }
     }
-    return refuseIfTooLarge(body, Limits.PACKET_BYTES_MAX - Limits.TRAILER_BYTES_MAX);
+    return refuseIfTooLarge(body, BODY_BYTES_MAX);
+  }
+
+  static boolean fitsClassicFormat(List<Field> fields) {
+    return fields.stream().allMatch(PacketCodec::hasNoNestedFields)
+        && FieldValidator.findProblem(fields, true).isEmpty();
+  }
+
+  /**
+   * The threshold applies to the classic text. Even with base64 that is less than twice the size of
+   * the netstring, so ordinary packets need not generate it.
+   */
+  static boolean mayNeedCompression(byte[] netstring, EncodingOptions options) {
+    return options.shouldCompress(2 * netstring.length);
   }
 
   private static Field authField(List<Field> fields, Function<byte[], String> sign) {

@@ -5,7 +5,6 @@ import heartbeat4j.protocol.model.message.Message;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -18,7 +17,7 @@ import java.util.TreeMap;
  */
 public final class Reassembler {
   /** More than a cluster has nodes; beyond it the sender seen first is forgotten. */
-  private static final int SENDERS_MAX = 128;
+  static final int SENDERS_MAX = 128;
 
   /** Heartbeats buffered for one sender; beyond it the one begun first is dropped. */
   static final int BUFFERS_MAX = 4;
@@ -27,21 +26,19 @@ public final class Reassembler {
       Comparator.comparingLong(Segment.Id::generation).thenComparingLong(Segment.Id::sequence);
 
   private final SequencedMap<NodeName, Map<Segment.Id, Buffer>> senders = new LinkedHashMap<>();
-  private final ParsedTexts parseCache = new ParsedTexts();
+  private final CachingDecoder decoder = new CachingDecoder();
 
   /**
    * Returns the message in a packet body. For a segment that is the heartbeat which it completes,
    * or else the segment itself, which is addressed to no node.
    */
   public Decoded<Message> decode(byte[] body) {
-    return PacketCodec.decode(body).flatMap(packet -> decode(packet.fields()));
-  }
-
-  private Decoded<Message> decode(List<Field> fields) {
-    Decoded<Message> decoded = MessageCodec.decode(fields, parseCache);
+    Decoded<Message> decoded = decoder.decode(body);
     if (decoded instanceof Decoded.Accepted<Message>(Message message)
         && Segment.TYPE.equals(message.body())) {
-      return Segment.read(fields).flatMap(it -> getOrCreateBuffer(it.id()).add(it).orElse(decoded));
+      return PacketCodec.decode(body)
+          .flatMap(packet -> Segment.read(packet.fields()))
+          .flatMap(it -> getOrCreateBuffer(it.id()).add(it).orElse(decoded));
     }
     return decoded;
   }
@@ -87,10 +84,7 @@ public final class Reassembler {
     private Decoded<Message> joinAndDecode() {
       ByteBuilder joined = new ByteBuilder(parts.size() * Segment.PAYLOAD_BYTES_MAX);
       parts.values().forEach(part -> joined.add(part.bytes()));
-      return Compression.ZLIB
-          .inflate(joined.toByteArray())
-          .flatMap(PacketCodec::decode)
-          .flatMap(packet -> MessageCodec.decode(packet.fields(), parseCache));
+      return Compression.ZLIB.inflate(joined.toByteArray()).flatMap(decoder::decode);
     }
   }
 }

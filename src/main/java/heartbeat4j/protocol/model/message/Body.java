@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -107,6 +108,20 @@ public sealed interface Body {
       return copy(it -> it.services = Optional.of(report));
     }
 
+    /**
+     * A copy that acknowledges other heartbeats.
+     *
+     * @param beat the acknowledgement in the claim, if there is one
+     */
+    public Status withAcknowledgements(List<OwnershipReport.Echo> echoes, long beat) {
+      Builder builder = new Builder();
+      if (claim.isPresent()) {
+        builder.claim = Optional.of(claim.get().withAcknowledged(beat));
+      }
+      builder.ownership = Optional.of(ownership.orElseThrow().withEchoes(echoes));
+      return builder.build();
+    }
+
     /** A copy that asks the peers to tolerate a silence of this length. */
     public Status withToleratedSilence(Duration silence) {
       long millis = Math.max(silence.toMillis(), deadtimeMillis.orElse(0));
@@ -124,6 +139,7 @@ public sealed interface Body {
     /** The components that a copy may replace, initially with the values of this heartbeat. */
     private final class Builder {
       OptionalLong deadtimeMillis = Status.this.deadtimeMillis;
+      Optional<Claim> claim = Status.this.claim;
       Optional<OwnershipReport> ownership = Status.this.ownership;
       AddressReport addresses = Status.this.addresses;
       HealthReport health = Status.this.health;
@@ -152,6 +168,29 @@ public sealed interface Body {
       }
     }
 
+    /**
+     * Whether both have an ownership report, and differ at most in the sequence numbers that they
+     * acknowledge. Copies share their components, for which {@code Objects.equals} is fast.
+     */
+    public boolean repeats(Status other) {
+      return ownership.isPresent()
+          && other.ownership.isPresent()
+          && ownership.get().repeats(other.ownership.get())
+          && claim.isPresent() == other.claim.isPresent()
+          && (claim.isEmpty() || claim.get().repeats(other.claim.get()))
+          && state.equals(other.state)
+          && deadtimeMillis.equals(other.deadtimeMillis)
+          && protocol == other.protocol
+          && Objects.equals(addresses, other.addresses)
+          && Objects.equals(health, other.health)
+          && Objects.equals(fence, other.fence)
+          && Objects.equals(files, other.files)
+          && reception.equals(other.reception)
+          && admin.equals(other.admin)
+          && members.equals(other.members)
+          && services.equals(other.services);
+    }
+
     /** Whether both report the same state, ignoring acknowledgements. */
     public boolean hasSameState(Status other) {
       return health.equals(other.health)
@@ -175,7 +214,17 @@ public sealed interface Body {
   record Claim(Holdings holdings, boolean stable, Generation heard, long acknowledged) {
     /** Drops the acknowledgement, which changes with every heartbeat. */
     Claim withoutEcho() {
-      return new Claim(holdings, stable, heard, 0);
+      return withAcknowledged(0);
+    }
+
+    private Claim withAcknowledged(long beat) {
+      return new Claim(holdings, stable, heard, beat);
+    }
+
+    private boolean repeats(Claim other) {
+      return holdings == other.holdings
+          && stable == other.stable
+          && heard.number() == other.heard.number();
     }
   }
 

@@ -4,6 +4,7 @@ import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.NodeUuid;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,18 @@ import java.util.Optional;
 public record Message(Header header, Body body, List<Text> extra) {
   public Message {
     extra = List.copyOf(extra);
+  }
+
+  /**
+   * Whether this is the same heartbeat as that one, apart from its sequence number, its time, the
+   * load and the heartbeats that it acknowledges.
+   */
+  public boolean repeats(Message earlier) {
+    return body instanceof Body.Status status
+        && earlier.body instanceof Body.Status earlierStatus
+        && header.differsOnlyInStamp(earlier.header)
+        && status.repeats(earlierStatus)
+        && extra.equals(earlier.extra);
   }
 
   /** The last value of that name, as a shell sees the fields of a message. */
@@ -47,5 +60,29 @@ public record Message(Header header, Body body, List<Text> extra) {
       String load,
       int ttl,
       Optional<NodeName> destination,
-      NodeUuid destinationUuid) {}
+      NodeUuid destinationUuid) {
+    /** A copy with other values for the fields that differ in each message of a sender. */
+    public Header withStamp(long otherSequence, long otherSentAt, String otherLoad) {
+      return new Header(
+          source,
+          uuid,
+          otherSequence,
+          generation,
+          otherSentAt,
+          otherLoad,
+          ttl,
+          destination,
+          destinationUuid);
+    }
+
+    private boolean differsOnlyInStamp(Header other) {
+      return Objects.equals(source, other.source)
+          && Objects.equals(uuid, other.uuid)
+          && Objects.equals(generation, other.generation)
+          && load.isEmpty() == other.load.isEmpty()
+          && ttl == other.ttl
+          && destination.equals(other.destination)
+          && Objects.equals(destinationUuid, other.destinationUuid);
+    }
+  }
 }

@@ -104,21 +104,6 @@ public record OwnershipReport(
     public boolean isEmpty() {
       return stance == Stance.IDLE && vote.isEmpty() && handover.isEmpty();
     }
-
-    // A record's generated equals is slow under C1, the daemon's JIT compiler.
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Entry that
-          && stance == that.stance
-          && group.equals(that.group)
-          && vote.equals(that.vote)
-          && handover.equals(that.handover);
-    }
-
-    @Override
-    public int hashCode() {
-      return Objects.hash(group, stance, vote, handover);
-    }
   }
 
   /**
@@ -199,6 +184,28 @@ public record OwnershipReport(
   public OwnershipReport withConnectivity(Connectivity links) {
     return new OwnershipReport(
         ready, quorate, voteTimeout, echoes, entries, runs, Optional.of(links));
+  }
+
+  OwnershipReport withEchoes(List<Echo> others) {
+    return new OwnershipReport(ready, quorate, voteTimeout, others, entries, runs, connectivity);
+  }
+
+  /** Whether both differ at most in the sequence numbers that they acknowledge. */
+  boolean repeats(OwnershipReport other) {
+    boolean same = echoes.size() == other.echoes.size();
+    for (int i = 0; same && i < echoes.size(); i++) {
+      Echo echo = echoes.get(i);
+      same =
+          echo.node().equals(other.echoes.get(i).node())
+              && echo.generation().number() == other.echoes.get(i).generation().number();
+    }
+    return same
+        && ready == other.ready
+        && quorate == other.quorate
+        && voteTimeout.equals(other.voteTimeout)
+        && entries.equals(other.entries)
+        && runs.equals(other.runs)
+        && connectivity.equals(other.connectivity);
   }
 
   /** Drops the acknowledgements, which change with every heartbeat. */

@@ -5,6 +5,7 @@ import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.status.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 
@@ -76,6 +77,11 @@ public final class Outbox {
     return !actions.isEmpty()
         && (actions.getLast() instanceof Action.Exit
             || actions.getLast() instanceof Action.LeaveRunning);
+  }
+
+  /** A view of the actions of this step so far. */
+  public List<Action> pendingActions() {
+    return Collections.unmodifiableList(actions);
   }
 
   public List<Action> drainActions() {

@@ -609,6 +609,13 @@ public final class Candidacy {
     return !isSettled() || placement.mayChangeOnAnyHeartbeat();
   }
 
+  /** Whether the state is settled, and either this node or a peer holds the bundle. */
+  public boolean isAtRest() {
+    return !needsEvaluationEachStep()
+        && stance() != Stance.UNFIT
+        && (stance() == Stance.OWNING) != contested;
+  }
+
   /** Schedules the next evaluation, in case no event triggers one earlier. */
   void scheduleEvaluation(Moment now, boolean hasOwnVote) {
     evaluateAt = wakeAt(now, hasOwnVote);

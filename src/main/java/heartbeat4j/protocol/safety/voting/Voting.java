@@ -81,10 +81,8 @@ public final class Voting {
   public OwnershipReport buildReport(Moment now, List<OwnershipReport.Entry> entries) {
     List<OwnershipReport.Echo> echoes = new ArrayList<>();
     for (PeerOwnershipState member : electorate.peers()) {
-      Peer peer = member.peer();
-      if (peer.isAlive()) {
-        echoes.add(
-            new OwnershipReport.Echo(peer.name(), peer.generation(), peer.lastHeartbeatSequence()));
+      if (member.peer().isAlive()) {
+        echoes.add(member.peer().toEcho());
       }
     }
     Duration wait = Durations.longer(electorate.voteTimeout(), watchdog.advertisedTakeoverWait());
