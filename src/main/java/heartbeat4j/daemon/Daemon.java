@@ -187,6 +187,7 @@ public final class Daemon {
       Configuration configuration)
       throws InterruptedException {
     components.hostProblemRelay().schedule();
+    RehearsalTrigger rehearsal = new RehearsalTrigger(context);
     context
         .eventLoop()
         .run(
@@ -195,6 +196,7 @@ public final class Daemon {
             () -> {
               pingSystemdWatchdog(context);
               components.sampleGroupPlacements(engine);
+              rehearsal.startIfDue(engine);
             });
     components.auxiliaryServices().watchdog().closeDeviceOnExit();
     process.systemd().notifyStopping();

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -65,7 +66,7 @@ class EngineTest {
     engine.onTimePassed(START);
   }
 
-  private static EngineConfig engineConfig(NodeName self, NodeName peer) {
+  static EngineConfig engineConfig(NodeName self, NodeName... peers) {
     Duration second = Duration.ofSeconds(1);
     Timing timing =
         new Timing(
@@ -77,7 +78,7 @@ class EngineTest {
     Policy policy =
         new Policy(
             self,
-            List.of(self, peer),
+            Stream.concat(Stream.of(self), Stream.of(peers)).toList(),
             List.of(LINK),
             List.of(),
             timing,
