@@ -14,4 +14,5 @@ set -- "${1:-10}" "${2:-10}" "${3:-8}"
 [ "$(id -u)" = 0 ] || die "run it as root: hosts are made of network namespaces"
 command -v keepalived >/dev/null || die "no keepalived: apt-get install keepalived"
 mkdir -p "$results"
+ensure_aot_caches || exit
 run_java heartbeat4j.live.CalmBench "$@" | tee "$results/calm.txt"

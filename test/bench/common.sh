@@ -37,6 +37,16 @@ check_machine() {
     flock -n 9 || die "another benchmark of this folder is running"
 }
 
+# Builds the AOT caches, unless the launchers would use the present ones.
+ensure_aot_caches() (
+    # shellcheck source=../../src/main/launcher/heartbeat-java.sh
+    . "$home/lib/heartbeat-java.sh"
+    find_java
+    set_archive heartbeat-daemon
+    # shellcheck disable=SC2154  # set_archive sets it.
+    [[ $archive == -XX:AOTCache=* ]] || "$home/lib/make-archives" >&2
+)
+
 # lab PROGRAM COMMAND...: hosts.sh for that program's own pair of hosts.
 lab() {
     local program=$1 commands etc
@@ -77,16 +87,20 @@ remove_labs() {
     for program in java c; do lab "$program" down >/dev/null 2>&1; done
 }
 
-machine() {
-    printf '%s, %s processors, kernel %s, load %s\n' "$(date -u +%FT%TZ)" "$(nproc)" \
+hardware() {
+    printf '%s, %s processors (%s), kernel %s, load %s\n' "$(date -u +%FT%TZ)" "$(nproc)" \
+        "$(LC_ALL=C lscpu | sed -n '/^Model name:/ { s/^[^:]*: *//p; q; }')" \
         "$(uname -r)" "$(cut -d' ' -f1-3 /proc/loadavg)"
+}
+
+machine() {
+    hardware
     printf 'keepalive %s, deadtime %s, initdead %s, bcast on one link, one address\n' \
         "$KEEPALIVE" "$DEADTIME" "$INITDEAD"
 }
 
 programs() { # this machine, and what is compared on it
-    printf '%s, %s processors, kernel %s, load %s\n' "$(date -u +%FT%TZ)" "$(nproc)" \
-        "$(uname -r)" "$(cut -d' ' -f1-3 /proc/loadavg)"
+    hardware
     printf 'heartbeat4j %s, Heartbeat %s, %s\n' "$("$home/bin/heartbeat" -V 2>/dev/null)" \
         "$(/usr/libexec/heartbeat/heartbeat -V 2>/dev/null)" \
         "$(keepalived --version 2>&1 | head -n 1)"

@@ -13,4 +13,5 @@ set -- "${1:-16}" "${2:-250}" "${3:-4}"
 [[ $* =~ ^[0-9]{1,4}(\ [0-9]{1,4}){2}$ ]] || die "usage: nodes.sh [NODES [GROUPS [ADDRESSES-IN-EACH]]]"
 [ "$(id -u)" = 0 ] || die "run it as root: hosts are made of network namespaces"
 mkdir -p "$results"
+ensure_aot_caches || exit
 run_java heartbeat4j.live.NodesBench "$@" | tee "$results/nodes.txt"

@@ -6,14 +6,17 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Measures the memory and CPU use of an idle node under each {@link Product}, all at the same time,
  * and the response time of status commands. Started by test/bench/run.
  */
 final class IdleBench {
+  private static final Duration KEEPALIVE = Duration.ofMillis(200);
   private static final Product.Settings SETTINGS =
       new Product.Settings(
           "keepalive 200ms\ndeadtime 3600ms\nwarntime 1800ms\ninitdead 10",
@@ -80,6 +83,35 @@ final class IdleBench {
     }
   }
 
+  /** Totals of the JVM's threads, without the one that jcmd needs. */
+  private record Work(long atNanos, long threads, long wakeups, long allocatedBytes) {
+    private static final Pattern ALLOCATED =
+        Pattern.compile("^\"(?!Attach Listener).* allocated=(\\d+)([BKMG]) ", Pattern.MULTILINE);
+    private static final String WAKEUPS =
+        "for task in /proc/$1/task/*; do grep -q Attach $task/comm"
+            + " || awk '/^voluntary_ctxt_switches/ { print $2 }' $task/status; done";
+
+    static Work of(LabHost host) {
+      String pid = host.run("cat", "/run/heartbeat.pid").mustSucceed().line().strip();
+      String jcmd = System.getProperty("java.home") + "/bin/jcmd";
+      String dump = host.run(jcmd, pid, "Thread.print", "-e").mustSucceed().text();
+      long at = System.nanoTime();
+      LongSummaryStatistics wakeups =
+          host.run("sh", "-c", WAKEUPS, "sh", pid)
+              .text()
+              .lines()
+              .mapToLong(Long::parseLong)
+              .summaryStatistics();
+      long allocated =
+          ALLOCATED
+              .matcher(dump)
+              .results()
+              .mapToLong(it -> Long.parseLong(it.group(1)) << (10 * "BKMG".indexOf(it.group(2))))
+              .sum();
+      return new Work(at, wakeups.getCount(), wakeups.getSum(), allocated);
+    }
+  }
+
   private IdleBench() {}
 
   /** Argument: the number of seconds over which CPU time is measured. */
@@ -111,6 +143,7 @@ final class IdleBench {
                   () -> owner(lab).holds(Cluster.FLOATING)));
       Thread.sleep(REST);
       printCosts(time);
+      printWorkPerHeartbeat();
       printResponseTimes();
     } finally {
       labs.values().forEach(Lab::close);
@@ -144,6 +177,24 @@ final class IdleBench {
     Map<Product, Cost> costs = new EnumMap<>(Product.class);
     labs.forEach((product, lab) -> costs.put(product, Cost.of(owner(lab))));
     return costs;
+  }
+
+  /** These figures do not depend on the speed of the machine. */
+  private void printWorkPerHeartbeat() throws InterruptedException {
+    LabHost host = owner(labs.get(Product.HEARTBEAT4J));
+    Work before = Work.of(host);
+    Thread.sleep(REST);
+    Work after = Work.of(host);
+    double heartbeats = (double) (after.atNanos() - before.atNanos()) / KEEPALIVE.toNanos();
+    print(
+        "%n| %s | threads | wakeups per heartbeat | bytes allocated per heartbeat |",
+        Product.HEARTBEAT4J);
+    print("| --- | ---: | ---: | ---: |");
+    print(
+        "| an idle owner | %d | %.1f | %.0f |",
+        after.threads(),
+        (after.wakeups() - before.wakeups()) / heartbeats,
+        (after.allocatedBytes() - before.allocatedBytes()) / heartbeats);
   }
 
   /** Times the products in turn, subtracting an empty command timed in the same round. */
