@@ -332,9 +332,7 @@ final class DaemonComponents implements LinkListener {
 
   /** On the loop's thread, in each iteration. */
   void sampleGroupPlacements(Engine engine) {
-    if (!engine.isSteady()) {
-      groupAges.sample(context.now(), now -> recordPlacements(engine, now));
-    }
+    groupAges.sample(context.now(), engine.isSteady(), now -> recordPlacements(engine, now));
   }
 
   private List<GroupPlacement> recordPlacements(Engine engine, Moment now) {

@@ -192,15 +192,18 @@ public final class Node implements ClusterView {
     this.assessment = new ClusterAssessment(policy, membership, pingMonitor, ownership, context);
     this.heartbeatSender = newHeartbeatSender(now);
     this.scriptMessages = newScriptMessages();
-    this.operatorRequests =
-        new OperatorRequests(ownership, /* fencing= */ ownership, context, ipfail);
+    this.operatorRequests = newOperatorRequests();
     this.predictor = new TakeoverPredictor(membership, outbox);
     this.roleNotifier = new RoleNotifier(policy, resources, condition.checks(), outbox);
-
     this.steadyState = new SteadyState(now, membership, ownership, condition);
+
     this.wake = now;
     this.nextTimer = now;
     stallDetector.expectWakeAt(now);
+  }
+
+  private OperatorRequests newOperatorRequests() {
+    return new OperatorRequests(ownership, /* fencing= */ ownership, context, ipfail);
   }
 
   private LocalCondition newLocalCondition(Moment now) {
@@ -403,6 +406,8 @@ public final class Node implements ClusterView {
     if (heartbeatSender.sendIfDue(now, policy)) {
       pingAll(now);
       steadyState.onHeartbeatBuilt(now, policy, heartbeatSender.hasRepeatedHeartbeat());
+    } else {
+      steadyState.evaluateUntilNextHeartbeat();
     }
   }
 

@@ -68,7 +68,7 @@ final class SteadyState {
       }
     } else if (event instanceof Event.ScriptEnds) {
       // A monitor usually finds nothing; otherwise the next heartbeat changes.
-      steadyUntil = Moment.LONG_AGO;
+      evaluateUntilNextHeartbeat();
     } else if (!(event instanceof Event.TimePassed
         || event instanceof Event.PingReplied
         || condition.isAlreadyKnown(event))) {
@@ -82,6 +82,11 @@ final class SteadyState {
     if (previous == null || !message.repeats(previous)) {
       recordChange(now);
     }
+  }
+
+  /** The next heartbeat may have other content, so it must not be a repetition. */
+  void evaluateUntilNextHeartbeat() {
+    steadyUntil = Moment.LONG_AGO;
   }
 
   void recordChange(Moment now) {
@@ -135,7 +140,7 @@ final class SteadyState {
   /** Called last in each step. */
   void onActions(List<Action> actions) {
     if (isSteady() && !areRoutine(actions)) {
-      steadyUntil = Moment.LONG_AGO;
+      evaluateUntilNextHeartbeat();
     }
   }
 

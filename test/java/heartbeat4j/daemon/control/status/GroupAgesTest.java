@@ -24,7 +24,22 @@ class GroupAgesTest {
   private void sample(int seconds, String owner, GroupState state) {
     ages.sample(
         at(seconds),
+        false,
         _ -> List.of(new GroupPlacement(WEB, List.of(NodeName.of(owner)), List.of(state), false)));
+  }
+
+  @Test
+  void changeJustBeforeASteadyStateIsSampledOnce() {
+    sample(1, "alice", GroupState.STARTING);
+    List<GroupPlacement> running =
+        List.of(
+            new GroupPlacement(
+                WEB, List.of(NodeName.of("alice")), List.of(GroupState.RUNNING), false));
+
+    ages.sample(at(2), true, _ -> running);
+    ages.sample(at(3), true, _ -> List.of());
+
+    assertEquals(OptionalLong.of(8000), ages.ageMillis(at(10), WEB));
   }
 
   @Test
@@ -67,7 +82,7 @@ class GroupAgesTest {
   void busyEventLoopDoesNotSampleInEveryIteration() {
     sample(1, "alice", GroupState.RUNNING);
 
-    ages.sample(at(1), _ -> List.of());
+    ages.sample(at(1), false, _ -> List.of());
 
     assertEquals(OptionalLong.of(0), ages.ageMillis(at(1), WEB));
   }

@@ -32,6 +32,9 @@ public final class GroupAges {
   private Moment nextSample = Moment.LONG_AGO;
   private Moment memberChangeAt = Moment.LONG_AGO;
 
+  /** Cleared by the first sample of a steady state. */
+  private boolean outdated = true;
+
   /**
    * Records when the members were last changing. Each daemon then adopts its running groups, which
    * briefly appear without an owner or as starting.
@@ -40,9 +43,16 @@ public final class GroupAges {
     memberChangeAt = Moment.later(memberChangeAt, at);
   }
 
-  /** Samples the placements, unless the previous sample is too recent. */
-  public void sample(Moment now, Function<Moment, List<GroupPlacement>> placements) {
-    if (now.hasReached(nextSample)) {
+  /**
+   * Samples the placements, unless the previous sample is too recent or still valid.
+   *
+   * @param steady the placements have not changed since the previous call
+   */
+  public void sample(
+      Moment now, boolean steady, Function<Moment, List<GroupPlacement>> placements) {
+    outdated |= !steady;
+    if (outdated && now.hasReached(nextSample)) {
+      outdated = !steady;
       update(now, placements.apply(now));
     }
   }
