@@ -6,7 +6,10 @@ import heartbeat4j.daemon.engine.TakeoverRehearsal;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.linux.threads.Threads;
 
-/** Starts a {@link TakeoverRehearsal} once, when this node first comes to rest as a standby. */
+/**
+ * Starts a {@link TakeoverRehearsal} once, when this node first comes to rest without a group. An
+ * owner must not risk a stall from the additional garbage collections.
+ */
 final class RehearsalTrigger {
   private final DaemonContext context;
   private boolean wasSteady;
@@ -25,7 +28,7 @@ final class RehearsalTrigger {
         && !started
         && TakeoverRehearsal.isWorthwhile(config.policy())
         && engine.groupPlacements(context.now()).stream()
-            .anyMatch(it -> !it.owners().contains(config.policy().self()))) {
+            .noneMatch(it -> it.owners().contains(config.policy().self()))) {
       started =
           Threads.tryStart(
               context
