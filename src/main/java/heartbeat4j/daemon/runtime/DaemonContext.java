@@ -112,17 +112,6 @@ public final class DaemonContext {
             });
   }
 
-  /** Creates threads with short tasks, on which the clients of a virtual IP wait. */
-  public ThreadFactory realtimeThreads(String name) {
-    return work ->
-        Threads.unstarted(
-            name,
-            () -> {
-              makeCurrentThreadRealtime();
-              work.run();
-            });
-  }
-
   /** Gives the calling thread the highest priority below realtime, unless ha.cf turns that off. */
   public void prioritizeCurrentThread() {
     priority.ifPresent(_ -> Libc.prioritizeCurrentThread());

@@ -32,8 +32,8 @@ final class AddressProber implements AutoCloseable {
   private final WorkerPool pool;
 
   /**
-   * Its realtime thread stays. It runs a probe whenever it is free, and the pool's tasks while the
-   * host refuses new threads.
+   * Its thread stays. It runs a probe whenever it is free, and the pool's tasks while the host
+   * refuses new threads.
    */
   private final WorkerPool reserve;
 
@@ -44,7 +44,7 @@ final class AddressProber implements AutoCloseable {
     this.context = context;
     ThreadFactory threads = context.prioritizedThreads("address probe");
     this.pool = Threads.pool(threads, THREADS_MAX).withIdleTimeout(Duration.ofSeconds(1));
-    this.reserve = Threads.pool(context.realtimeThreads("address probe"), 1);
+    this.reserve = Threads.pool(threads, 1);
   }
 
   /** Runs work that may block in the kernel. */
@@ -56,7 +56,7 @@ final class AddressProber implements AutoCloseable {
   }
 
   void startProbe(AddressAction.Probe probe, List<AddressResource> addresses) {
-    // A new thread would need milliseconds to start, and queue behind the JIT compiler.
+    // A new thread would need milliseconds to start.
     boolean onReserve = !reserveBusy.getAndSet(true);
     Executor executor = onReserve ? reserve : this::execute;
     executor.execute(

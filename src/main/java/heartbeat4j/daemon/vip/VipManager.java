@@ -94,7 +94,7 @@ public final class VipManager implements AutoCloseable {
                 context::isVirtualIp,
                 address -> announced.accept(address.resource()),
                 context::log),
-            context.realtimeThreads("announcements"));
+            context.prioritizedThreads("announcements"));
     this.canAnnounce = Announcer.checkPermission() instanceof Outcome.Done;
   }
 
