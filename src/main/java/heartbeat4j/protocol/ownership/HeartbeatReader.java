@@ -35,7 +35,7 @@ record HeartbeatReader(
       if (policy.nodes().size() > 2 && status.state().equals(Peer.ACTIVE)) {
         markPeerIncompatible(member);
       } else if (policy.nodes().size() > 2) {
-        member.report().applyConfigDigestIfUnknown(status.files());
+        member.report().markConfigUndefinedIfUnknown();
       }
       return;
     }

@@ -117,10 +117,13 @@ public final class PeerReport {
             : digest.sums().getOrDefault(ConfigDigest.GROUPS, NO_CHECKSUM);
   }
 
-  /** For a peer that still probes its resources; the file of its last report takes precedence. */
-  public void applyConfigDigestIfUnknown(ConfigDigest digest) {
+  /**
+   * For a peer that still probes its resources. Whatever its file, it may run those of an earlier
+   * one; the file of its last report takes precedence.
+   */
+  public void markConfigUndefinedIfUnknown() {
     if (haresourcesChecksum.equals(NO_CHECKSUM)) {
-      haresourcesChecksum = digest.sums().getOrDefault(ConfigDigest.GROUPS, NO_CHECKSUM);
+      haresourcesChecksum = Holder.UNDEFINED;
     }
   }
 

@@ -91,7 +91,7 @@ public final class ReportRelay {
       if (electorate.anyPeerMatches(
               each ->
                   each != member
-                      && each.hasTwoWayContact()
+                      && each.isLiveMember()
                       && report.mayHoldUnderOtherConfig(each.report().haresourcesChecksum()))
           && !member.isGone(now)) {
         holders.add(new Holder(member.name(), report.haresourcesChecksum()));
@@ -143,8 +143,9 @@ public final class ReportRelay {
     return electorate.peers().stream()
         .filter(
             it -> !isInContact(it) && (electorate.majority().isRequired() || isAwaited(now, it)))
-        .map(PeerOwnershipState::name)
-        .findFirst();
+        // An operator can end the wait by confirming that such a peer is off.
+        .min(Comparator.comparing(it -> !it.awaitsFence()))
+        .map(PeerOwnershipState::name);
   }
 
   /**
