@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,8 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HeartbeatTemplateTest {
   private static final NodeName ALICE = NodeName.of("alice");
   private static final NodeName BOB = NodeName.of("bob");
-  private static final Function<byte[], String> SIGN =
-      bytes -> "1 " + Integer.toHexString(Arrays.hashCode(bytes));
+
+  private static String sign(byte[] bytes) {
+    return "1 " + Integer.toHexString(Arrays.hashCode(bytes));
+  }
 
   private static Message heartbeat(long sequence, String state) {
     Generation generation = new Generation(7);
@@ -59,7 +60,9 @@ class HeartbeatTemplateTest {
   }
 
   private static byte[] encodeInFull(Message message, EncodingOptions options) {
-    return ((Encoded.Body) PacketCodec.encode(MessageCodec.encode(message), options, SIGN)).bytes();
+    return ((Encoded.Body)
+            PacketCodec.encode(MessageCodec.encode(message), options, HeartbeatTemplateTest::sign))
+        .bytes();
   }
 
   @ParameterizedTest
@@ -74,7 +77,8 @@ class HeartbeatTemplateTest {
       byte[] expected = encodeInFull(next, options);
 
       assertTrue(next.repeats(first));
-      assertArrayEquals(expected, template.encode(next, options, SIGN).orElseThrow());
+      assertArrayEquals(
+          expected, template.encode(next, options, HeartbeatTemplateTest::sign).orElseThrow());
       assertEquals(Optional.of(next), template.decode(expected));
     }
   }
@@ -95,7 +99,8 @@ class HeartbeatTemplateTest {
     HeartbeatTemplate template =
         HeartbeatTemplate.of(heartbeat(1, "active"), options).orElseThrow();
 
-    assertTrue(template.encode(heartbeat(2, "active"), options, SIGN).isEmpty());
+    assertTrue(
+        template.encode(heartbeat(2, "active"), options, HeartbeatTemplateTest::sign).isEmpty());
   }
 
   @Test
