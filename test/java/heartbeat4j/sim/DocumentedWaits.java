@@ -51,7 +51,7 @@ final class DocumentedWaits {
 
   /** A starting daemon takes nothing while it has yet to receive heartbeats from some peer. */
   private boolean awaitsInitdead(Machine machine) {
-    return world.now() < machine.generationStartedAt() + world.timing().initdead().toNanos()
+    return world.now() < machine.initdeadEnd()
         && world.others(machine).stream()
             .anyMatch(
                 peer ->

@@ -549,6 +549,11 @@ final class Machine {
     return worldTime(Moment.later(generationBeganAt.plus(voteTimeout), announcedRestartEnd));
   }
 
+  /** When initdead has passed since the current generation began, by this machine's clock. */
+  long initdeadEnd() {
+    return worldTime(generationBeganAt.plus(world.timing().initdead()));
+  }
+
   /** Begins the daemon's next generation, which needs no new process. */
   Generation beginGeneration() {
     storedGeneration = nextGeneration();
