@@ -12,6 +12,7 @@ import heartbeat4j.protocol.resources.GroupRunner;
 import heartbeat4j.protocol.safety.voting.Candidacy;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -204,7 +205,7 @@ public final class Preemption {
             ? health
                 .optionalMoveObstacle(now, to)
                 .or(() -> health.pingObstacle(to, MoveReason.FAILBACK))
-                .or(() -> electionObstacle(to))
+                .or(() -> electionObstacle(now, to))
                 .or(
                     () ->
                         manualPlacement.isExpired()
@@ -221,8 +222,14 @@ public final class Preemption {
                 : "auto_failback: preferred node %s is available again".formatted(to)));
   }
 
-  /** The group would be down until the target's request times out, and then return here. */
-  private Optional<String> electionObstacle(NodeName to) {
+  /** Why the target might not be elected, which would leave the group stopped. */
+  private Optional<String> electionObstacle(Moment now, NodeName to) {
+    // A recently restarted voter elects nobody until every dead peer is gone.
+    for (PeerOwnershipState member : electorate.peers()) {
+      if (member.peer().isDead() && !member.isGone(now)) {
+        return Optional.of("%s may still be running resources".formatted(member.name()));
+      }
+    }
     return electorate
         .findVoterOutOfReach(to)
         .map(it -> "%s needs the vote of %s, which does not receive it".formatted(to, it));
