@@ -111,7 +111,10 @@ final class GroupAssessment {
   }
 
   private boolean differsWithoutGrace() {
-    return !isInTargetState() && !hasSingleCopyIn(GroupCondition.IN_GRACE);
+    // No check can confirm a group during maintenance.
+    boolean uncheckable =
+        restrictions.unmanaged().contains(name()) && hasSingleCopyIn(GroupCondition.UNCONFIRMED);
+    return !isInTargetState() && !hasSingleCopyIn(GroupCondition.IN_GRACE) && !uncheckable;
   }
 
   private boolean hasSingleCopyIn(GroupCondition condition) {

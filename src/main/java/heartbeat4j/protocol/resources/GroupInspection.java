@@ -123,7 +123,11 @@ record GroupInspection(
       boolean foundDown =
           !runState.areAllResourcesStarted()
               && wanted.stream().anyMatch(it -> records.of(it).wasReportedDown());
-      return foundDown ? GroupCondition.PARTIAL : GroupCondition.RUNNING;
+      if (foundDown) {
+        return GroupCondition.PARTIAL;
+      }
+      // A peer can end maintenance first, and must not conclude that an outage is over.
+      return monitors.awaitsConfirmation() ? GroupCondition.UNCONFIRMED : GroupCondition.RUNNING;
     }
     if (runState.hasLostResource()) {
       return GroupCondition.PARTIAL;

@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.resources;
 
+import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceIdentity;
@@ -127,7 +128,7 @@ final class GroupProbe {
   }
 
   /** Handles the result of a call; after the last, takes the results as the group's state. */
-  void onStatusChecked() {
+  void onStatusChecked(Moment now) {
     if (!begun || isStopDue()) {
       return;
     }
@@ -139,7 +140,7 @@ final class GroupProbe {
     clearRequest();
     results.keySet().stream().filter(it -> !isMember(it)).forEach(this::adoptManuallyStarted);
     if (runState.mayBeRunning()) {
-      applyToRunningGroup();
+      applyToRunningGroup(now);
     } else {
       applyToStoppedGroup();
     }
@@ -178,17 +179,15 @@ final class GroupProbe {
     runState.setAllResourcesStarted(false);
   }
 
-  private void applyToRunningGroup() {
+  private void applyToRunningGroup(Moment now) {
     Optional<Resource> down = firstStoppedOrFailed();
     if (down.isPresent() && results.values().stream().allMatch(ResourceStatus.STOPPED::equals)) {
       // The stop scripts still run, since a status may be wrong.
       stops.stopGroup(GroupState.STOPPED, "it was stopped during maintenance");
     } else if (down.isPresent()) {
       starts.scheduleRestore("Resource", down.get().text(), "it stopped during maintenance");
-    } else if (monitors.unhealthyReason().isPresent()) {
-      monitors.clearFailures();
     } else {
-      monitors.suspend();
+      monitors.resetAfterMaintenance(now);
     }
   }
 

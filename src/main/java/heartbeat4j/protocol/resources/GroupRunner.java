@@ -349,7 +349,7 @@ public final class GroupRunner {
 
   /** Clears the recorded failures and retries any pending start now. */
   void clearFailures() {
-    resourceMonitors.clearFailures();
+    resourceMonitors.clearFailures("an operator ran ha clear");
     if (runState.is(GroupState.STOPPED)) {
       runState.setReason(GroupRunState.STOPPED);
     }
@@ -586,7 +586,7 @@ public final class GroupRunner {
     switch (finishedWork) {
       case PROBE -> onInitialProbe();
       case RECHECK -> rechecks.onRecheckFinished(now, runState);
-      case SURVEY -> probe.onStatusChecked();
+      case SURVEY -> probe.onStatusChecked(now);
       case RESTORE -> onAddressRestored();
       case RECLAIM -> reclaims.onStartFinished(now, scripts.singleResult().getValue());
       case CHECK -> starts.onStatusChecked();

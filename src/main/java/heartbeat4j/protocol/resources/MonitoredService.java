@@ -1,5 +1,7 @@
 package heartbeat4j.protocol.resources;
 
+import static heartbeat4j.protocol.model.Invariants.check;
+
 import heartbeat4j.protocol.model.CheckName;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Formats;
@@ -333,7 +335,6 @@ final class MonitoredService {
     }
   }
 
-  /** Clears the recorded failures on an operator's command. */
   void clearFailures() {
     healthy = true;
     streak = 0;

@@ -190,15 +190,24 @@ final class ResourceMonitors {
     }
   }
 
-  /** Clears the recorded failures on an operator's command. */
-  void clearFailures() {
+  /**
+   * Forgets the earlier results, because an operator may have repaired the services. They are
+   * unconfirmed until their next check, so that an outage does not appear to have ended.
+   */
+  void resetAfterMaintenance(Moment now) {
+    suspend();
+    if (unhealthyReason().isPresent()) {
+      clearFailures("it was found running after maintenance");
+    }
+    scheduleFirstChecks(now);
+  }
+
+  void clearFailures(String reason) {
     services.forEach(MonitoredService::clearFailures);
     unhealthy = false;
     cleared = true;
     outbox.logDecision(
-        INFO,
-        "Cleared the failures of group %s on this node".formatted(group),
-        "an operator ran ha clear");
+        INFO, "Cleared the failures of group %s on this node".formatted(group), reason);
   }
 
   /** Whether the failures were cleared since the last start. */
