@@ -21,6 +21,9 @@ final class ReturningPeers {
     Generation generation = Generation.UNKNOWN;
     Moment at = Moment.LONG_AGO;
 
+    /** Until when the peer's acknowledgement in that contact is valid. */
+    Moment validUntil = Moment.LONG_AGO;
+
     /** Set while the peer is dead; cleared when it is back. */
     boolean wasDead;
 
@@ -36,7 +39,7 @@ final class ReturningPeers {
   }
 
   /** Requests a {@link Reclaim} of each group that a peer's return puts in doubt. */
-  void update(Collection<ClaimState> claims) {
+  void update(Moment now, Collection<ClaimState> claims) {
     for (PeerOwnershipState member : electorate.peers()) {
       Contact contact = contacts.computeIfAbsent(member.name(), _ -> new Contact());
       boolean listsUsAsDead =
@@ -46,6 +49,9 @@ final class ReturningPeers {
               .filter(it -> it.declaredDead().contains(electorate.self()))
               .isPresent();
       contact.wasDead |= member.peer().isDead();
+      if (listsUsAsDead && !contact.declaredUsDead && !now.hasReached(contact.validUntil)) {
+        reclaimAfterPause(claims);
+      }
       contact.declaredUsDead |= listsUsAsDead;
       if (!member.hasTwoWayContact() || listsUsAsDead) {
         continue;
@@ -58,8 +64,22 @@ final class ReturningPeers {
                       .forEach(it -> it.requestReclaim(reclaim)));
       contact.generation = member.peer().generation();
       contact.at = member.peer().lastHeartbeatAt();
+      contact.validUntil = electorate.majority().voteExpiresAt(member);
       contact.wasDead = false;
       contact.declaredUsDead = false;
+    }
+  }
+
+  /**
+   * A peer has declared this node dead sooner than the local clock allows, so that clock has
+   * stopped. The votes have not expired here, but a majority may have elected another owner.
+   */
+  private void reclaimAfterPause(Collection<ClaimState> claims) {
+    if (electorate.majority().isRequired() && electorate.policy().fenceDevice().isEmpty()) {
+      Reclaim reclaim = Reclaim.ofAll("this node was paused, and a peer may have run the group");
+      claims.stream()
+          .filter(it -> it.stance().mayBeRunning())
+          .forEach(it -> it.requestReclaim(reclaim));
     }
   }
 

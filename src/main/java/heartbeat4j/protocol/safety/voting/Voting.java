@@ -65,7 +65,7 @@ public final class Voting {
     tiebreakLost = tiebreak.mayThisNodeBeIsolated(now);
     StartupWait.shortenForMissingPeers(electorate.policy(), electorate, watchdog);
     dualOwnership.updateDeclaredDead(now, claims);
-    returningPeers.update(claims);
+    returningPeers.update(now, claims);
     if (electorate.majority().isRequired()) {
       renewal.setExpiry(electorate.majority().updateQuorumExpiry(now), electorate.voteTimeout());
       return;
