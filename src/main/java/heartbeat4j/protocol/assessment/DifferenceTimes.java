@@ -46,7 +46,8 @@ final class DifferenceTimes {
         // The time must stay finite, or any report would count as newer than it.
         Moment overdue = now.minus(GroupAssessment.TRANSITION_MAX);
         differing.put(group.name(), Moment.earlier(differingSince(group.name()), overdue));
-      } else if (!group.isInTargetState()) {
+      } else if (!group.isInTargetState()
+          && (groupsSince.containsKey(group.name()) || !group.isUnconfirmedInMaintenance())) {
         differing.put(group.name(), groupsSince.getOrDefault(group.name(), now));
       } else if (groupsSince.containsKey(group.name())) {
         Moment since = groupsSince.get(group.name());

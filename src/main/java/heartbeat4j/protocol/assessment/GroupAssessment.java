@@ -89,6 +89,11 @@ final class GroupAssessment {
         : hasSingleCopyIn(GroupCondition.RUNNING);
   }
 
+  /** No check can confirm the group before maintenance has ended, so this begins no outage. */
+  boolean isUnconfirmedInMaintenance() {
+    return restrictions.unmanaged().contains(name()) && hasSingleCopyIn(GroupCondition.UNCONFIRMED);
+  }
+
   /** A delayed or replayed heartbeat says nothing about an outage that began after it was sent. */
   boolean reliesOnReportBefore(Moment outageStart) {
     return isActiveOn(node -> !freshness.hasReportedSince().test(node, outageStart));
@@ -111,10 +116,7 @@ final class GroupAssessment {
   }
 
   private boolean differsWithoutGrace() {
-    // No check can confirm a group during maintenance.
-    boolean uncheckable =
-        restrictions.unmanaged().contains(name()) && hasSingleCopyIn(GroupCondition.UNCONFIRMED);
-    return !isInTargetState() && !hasSingleCopyIn(GroupCondition.IN_GRACE) && !uncheckable;
+    return !isInTargetState() && !hasSingleCopyIn(GroupCondition.IN_GRACE);
   }
 
   private boolean hasSingleCopyIn(GroupCondition condition) {

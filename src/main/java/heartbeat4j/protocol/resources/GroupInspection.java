@@ -127,7 +127,9 @@ record GroupInspection(
         return GroupCondition.PARTIAL;
       }
       // A peer can end maintenance first, and must not conclude that an outage is over.
-      return monitors.awaitsConfirmation() ? GroupCondition.UNCONFIRMED : GroupCondition.RUNNING;
+      return monitors.awaitsCheckAfterMaintenance()
+          ? GroupCondition.UNCONFIRMED
+          : GroupCondition.RUNNING;
     }
     if (runState.hasLostResource()) {
       return GroupCondition.PARTIAL;

@@ -42,6 +42,9 @@ final class ResourceMonitors {
   private boolean unhealthy;
   private boolean cleared;
 
+  /** Set by the probe at the end of maintenance; cleared by the next start. */
+  private boolean resetByMaintenance;
+
   ResourceMonitors(GroupName group, Outbox outbox) {
     this.group = group;
     this.outbox = outbox;
@@ -160,6 +163,7 @@ final class ResourceMonitors {
   /** Suspends monitoring while the whole group is checked and started. */
   void suspend() {
     cleared = false;
+    resetByMaintenance = false;
     services.forEach(MonitoredService::suspendMonitoring);
   }
 
@@ -200,6 +204,11 @@ final class ResourceMonitors {
       clearFailures("it was found running after maintenance");
     }
     scheduleFirstChecks(now);
+    resetByMaintenance = true;
+  }
+
+  boolean awaitsCheckAfterMaintenance() {
+    return resetByMaintenance && awaitsConfirmation();
   }
 
   void clearFailures(String reason) {
