@@ -224,9 +224,11 @@ public final class Preemption {
 
   /** Why the target might not be elected, which would leave the group stopped. */
   private Optional<String> electionObstacle(Moment now, NodeName to) {
-    // A recently restarted voter elects nobody until every dead peer is gone.
+    // A recently restarted voter elects nobody until every dead peer is gone or relayed.
     for (PeerOwnershipState member : electorate.peers()) {
-      if (member.peer().isDead() && !member.isGone(now)) {
+      boolean relayed =
+          electorate.policy().fenceDevice().isPresent() && electorate.isReachableElsewhere(member);
+      if (member.peer().isDead() && !member.isGone(now) && !relayed) {
         return Optional.of("%s may still be running resources".formatted(member.name()));
       }
     }
