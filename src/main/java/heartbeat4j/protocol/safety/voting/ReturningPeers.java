@@ -4,7 +4,9 @@ import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Connectivity;
+import heartbeat4j.protocol.model.policy.VoteLease;
 import heartbeat4j.protocol.resources.Reclaim;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -21,8 +23,8 @@ final class ReturningPeers {
     Generation generation = Generation.UNKNOWN;
     Moment at = Moment.LONG_AGO;
 
-    /** Until when the peer's acknowledgement in that contact is valid. */
-    Moment validUntil = Moment.LONG_AGO;
+    /** When this node sent the heartbeat that the peer acknowledged in that contact. */
+    Moment acknowledgedAt = Moment.LONG_AGO;
 
     /** Set while the peer is dead; cleared when it is back. */
     boolean wasDead;
@@ -34,12 +36,22 @@ final class ReturningPeers {
   private final Electorate electorate;
   private final Map<NodeName, Contact> contacts = new TreeMap<>();
 
+  /**
+   * After a pause with a stopped clock, the votes from before it still seem valid, although a
+   * majority may have elected another owner. Whatever this node owns from then on is its own.
+   */
+  private Moment staleVotesExpireAt = Moment.NEVER;
+
   ReturningPeers(Electorate electorate) {
     this.electorate = electorate;
   }
 
   /** Requests a {@link Reclaim} of each group that a peer's return puts in doubt. */
   void update(Moment now, Collection<ClaimState> claims) {
+    if (now.hasReached(staleVotesExpireAt)) {
+      staleVotesExpireAt = Moment.NEVER;
+      reclaimAfterPause(claims);
+    }
     for (PeerOwnershipState member : electorate.peers()) {
       Contact contact = contacts.computeIfAbsent(member.name(), _ -> new Contact());
       boolean listsUsAsDead =
@@ -49,8 +61,8 @@ final class ReturningPeers {
               .filter(it -> it.declaredDead().contains(electorate.self()))
               .isPresent();
       contact.wasDead |= member.peer().isDead();
-      if (listsUsAsDead && !contact.declaredUsDead && !now.hasReached(contact.validUntil)) {
-        reclaimAfterPause(claims);
+      if (listsUsAsDead && !contact.declaredUsDead && isTooEarlyToBeDead(now, contact)) {
+        staleVotesExpireAt = now.plus(electorate.policy().voteHoldTime());
       }
       contact.declaredUsDead |= listsUsAsDead;
       if (!member.hasTwoWayContact() || listsUsAsDead) {
@@ -64,16 +76,19 @@ final class ReturningPeers {
                       .forEach(it -> it.requestReclaim(reclaim)));
       contact.generation = member.peer().generation();
       contact.at = member.peer().lastHeartbeatAt();
-      contact.validUntil = electorate.majority().voteExpiresAt(member);
+      contact.acknowledgedAt = member.lastContactAt();
       contact.wasDead = false;
       contact.declaredUsDead = false;
     }
   }
 
-  /**
-   * A peer has declared this node dead sooner than the local clock allows, so that clock has
-   * stopped. The votes have not expired here, but a majority may have elected another owner.
-   */
+  /** If the peer has declared this node dead nevertheless, the local clock has stopped. */
+  private boolean isTooEarlyToBeDead(Moment now, Contact contact) {
+    // Twice the hold time is the deadtime less the allowance for clock drift.
+    Duration half = VoteLease.holdTimeOf(electorate.policy().timing().deadtime());
+    return !now.hasReached(contact.acknowledgedAt.plus(half).plus(half));
+  }
+
   private void reclaimAfterPause(Collection<ClaimState> claims) {
     if (electorate.majority().isRequired() && electorate.policy().fenceDevice().isEmpty()) {
       Reclaim reclaim = Reclaim.ofAll("this node was paused, and a peer may have run the group");
