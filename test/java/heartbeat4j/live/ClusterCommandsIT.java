@@ -156,7 +156,7 @@ class ClusterCommandsIT {
     String launcher = bob.read("etc/ssh/lab/ha");
     for (int step = EVERY_STEP ? 1 : 2; ; step++) {
       String filter =
-          "perl -pe '$| = 1; exit if /\"method\":\"(install|reload|enable)/"
+          "perl -pe '$| = 1; exit if /\"method\":\"(install|tryReload|enable)/"
               + " && ++$n == "
               + step
               + "'";
