@@ -72,7 +72,9 @@ final class DifferenceTimes {
       if (group.hasUnreliableReports()) {
         unconfirmedSince.putIfAbsent(
             group.name(), Moment.earlier(differingSince(group.name()), now));
-      } else if (!differing.contains(group.name())) {
+      } else if (unconfirmedSince.containsKey(group.name())
+          && !differing.contains(group.name())
+          && group.haveAllNodesReportedSince(unconfirmedSince(group.name()))) {
         unconfirmedSince.remove(group.name());
       }
     }

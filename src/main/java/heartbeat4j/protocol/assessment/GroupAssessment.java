@@ -99,6 +99,11 @@ final class GroupAssessment {
     return isActiveOn(node -> !freshness.hasReportedSince().test(node, outageStart));
   }
 
+  /** The same holds for a node that reports the group as stopped: it may have started it since. */
+  boolean haveAllNodesReportedSince(Moment moment) {
+    return reports.keySet().stream().allMatch(it -> freshness.hasReportedSince().test(it, moment));
+  }
+
   /** A report is missing or outdated, or nothing monitors the group. */
   boolean hasUnreliableReports() {
     return freshness.nodeAbsent()
