@@ -89,7 +89,7 @@ final class GroupAssessment {
         : hasSingleCopyIn(GroupCondition.RUNNING);
   }
 
-  /** No check can confirm the group before maintenance has ended, so this begins no outage. */
+  /** No check can confirm the group before maintenance has ended, so this shows no outage. */
   boolean isUnconfirmedInMaintenance() {
     return restrictions.unmanaged().contains(name()) && hasSingleCopyIn(GroupCondition.UNCONFIRMED);
   }
@@ -121,7 +121,9 @@ final class GroupAssessment {
   }
 
   private boolean differsWithoutGrace() {
-    return !isInTargetState() && !hasSingleCopyIn(GroupCondition.IN_GRACE);
+    return !isInTargetState()
+        && !hasSingleCopyIn(GroupCondition.IN_GRACE)
+        && !isUnconfirmedInMaintenance();
   }
 
   private boolean hasSingleCopyIn(GroupCondition condition) {
