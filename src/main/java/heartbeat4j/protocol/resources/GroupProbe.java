@@ -142,7 +142,7 @@ final class GroupProbe {
     if (runState.mayBeRunning()) {
       applyToRunningGroup(now);
     } else {
-      applyToStoppedGroup();
+      applyToStoppedGroup(now);
     }
   }
 
@@ -201,12 +201,13 @@ final class GroupProbe {
   }
 
   /** The cluster did not start the group here, but an operator may have. */
-  private void applyToStoppedGroup() {
+  private void applyToStoppedGroup(Moment now) {
     if (found) {
       line.current().resources().stream()
           .filter(it -> !skipped.contains(it))
           .forEach(line::assumeActive);
       runState.transitionTo(GroupState.RUNNING, "it was found running after maintenance");
+      monitors.resetAfterMaintenance(now);
     } else if (inconclusive) {
       doubtful.forEach(line::assumeActive);
       stops.stopGroup(GroupState.STOPPED, "its status after maintenance is inconclusive");
