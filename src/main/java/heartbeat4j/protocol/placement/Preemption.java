@@ -222,14 +222,22 @@ public final class Preemption {
                 : "auto_failback: preferred node %s is available again".formatted(to)));
   }
 
-  /** Why the target might not be elected, which would leave the group stopped. */
+  /** Why the target might not be elected or not start the group, which would stay stopped. */
   private Optional<String> electionObstacle(Moment now, NodeName to) {
-    // A recently restarted voter elects nobody until every dead peer is gone or relayed.
     for (PeerOwnershipState member : electorate.peers()) {
+      if (member.name().equals(to) || member.isGone(now)) {
+        continue;
+      }
+      // A recently restarted voter elects nobody until every dead peer is gone or relayed.
       boolean relayed =
           electorate.policy().fenceDevice().isPresent() && electorate.isReachableElsewhere(member);
-      if (member.peer().isDead() && !member.isGone(now) && !relayed) {
+      if (member.peer().isDead() && !relayed) {
         return Optional.of("%s may still be running resources".formatted(member.name()));
+      }
+      // The target starts nothing while it cannot rule out that such a node holds the resources.
+      if (electorate.peer(to).missesHeartbeatsOf(member.name())
+          && !electorate.policy().quorum().witnesses().contains(member.name())) {
+        return Optional.of("%s does not receive %s".formatted(to, member.name()));
       }
     }
     return electorate
