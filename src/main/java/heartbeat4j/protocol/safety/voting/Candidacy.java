@@ -606,7 +606,10 @@ public final class Candidacy {
 
   /** Whether any peer heartbeat can change the state, even one with unchanged content. */
   public boolean needsEvaluationEachStep() {
-    return !isSettled() || placement.mayChangeOnAnyHeartbeat();
+    // Which of two owners yields also depends on whom each has declared dead.
+    return !isSettled()
+        || (stance() == Stance.OWNING && contested)
+        || placement.mayChangeOnAnyHeartbeat();
   }
 
   /** Whether the state is settled, and either this node or a peer holds the bundle. */
