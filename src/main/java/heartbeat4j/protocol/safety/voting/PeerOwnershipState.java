@@ -175,7 +175,8 @@ public final class PeerOwnershipState implements OnlyPeer {
 
   /**
    * A peer that receives nothing from this node cannot vote. Its vote is not needed while it
-   * reports that it cannot take anything itself.
+   * reports that it cannot take anything itself. That report expires after the peer's deadtime,
+   * even if degraded local health keeps the peer alive for longer.
    *
    * @param tiebreakerReached whether this node reaches the tie-breaker, or none is configured
    */
@@ -184,6 +185,7 @@ public final class PeerOwnershipState implements OnlyPeer {
         tiebreakerReached
             && !usesLegacyProtocol()
             && isLiveMember()
+            && !now.hasReached(peer.lastHeartbeatAt().plus(peer.deadtime()))
             && hasOneWayLink(now)
             && (report.received().filter(it -> !it.quorate()).isPresent()
                 || mustFenceUs(now, ownGeneration));
