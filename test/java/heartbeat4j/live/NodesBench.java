@@ -42,8 +42,7 @@ final class NodesBench {
       lines.append(i % each == 0 ? "\n" + names[i / each % names.length] : "");
       lines.append(" 10.1.%d.%d/16/eth0".formatted(i / PER_NETWORK, i % PER_NETWORK + 1));
     }
-    // With many daemons per CPU, their realtime event loops would starve their JIT compilers.
-    ManyBench.write(host, String.join(" ", names), lines + "\n", "realtime off");
+    ManyBench.write(host, String.join(" ", names), lines + "\n");
   }
 
   private static void start(Lab lab, int addresses) {

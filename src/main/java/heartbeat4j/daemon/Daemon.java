@@ -188,12 +188,18 @@ public final class Daemon {
       throws InterruptedException {
     components.hostProblemRelay().schedule();
     RehearsalTrigger rehearsal = new RehearsalTrigger(context);
+    EventLoopPriority priority =
+        new EventLoopPriority(
+            Libc::threadCpuNanos,
+            context::prioritizeCurrentThread,
+            context::makeCurrentThreadRealtime);
     context
         .eventLoop()
         .run(
             engine,
             components.auxiliaryServices().watchdog()::feed,
             () -> {
+              priority.update(context.now(), engine.config().policy().timing().deadtime());
               pingSystemdWatchdog(context);
               components.sampleGroupPlacements(engine);
               rehearsal.startIfDue(engine);

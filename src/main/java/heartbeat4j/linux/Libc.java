@@ -35,6 +35,7 @@ public final class Libc {
   private static final int PRIO_PROCESS = 0;
   private static final int NICE_MIN = -20;
   private static final int CALLING_THREAD = 0;
+  private static final int CLOCK_THREAD_CPUTIME_ID = 3;
   private static final int CLOCK_BOOTTIME = 7;
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -254,11 +255,20 @@ public final class Libc {
 
   /** Reads CLOCK_BOOTTIME, which is monotonic and includes time spent in suspend. */
   public static long bootTimeNanos() {
+    return readClock(CLOCK_BOOTTIME);
+  }
+
+  /** The CPU time that the calling thread has used. */
+  public static long threadCpuNanos() {
+    return readClock(CLOCK_THREAD_CPUTIME_ID);
+  }
+
+  private static long readClock(int clock) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment time = arena.allocate(JAVA_LONG, 2);
-      int result = (int) CLOCK_GETTIME.invokeExact(CLOCK_BOOTTIME, time);
+      int result = (int) CLOCK_GETTIME.invokeExact(clock, time);
       if (result != 0) {
-        throw new IllegalStateException("this kernel has no CLOCK_BOOTTIME");
+        throw new IllegalStateException("this kernel has no clock " + clock);
       }
       return time.getAtIndex(JAVA_LONG, 0) * NANOS_PER_SECOND + time.getAtIndex(JAVA_LONG, 1);
     } catch (IllegalStateException e) {
