@@ -56,6 +56,10 @@ public final class Libc {
   private static final MethodHandle CLOSE =
       NativeCalls.bindWithErrno("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
 
+  /** Reused, because the event loop reads a clock several times in each iteration. */
+  private static final ThreadLocal<MemorySegment> TIMESPEC =
+      ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(JAVA_LONG, 2));
+
   private Libc() {}
 
   /** Returns the effective user ID; 0 is root. */
@@ -264,8 +268,8 @@ public final class Libc {
   }
 
   private static long readClock(int clock) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment time = arena.allocate(JAVA_LONG, 2);
+    try {
+      MemorySegment time = TIMESPEC.get();
       int result = (int) CLOCK_GETTIME.invokeExact(clock, time);
       if (result != 0) {
         throw new IllegalStateException("this kernel has no clock " + clock);
