@@ -328,7 +328,7 @@ final class RealEffects implements Effects {
     }
     switch (components
         .hooks()
-        .queueHook(type, context.scriptEnvironment().forMessageHook(texts, variables))) {
+        .queueHook(type, () -> context.scriptEnvironment().forMessageHook(texts, variables))) {
       case HookRunner.Answer.Queued(Path _, CompletionStage<ScriptResult> ended) -> {
         if (type.equals("status") && "dead".equals(texts.get("st"))) {
           addresses.trackStatusHook(ended);

@@ -50,7 +50,7 @@ class HookRunnerTest {
   void handlerGetsTheTypeInLowerCaseAndTheEnvironment() throws Exception {
     Path script = handler("custom", "echo $1 $HA_foo");
 
-    HookRunner.Answer answer = handlers.queueHook("CusTom", Map.of("HA_foo", "bar baz"));
+    HookRunner.Answer answer = handlers.queueHook("CusTom", () -> Map.of("HA_foo", "bar baz"));
 
     var queued = assertInstanceOf(HookRunner.Answer.Queued.class, answer);
     assertEquals(script, queued.script());
@@ -65,21 +65,21 @@ class HookRunnerTest {
     Files.writeString(harc, "#!/bin/sh\necho \"harc $# $1\"\n");
     assertTrue(harc.toFile().setExecutable(true));
 
-    handlers.queueHook("custom", Map.of());
+    handlers.queueHook("custom", Map::of);
 
     assertEquals("harc 1 custom\n", next().result().output());
   }
 
   @Test
   void typeWithoutAScriptIsNotHandled() {
-    assertEquals(new HookRunner.Answer.NoHandler(), handlers.queueHook("custom", Map.of()));
+    assertEquals(new HookRunner.Answer.NoHandler(), handlers.queueHook("custom", Map::of));
   }
 
   @Test
   void scriptAddedLaterIsFoundWithoutARestart() throws Exception {
-    handlers.queueHook("custom", Map.of());
+    handlers.queueHook("custom", Map::of);
     handler("custom", "echo now");
-    handlers.queueHook("custom", Map.of());
+    handlers.queueHook("custom", Map::of);
 
     assertEquals("now\n", next().result().output());
   }
@@ -91,7 +91,7 @@ class HookRunnerTest {
     executable(outside);
 
     for (String type : List.of("../evil", outside.toString(), "..", ".", "", "a\0b")) {
-      assertEquals(new HookRunner.Answer.NoHandler(), handlers.queueHook(type, Map.of()), type);
+      assertEquals(new HookRunner.Answer.NoHandler(), handlers.queueHook(type, Map::of), type);
     }
   }
 
@@ -101,7 +101,7 @@ class HookRunnerTest {
 
     assertEquals(
         new HookRunner.Answer.Refused(script + " is not executable; run: chmod +x " + script),
-        handlers.queueHook("status", Map.of()));
+        handlers.queueHook("status", Map::of));
   }
 
   @Test
@@ -111,7 +111,7 @@ class HookRunnerTest {
     handler("b", "mkdir lock || exit 9; rmdir lock");
     List<String> types = List.of("a", "b", "a", "b", "b", "a", "b");
 
-    types.forEach(type -> handlers.queueHook(type, Map.of()));
+    types.forEach(type -> handlers.queueHook(type, Map::of));
 
     for (String type : types) {
       HookRunner.Report report = next();
@@ -126,8 +126,8 @@ class HookRunnerTest {
     handler("hang", "sleep 1000");
     handler("quick", "exit 3");
 
-    handlers.queueHook("hang", Map.of());
-    handlers.queueHook("quick", Map.of());
+    handlers.queueHook("hang", Map::of);
+    handlers.queueHook("quick", Map::of);
 
     assertTrue(next().result().timedOut());
     assertEquals("quick", next().type());
@@ -136,13 +136,13 @@ class HookRunnerTest {
   @Test
   void fullQueueRefusesFurtherMessages() throws Exception {
     handler("hang", "touch running; sleep 1000");
-    handlers.queueHook("hang", Map.of());
+    handlers.queueHook("hang", Map::of);
     ScriptRunnerTest.await(() -> Files.exists(tempDir.resolve("running")));
 
     for (int i = 0; i < 2; i++) {
-      assertInstanceOf(HookRunner.Answer.Queued.class, handlers.queueHook("hang", Map.of()));
+      assertInstanceOf(HookRunner.Answer.Queued.class, handlers.queueHook("hang", Map::of));
     }
-    assertInstanceOf(HookRunner.Answer.Refused.class, handlers.queueHook("hang", Map.of()));
+    assertInstanceOf(HookRunner.Answer.Refused.class, handlers.queueHook("hang", Map::of));
     for (int i = 0; i < 3; i++) {
       int jobs = i;
       ScriptRunnerTest.await(

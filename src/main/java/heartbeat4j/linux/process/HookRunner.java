@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs the rc.d hook scripts for status changes and for messages without a built-in handler, one at
@@ -89,7 +90,7 @@ public final class HookRunner {
   }
 
   /** Queues a run of {@code rc.d/type}, with the type in lower case, if that script exists. */
-  public Answer queueHook(String type, Map<String, String> environment) {
+  public Answer queueHook(String type, Supplier<Map<String, String>> environment) {
     String name = type.toLowerCase(Locale.ROOT);
     // The type comes from the network and must not escape the directory.
     if (name.isEmpty() || name.startsWith(".") || name.contains("/") || name.contains("\0")) {
@@ -103,7 +104,7 @@ public final class HookRunner {
       return new Answer.Refused(script + " is not executable; run: chmod +x " + script);
     }
     CompletableFuture<ScriptResult> completion = new CompletableFuture<>();
-    if (!queue.offer(new Call(name, script, Map.copyOf(environment), completion))) {
+    if (!queue.offer(new Call(name, script, Map.copyOf(environment.get()), completion))) {
       return new Answer.Refused(
           script
               + " not run: "
