@@ -130,6 +130,30 @@ class AddressMachineTest implements ClusterView {
   }
 
   @Test
+  void handoverProbesDuringTheStatusQuery() {
+    machine.expectHandover(now, List.of(GROUP.name()));
+    submit(Verb.STATUS, FIRST);
+    advance(millis(20));
+
+    start(FIRST);
+
+    assertEquals(List.of(FIRST), addedAddresses());
+  }
+
+  @Test
+  void statusQuerySendsNoProbeUnlessAHandedOverGroupMayStart() {
+    submit(Verb.STATUS, FIRST);
+    machine.expectHandover(now, List.of(GROUP.name()));
+    onHold = true;
+    submit(Verb.STATUS, FIRST);
+    onHold = false;
+    wanted = false;
+    submit(Verb.STATUS, FIRST);
+
+    assertEquals(List.of(), actionsOfType(AddressAction.Probe.class));
+  }
+
+  @Test
   void freeAddressIsProbedAgainAfterWaitingForAnotherAddress() {
     killBob(20, BOBS_MAC);
     network.put(SECOND, reply(BOBS_MAC));
@@ -420,11 +444,15 @@ class AddressMachineTest implements ClusterView {
   }
 
   private void start(String... resources) {
+    submit(Verb.START, resources);
+  }
+
+  private void submit(Verb verb, String... resources) {
     for (String resource : resources) {
       machine.submitJob(
           now,
           new Action.RunScript(
-              new JobId(++jobs), GROUP.name(), Resource.parse(resource), Verb.START, seconds(20)));
+              new JobId(++jobs), GROUP.name(), Resource.parse(resource), verb, seconds(20)));
     }
     evaluate();
   }

@@ -125,7 +125,16 @@ public final class AddressMachine {
       queueRemoval(job, vip.get());
     } else {
       addToBatch(queries, job);
+      if (precedesImmediateStart(job)) {
+        probes.beginShortProbe(now, job.group());
+      }
     }
+  }
+
+  private boolean precedesImmediateStart(RunScript query) {
+    return query.purpose() == RunScript.Purpose.TRANSITION
+        && context.cluster.wantsGroup(query.group())
+        && !context.cluster.isStartOnHold(query.group());
   }
 
   private PendingStart enqueueStart(RunScript job) {

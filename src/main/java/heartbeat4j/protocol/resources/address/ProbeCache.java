@@ -57,6 +57,17 @@ final class ProbeCache {
     shortUntil.put(group, now.plus(SHORT_PROBE_WINDOW));
   }
 
+  /** Begins a short probe, if one is allowed, without waiting for the group's start. */
+  void beginShortProbe(Moment now, GroupName group) {
+    if (context.addressPolicy.probe().isPresent()
+        && !now.hasReached(shortUntil.getOrDefault(group, Moment.LONG_AGO))) {
+      List<Vip> vips = context.vipsToAdd(group);
+      // Their start is refused without consuming a result, which would then be stale.
+      vips.removeIf(it -> context.host.interfaceDownReason(it).isPresent());
+      enqueueProbes(now, group, vips, SHORT_PROBE);
+    }
+  }
+
   /**
    * Consumes a valid result for each address, or returns empty and has them probed, along with the
    * rest of their group. If one lacks a result all are probed, so they expire together.
