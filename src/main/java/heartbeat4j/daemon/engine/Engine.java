@@ -700,7 +700,7 @@ public final class Engine implements EventLoop.Driven {
       return;
     }
     switchToNewGeneration(now, generation.get(), joined);
-    node.onRejoined();
+    node.onRejoined(now);
     startNode(now);
   }
 

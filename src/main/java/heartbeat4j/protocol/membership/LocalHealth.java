@@ -45,8 +45,11 @@ public final class LocalHealth {
   private Optional<Moment> warmUpEndsAt = Optional.empty();
   private Moment warmUpLimit = Moment.LONG_AGO;
 
-  /** Call for a daemon's first generation only. */
-  public void onProcessStarted(Moment now) {
+  /**
+   * Called when a daemon starts or rejoins. A rejoin writes to disk and runs rarely used code, so
+   * with a short deadtime it would otherwise cause the next stall and the next rejoin.
+   */
+  public void beginWarmUp(Moment now) {
     warmUpEndsAt = Optional.of(now.plus(WARM_UP));
     warmUpLimit = now.plus(WARM_UP_MAX);
   }

@@ -675,8 +675,9 @@ public final class Node implements ClusterView {
   }
 
   /** Call before the first step of a generation that follows an {@link Action.Rejoin}. */
-  public void onRejoined() {
+  public void onRejoined(Moment now) {
     transmitter.markRejoined();
+    stallDetector.localHealth().beginWarmUp(now);
   }
 
   /** The last actions of a daemon that exits because it cannot begin its next generation. */
@@ -701,7 +702,7 @@ public final class Node implements ClusterView {
 
   /** Call for a daemon's first generation only: it acts on a suspected rollback, and warms up. */
   public void onDaemonStarted(Moment now, long unixSeconds) {
-    stallDetector.localHealth().onProcessStarted(now);
+    stallDetector.localHealth().beginWarmUp(now);
     rollbackDetector.setDaemonStartTime(unixSeconds);
   }
 
