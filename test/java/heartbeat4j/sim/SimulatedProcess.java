@@ -59,7 +59,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
    */
   private static final int WAKES_MAX = 30_000;
 
-  /** For so long a new daemon advertises a deadtime of at least {@link #WARM_UP_DEADTIME}. */
+  /** For so long after a start or a rejoin, deadtime is at least {@link #WARM_UP_DEADTIME}. */
   private static final long WARM_UP = 3 * Time.SECOND;
 
   private static final long WARM_UP_MAX = 60 * Time.SECOND;
@@ -89,6 +89,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   private final NodeProgram program;
   private boolean paused;
   private long pausedAt;
+  private long warmUpStartedAt;
   private long warmUpNanos = WARM_UP;
   private boolean gone;
   private boolean shuttingDown;
@@ -101,6 +102,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     super(world, machine.name());
     this.world = world;
     this.machine = machine;
+    this.warmUpStartedAt = world.now();
     this.processId = world.nextProcessId();
     this.addresses = new SimulatedAddresses(world, machine, this);
     world.verifier().model().onDaemonStarted(machine, generation);
@@ -217,9 +219,9 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   private boolean endStallAndCheckTimeout() {
     long stallNanos = machine.endStall();
     Timing timing = world.timing();
-    boolean warmingUp = world.now() - stallNanos < machine.startedAt() + warmUpNanos;
+    boolean warmingUp = world.now() - stallNanos < warmUpStartedAt + warmUpNanos;
     if (warmingUp && stallNanos > timing.deadtime().toNanos() / 3) {
-      warmUpNanos = Math.min(world.now() - machine.startedAt() + WARM_UP, WARM_UP_MAX);
+      warmUpNanos = Math.min(world.now() - warmUpStartedAt + WARM_UP, WARM_UP_MAX);
     }
     long deadtime = Math.max(timing.deadtime().toNanos(), warmingUp ? WARM_UP_DEADTIME : 0);
     return stallNanos > (deadtime + timing.keepalive().toNanos()) * 1.01;
@@ -537,6 +539,10 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
       return Optional.empty();
     }
     machine.raiseGeneration(floor);
+    if (needsNewGeneration) {
+      warmUpStartedAt = world.now();
+      warmUpNanos = WARM_UP;
+    }
     needsNewGeneration = false;
     Generation generation = machine.beginGeneration();
     world.verifier().model().onGenerationChanged(machine, generation);

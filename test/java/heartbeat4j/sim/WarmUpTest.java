@@ -85,6 +85,20 @@ class WarmUpTest {
     assertEquals(2, deaths().size(), deaths()::toString);
   }
 
+  @Test
+  void rejoinAfterAStallBeginsAnotherWarmUp() {
+    runFor(3000);
+    stallAlice(100);
+    log.clear();
+
+    stallAlice(100);
+    assertEquals(List.of(), deaths());
+
+    runFor(3000);
+    stallAlice(100);
+    assertEquals(2, deaths().size(), deaths()::toString);
+  }
+
   private void stallAlice(long millis) {
     alice.pause();
     runFor(millis);
