@@ -310,7 +310,7 @@ final class DaemonComponents implements LinkListener {
     // A witness shares ha.cf with the nodes, but not their direct cable.
     boolean expected =
         failure.kind() == LinkFailure.Kind.NO_INTERFACE
-            && configuration.quorum().witnesses().contains(configuration.self());
+            && configuration.quorum().isWitness(configuration.self());
     Log.write(
         new Notice(
             expected ? Notice.Level.INFO : Notice.Level.ERROR,

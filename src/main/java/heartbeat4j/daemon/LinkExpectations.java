@@ -101,7 +101,7 @@ final class LinkExpectations {
   }
 
   private boolean isWitness(NodeName node) {
-    return context.configuration().quorum().witnesses().contains(node);
+    return context.configuration().quorum().isWitness(node);
   }
 
   private LinkTopology.Member toMember(Peer peer) {

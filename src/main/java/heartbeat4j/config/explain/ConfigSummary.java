@@ -66,7 +66,7 @@ public final class ConfigSummary {
   private static String formatNode(Configuration configuration, NodeName node) {
     return ConfigText.printable(node.text())
         + (node.equals(configuration.self()) ? " (this node)" : "")
-        + (configuration.quorum().witnesses().contains(node) ? " (witness)" : "");
+        + (configuration.quorum().isWitness(node) ? " (witness)" : "");
   }
 
   private static String formatMedium(MediumConfig medium) {

@@ -280,7 +280,7 @@ public final class Explanation {
 
   private String describeWatchdog(String device) {
     if (configuration.quorum().selfFence()) {
-      if (configuration.quorum().witnesses().contains(configuration.self())) {
+      if (configuration.quorum().isWitness(configuration.self())) {
         return "self_fence: this node is a witness and opens no watchdog";
       }
       return "self_fence: watchdog %s resets this node when it loses quorum"

@@ -52,7 +52,7 @@ public final class WatchdogManager {
     Configuration configuration = context.configuration();
     if (configuration.quorum().selfFence()) {
       // Not opened here: that would feed a device which is about to reset this machine.
-      if (!configuration.quorum().witnesses().contains(configuration.self())) {
+      if (!configuration.quorum().isWitness(configuration.self())) {
         ensureFeeder();
       }
       return;

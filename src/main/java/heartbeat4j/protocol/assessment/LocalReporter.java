@@ -129,7 +129,7 @@ final class LocalReporter {
 
   private Optional<HostProblem> findCheckOrResourceProblem(Moment now, Policy policy) {
     // A witness has the same files, but usually not the services that the checks test.
-    if (policy.quorum().witnesses().contains(policy.self())) {
+    if (policy.quorum().isWitness(policy.self())) {
       return Optional.empty();
     }
     if (pings.isAnyDead()) {

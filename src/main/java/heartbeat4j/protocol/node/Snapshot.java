@@ -138,7 +138,7 @@ final class Snapshot {
         Optional.of(OpenEnum.of(ownership.ownHoldings())),
         policy.links().stream().map(it -> new StatusDocument.Link(it.text(), true)).toList(),
         /* version= */ Optional.empty(),
-        policy.quorum().witnesses().contains(policy.self()),
+        policy.quorum().isWitness(policy.self()),
         /* shutDown= */ false);
   }
 
@@ -163,7 +163,7 @@ final class Snapshot {
         ownership.holdingsOf(peer).map(OpenEnum::of),
         links,
         Optional.of(peer.version()).filter(it -> !it.isEmpty()),
-        policy.quorum().witnesses().contains(peer.name()),
+        policy.quorum().isWitness(peer.name()),
         peer.hasShutDownCleanly());
   }
 }

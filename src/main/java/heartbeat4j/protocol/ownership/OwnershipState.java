@@ -66,7 +66,7 @@ public final class OwnershipState {
       Optional<PeerOwnershipState> peer = electorate.findPeer(name);
       members.add(peer.isEmpty() ? captureSelf(now) : capturePeer(peer.get()));
       peer.flatMap(it -> peerObstacle(now, it)).ifPresent(obstacles::add);
-      if (!policy.quorum().witnesses().contains(name) && voting.watchdog().lacksWatchdog(peer)) {
+      if (!policy.quorum().isWitness(name) && voting.watchdog().lacksWatchdog(peer)) {
         obstacles.add(name + " has no armed watchdog");
       }
     }
@@ -132,7 +132,7 @@ public final class OwnershipState {
     if (!member.peer().wasRecentlySeen(now)) {
       return Optional.of("the heartbeats of " + name + " are late");
     }
-    if (member.hasTwoWayContact() && policy.quorum().witnesses().contains(name)) {
+    if (member.hasTwoWayContact() && policy.quorum().isWitness(name)) {
       return connectivityObstacle(member);
     }
     return Eligibility.notReadyReason(member)

@@ -501,7 +501,7 @@ public final class VotingOwnership implements OwnershipProtocol {
   /** Whether this node takes groups, given a majority. */
   private boolean isWillingToOwnGroups() {
     return phase().isStable()
-        && !policy.quorum().witnesses().contains(policy.self())
+        && !policy.quorum().isWitness(policy.self())
         && selfFence.unarmedReason().isEmpty();
   }
 

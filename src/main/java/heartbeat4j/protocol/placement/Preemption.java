@@ -205,7 +205,7 @@ public final class Preemption {
             ? health
                 .optionalMoveObstacle(now, to)
                 .or(() -> health.pingObstacle(to, MoveReason.FAILBACK))
-                .or(() -> electionObstacle(now, to))
+                .or(() -> findReasonTargetCannotStart(now, to))
                 .or(
                     () ->
                         manualPlacement.isExpired()
@@ -223,7 +223,7 @@ public final class Preemption {
   }
 
   /** Why the target might not be elected or not start the group, which would stay stopped. */
-  private Optional<String> electionObstacle(Moment now, NodeName to) {
+  private Optional<String> findReasonTargetCannotStart(Moment now, NodeName to) {
     for (PeerOwnershipState member : electorate.peers()) {
       if (member.name().equals(to) || member.isGone(now)) {
         continue;
@@ -236,7 +236,7 @@ public final class Preemption {
       }
       // The target starts nothing while it cannot rule out that such a node holds the resources.
       if (electorate.peer(to).missesHeartbeatsOf(member.name())
-          && !electorate.policy().quorum().witnesses().contains(member.name())) {
+          && !electorate.policy().quorum().isWitness(member.name())) {
         return Optional.of("%s does not receive %s".formatted(to, member.name()));
       }
     }

@@ -99,7 +99,7 @@ final class StrayChecks {
 
   void setPolicy(Policy policy) {
     targets.clear();
-    if (!policy.quorum().witnesses().contains(policy.self())) {
+    if (!policy.quorum().isWitness(policy.self())) {
       addTargets(policy);
     }
     canReportStopped.retainAll(targets.keySet());

@@ -24,6 +24,10 @@ public record Quorum(boolean required, List<NodeName> witnesses, boolean selfFen
     this(required, witnesses, /* selfFence= */ false);
   }
 
+  public boolean isWitness(NodeName node) {
+    return witnesses.contains(node);
+  }
+
   /** The smallest number that is more than half of the members. */
   public static int majoritySize(int members) {
     return members / 2 + 1;

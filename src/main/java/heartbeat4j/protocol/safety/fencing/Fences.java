@@ -256,7 +256,7 @@ public final class Fences {
    * relied on more protection.
    */
   private boolean isFenceable(PeerOwnershipState member) {
-    return (!policy.quorum().witnesses().contains(member.name()) || isUnaccounted(member))
+    return (!policy.quorum().isWitness(member.name()) || isUnaccounted(member))
         && (policy.fenceDevice().isPresent()
             || missingProtection(member).isPresent()
             || electorate.anyPeerMatches(
@@ -276,7 +276,7 @@ public final class Fences {
     return electorate
         .memberChange()
         .strongerProtectionOf(member.name())
-        .filter(_ -> !policy.quorum().witnesses().contains(policy.self()))
+        .filter(_ -> !policy.quorum().isWitness(policy.self()))
         .filter(
             it ->
                 it != ProtectionLevel.SELF_FENCE || PeerWatchdogs.isSilentWithoutWatchdog(member));
@@ -295,7 +295,7 @@ public final class Fences {
   private boolean mustFenceLocally(PeerOwnershipState member) {
     return electorate.reliesOnFencing()
         && !member.peer().hasBeenSeen()
-        && !policy.quorum().witnesses().contains(policy.self());
+        && !policy.quorum().isWitness(policy.self());
   }
 
   private Optional<NodeName> thisNode() {

@@ -102,7 +102,7 @@ public final class SelfFence implements WatchdogGuard {
   }
 
   private boolean isEnabled() {
-    return policy.quorum().selfFence() && !policy.quorum().witnesses().contains(policy.self());
+    return policy.quorum().selfFence() && !policy.quorum().isWitness(policy.self());
   }
 
   // ---- the device ----

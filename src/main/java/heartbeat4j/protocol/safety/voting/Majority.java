@@ -64,7 +64,7 @@ public final class Majority {
   }
 
   /** When the peer's vote and acknowledgement expire. */
-  Moment voteExpiresAt(PeerOwnershipState voter) {
+  private Moment voteExpiresAt(PeerOwnershipState voter) {
     return lease.validForOwnerUntil(voter.votes().acknowledgedSequence(), voter.lastContactAt());
   }
 

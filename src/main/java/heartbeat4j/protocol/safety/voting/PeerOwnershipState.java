@@ -185,7 +185,7 @@ public final class PeerOwnershipState implements OnlyPeer {
         tiebreakerReached
             && !usesLegacyProtocol()
             && isLiveMember()
-            && !now.hasReached(peer.lastHeartbeatAt().plus(peer.deadtime()))
+            && !peer.isSilentFor(now, peer.deadtime())
             && hasOneWayLink(now)
             && (report.received().filter(it -> !it.quorate()).isPresent()
                 || mustFenceUs(now, ownGeneration));
