@@ -38,6 +38,9 @@ final class PeerWatchdogs {
   /** The peers whose vote timeout is advertised, not just assumed. */
   private final Set<NodeName> peersWithReport = new TreeSet<>();
 
+  /** The peers that have acknowledged this generation; their reports replace an inherited wait. */
+  private final Set<NodeName> acknowledgingPeers = new TreeSet<>();
+
   private TakeoverWaits inheritedWait = TakeoverWaits.NONE;
   private TakeoverWaits lastStoredWait = TakeoverWaits.NONE;
 
@@ -84,10 +87,16 @@ final class PeerWatchdogs {
         recordPeerWithoutSelfFence(now, member);
       }
       member.ownershipReport().ifPresent(_ -> peersWithReport.add(member.name()));
+      if (member.hasTwoWayContact()) {
+        acknowledgingPeers.add(member.name());
+      }
       boolean promised =
           selfFenceState(member) != SelfFenceState.OFF
               || (policy.requiresMajority() && hasLongerVoteTimeout(now, electorate, member));
-      Duration wait = unlessElapsed(now, inheritedWait.forPeer(member.name()));
+      Duration wait =
+          promised && acknowledgingPeers.contains(member.name())
+              ? Duration.ZERO
+              : unlessElapsed(now, inheritedWait.forPeer(member.name()));
       // A peer that has never reported has received no vote, so nothing was promised to it.
       if (promised && peersWithReport.contains(member.name())) {
         wait = Durations.longer(wait, member.voteTimeout());
