@@ -343,6 +343,11 @@ public final class GroupRunner {
     return scripts.isAborted();
   }
 
+  /** Called before the result of a job that was not run at all. */
+  void onJobRefused() {
+    scripts.recordRefusal();
+  }
+
   ResourceMonitors monitors() {
     return resourceMonitors;
   }

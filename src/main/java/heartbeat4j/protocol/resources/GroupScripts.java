@@ -75,6 +75,9 @@ final class GroupScripts {
   private Moment launchedAt = Moment.LONG_AGO;
   private boolean aborted;
 
+  /** Set when a call of the batch was not run at all; cleared by the next batch. */
+  private boolean refused;
+
   /** The resource index of each running job. */
   private final Map<JobId, Integer> runningJobs = new TreeMap<>();
 
@@ -167,6 +170,7 @@ final class GroupScripts {
     batch.clear();
     launchedAt = outbox.now();
     aborted = false;
+    refused = false;
     runningJobs.clear();
     results.clear();
     for (int index : indexes) {
@@ -196,6 +200,14 @@ final class GroupScripts {
   /** The last calls were aborted, so their results say nothing about the resources. */
   boolean isAborted() {
     return aborted;
+  }
+
+  void recordRefusal() {
+    refused = true;
+  }
+
+  boolean wasRefused() {
+    return refused;
   }
 
   /** Whether the job belongs to this group's current batch. */

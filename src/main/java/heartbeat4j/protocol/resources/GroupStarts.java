@@ -203,6 +203,10 @@ final class GroupStarts {
 
   /** Handles the results of a batch of starts. */
   void onStartsFinished(Moment now) {
+    // A start that was cancelled by the group's release must not bar this node from the group.
+    if (scripts.wasRefused() && tryStopIfReleased()) {
+      return;
+    }
     Map<Integer, ScriptResult> results = scripts.lastBatchResults();
     results.keySet().forEach(index -> monitors.onResourceStarted(now, resourceAt(index)));
     Optional<Integer> failed =

@@ -375,6 +375,9 @@ public final class ResourceTable implements LocalResources {
   public void onScriptsFinished(Moment now, List<Event.ScriptFinished> all) {
     for (Event.ScriptFinished end : all) {
       recordScriptOutcome(end);
+      if (end.refused() && jobs.containsKey(end.job())) {
+        runners.get(jobs.get(end.job()).group()).onJobRefused();
+      }
       onJobFinished(now, end.job(), end.result());
     }
   }
