@@ -21,6 +21,7 @@ final class SimulatedWatchdog {
   private boolean configured;
   private Timing timing;
   private boolean broken;
+  private boolean pipe;
   private long repairedAt = Long.MIN_VALUE;
   private int fixedSeconds;
   private int seconds;
@@ -38,11 +39,12 @@ final class SimulatedWatchdog {
     this.timing = world.timing();
   }
 
-  /** "watchdog MACHINE on|off|broken|repaired|forget|timeout SECONDS|deadtime SECONDS". */
+  /** "watchdog MACHINE on|off|broken|repaired|pipe|forget|timeout SECONDS|deadtime SECONDS". */
   void command(String... words) {
     switch (words[2]) {
       case "on", "off" -> configure(words[2].equals("on"));
       case "broken", "repaired" -> setBroken(words[2].equals("broken"));
+      case "pipe" -> pipe = true;
       case "forget" -> storeWait(TakeoverWaits.NONE);
       case "timeout" -> fixTimeout(Integer.parseInt(words[3]));
       case "deadtime" -> setDeadtime(Duration.ofSeconds(Integer.parseInt(words[3])));
@@ -125,7 +127,7 @@ final class SimulatedWatchdog {
     open = true;
     seconds = fixedSeconds > 0 ? fixedSeconds : feed.timeoutSeconds();
     restartTimer();
-    return Optional.of(new Event.WatchdogFed(feed.timeoutSeconds(), seconds));
+    return Optional.of(new Event.WatchdogFed(feed.timeoutSeconds(), seconds, pipe));
   }
 
   void onPacketSent() {
@@ -185,7 +187,7 @@ final class SimulatedWatchdog {
   }
 
   private void expire() {
-    if (running && machine.runningTime() >= expiresAt && !machine.isSuspended()) {
+    if (running && !pipe && machine.runningTime() >= expiresAt && !machine.isSuspended()) {
       world.trace(machine.name(), "RESET by its watchdog");
       machine.powerCut();
       world.onDaemonExited(machine);

@@ -233,7 +233,7 @@ public final class Watchdog {
     return set instanceof Limit.Set ? set : timeoutIoctl(WDIOC_GETTIMEOUT, 0);
   }
 
-  private boolean isPipe() {
+  public boolean isPipe() {
     try {
       return ((int) Files.getAttribute(Path.of(device), "unix:mode") & S_IFMT) == S_IFIFO;
     } catch (IOException _) {

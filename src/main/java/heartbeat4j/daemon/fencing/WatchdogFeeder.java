@@ -17,6 +17,7 @@ final class WatchdogFeeder {
   private Optional<Watchdog> watchdog;
   private int requestedSeconds;
   private int actualSeconds;
+  private boolean pipe;
 
   /** Continues with a device that is already open, if there is one. */
   WatchdogFeeder(Supplier<Moment> clock, Optional<Watchdog> openWatchdog) {
@@ -62,7 +63,7 @@ final class WatchdogFeeder {
     if (defect.isPresent()) {
       return failureReport(defect.get());
     }
-    return Optional.of(new Event.WatchdogFed(seconds, actualSeconds));
+    return Optional.of(new Event.WatchdogFed(seconds, actualSeconds, pipe));
   }
 
   private Optional<Event.WatchdogReport> openDevice(String device) {
@@ -81,6 +82,7 @@ final class WatchdogFeeder {
       case Watchdog.Limit.Set(int actual) -> {
         requestedSeconds = seconds;
         actualSeconds = actual;
+        pipe = openWatchdog.isPipe();
         yield Optional.empty();
       }
       case Watchdog.Limit.Unchanged(String reason) -> {

@@ -171,7 +171,7 @@ public final class WatchdogManager {
 
   private void recordFeedResult(Event.WatchdogReport report) {
     switch (report) {
-      case Event.WatchdogFed(_, int seconds) -> {
+      case Event.WatchdogFed(_, int seconds, _) -> {
         feedOverdueAt = context.now().plus(Durations.divide(Duration.ofSeconds(seconds), 2));
         if (seconds != timeoutSeconds) {
           recordTimeout(seconds);

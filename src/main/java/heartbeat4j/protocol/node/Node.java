@@ -672,6 +672,7 @@ public final class Node implements ClusterView {
     assessment.continueFrom(previous.assessment);
     roleNotifier.continueFrom(previous.roleNotifier);
     condition.tiebreaker().continueFrom(previous.condition.tiebreaker());
+    condition.selfFence().continueFrom(previous.condition.selfFence());
   }
 
   /** Call before the first step of a generation that follows an {@link Action.Rejoin}. */

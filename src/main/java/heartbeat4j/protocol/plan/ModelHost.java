@@ -145,7 +145,7 @@ final class ModelHost {
       case Action.FeedWatchdog(int seconds, _) -> {
         if (seconds != watchdogSeconds) {
           watchdogSeconds = seconds;
-          post(new Event.WatchdogFed(seconds, seconds));
+          post(new Event.WatchdogFed(seconds, seconds, /* pipe= */ false));
         }
       }
       case Action.EndSelfFence _ -> watchdogSeconds = 0;

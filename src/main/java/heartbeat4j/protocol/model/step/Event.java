@@ -145,8 +145,13 @@ public sealed interface Event {
   /** The result of an {@link Action.FeedWatchdog}. */
   sealed interface WatchdogReport extends Event {}
 
-  /** The device runs, perhaps with another timeout than the requested one. */
-  record WatchdogFed(int requestedSeconds, int actualSeconds) implements WatchdogReport {}
+  /**
+   * The device runs, perhaps with another timeout than the requested one.
+   *
+   * @param pipe a named pipe stands in for the device
+   */
+  record WatchdogFed(int requestedSeconds, int actualSeconds, boolean pipe)
+      implements WatchdogReport {}
 
   /** The device cannot be opened or written, or its timeout is unknown. */
   record WatchdogFailed(String reason) implements WatchdogReport {}

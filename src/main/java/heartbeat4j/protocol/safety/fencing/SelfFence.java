@@ -70,6 +70,12 @@ public final class SelfFence implements WatchdogGuard {
   /** The timeout that the device reported last; 0 before it has been opened. */
   private int deviceTimeoutSeconds;
 
+  /**
+   * How long after this process's last feed a working device resets the node. Empty before the
+   * first feed, and for a named pipe, which stands in for the device in a rehearsal.
+   */
+  private Optional<Duration> resetDelay = Optional.empty();
+
   private Optional<String> fault = Optional.empty();
   private Moment fedAt = Moment.LONG_AGO;
   private Moment feedWithheldSince = Moment.NEVER;
@@ -90,6 +96,14 @@ public final class SelfFence implements WatchdogGuard {
   public void restorePreviousState(List<Group> leftRunning, TakeoverWaits storedWait) {
     heldGroups.addLeftRunning(leftRunning);
     peerWatchdogs.restoreTakeoverWait(storedWait);
+  }
+
+  /** The device's timer keeps running when this process begins a new generation. */
+  public void continueFrom(SelfFence previous) {
+    if (active) {
+      resetDelay = previous.resetDelay;
+      feedWithheldSince = previous.feedWithheldSince;
+    }
   }
 
   public void setPolicy(Policy changed) {
@@ -114,11 +128,12 @@ public final class SelfFence implements WatchdogGuard {
     arming = false;
     switch (report) {
       case Event.WatchdogFailed(String reason) -> fault = Optional.of(reason);
-      case Event.WatchdogFed(int requested, int actual) -> {
+      case Event.WatchdogFed(int requested, int actual, boolean pipe) -> {
         // A device that cannot follow a reload keeps a timeout that the voters wait for.
         boolean covered = actual <= requested || (wasArmed && actual <= deviceTimeoutSeconds);
         fault = covered ? Optional.empty() : Optional.of(describeExcessTimeout(requested, actual));
         deviceTimeoutSeconds = actual;
+        resetDelay = pipe ? Optional.empty() : Optional.of(Duration.ofSeconds(actual));
       }
     }
     if (fault.isPresent() && before.isEmpty()) {
@@ -221,11 +236,15 @@ public final class SelfFence implements WatchdogGuard {
 
   /**
    * When the daemon reboots the machine itself, because the device has failed and cannot reset it.
+   * No call reveals a failure after the last feed, but a working device has reset it by then.
    */
   private Moment rebootAt() {
-    return fault.isEmpty() || rebooting
-        ? Moment.NEVER
-        : feedWithheldSince.plus(Duration.ofSeconds(appliedTimeoutSeconds()));
+    if (rebooting) {
+      return Moment.NEVER;
+    }
+    return fault.isPresent()
+        ? feedWithheldSince.plus(Duration.ofSeconds(appliedTimeoutSeconds()))
+        : resetDelay.map(feedWithheldSince::plus).orElse(Moment.NEVER);
   }
 
   private int appliedTimeoutSeconds() {
@@ -237,6 +256,7 @@ public final class SelfFence implements WatchdogGuard {
     wanted = Optional.empty();
     applied = Optional.empty();
     deviceTimeoutSeconds = 0;
+    resetDelay = Optional.empty();
     fault = Optional.empty();
     outbox.addBeforeExitOrRejoin(new Action.EndSelfFence());
   }
