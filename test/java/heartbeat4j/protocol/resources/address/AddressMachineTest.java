@@ -8,6 +8,7 @@ import static heartbeat4j.protocol.model.Fixture.THEIR_GENERATION;
 import static heartbeat4j.protocol.model.Fixture.millis;
 import static heartbeat4j.protocol.model.Fixture.seconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.membership.Peer;
@@ -369,6 +370,23 @@ class AddressMachineTest implements ClusterView {
     sendHeartbeats(30, lease);
 
     assertEquals(renewals, actionsOfType(AddressAction.Renew.class).size());
+  }
+
+  @Test
+  void addressThatAQueryHasFoundIsStillRenewedAfterItsStartFails() {
+    start(FIRST);
+    JobId start = new JobId(jobs);
+    sendHeartbeats(1, 6);
+    submit(Verb.STATUS, FIRST);
+    machine.onJobEnded(
+        now, new Event.ScriptFinished(new JobId(jobs), new ScriptResult(0, false, "running", "")));
+    machine.onJobEnded(now, new Event.ScriptFinished(start, new ScriptResult(1, false, "", "")));
+    drain();
+    actions.clear();
+
+    sendHeartbeats(6, 6);
+
+    assertFalse(actionsOfType(AddressAction.Renew.class).isEmpty());
   }
 
   @Test

@@ -274,7 +274,8 @@ public final class AddressMachine {
       finishJob(job, result);
     } else {
       entry.lateAdds = 0;
-      entry.transitionTo(State.ABSENT);
+      // Another group may have found the address meanwhile, and now depends on its lease.
+      entry.transitionUnlessHeld(State.ABSENT);
       if (!trySkipAddress(now, job, result)) {
         finishJob(job, result);
       }
