@@ -46,6 +46,12 @@ public final class HealthComparison {
         electorate.healthPenaltyOf(node, claim));
   }
 
+  /** Whether this node is unhealthy for the bundle regardless of other groups' failures. */
+  boolean isUnhealthyWithoutColocation(ClaimState claim) {
+    HealthPenalty penalty = checks.penaltyWithoutColocation();
+    return claim.bundle().anyGroupMatches(it -> penalty.penaltyFor(it) == HealthPenalty.UNHEALTHY);
+  }
+
   /** A clause that lists this node's health problems for the bundle; may be empty. */
   public String describeLocalProblems(ClaimState claim) {
     if (electorate.ownPenalty().isNone()) {

@@ -31,6 +31,9 @@ public final class Preemption {
   private final FlapDamping damping = new FlapDamping();
   private int toleratedAdvantage;
 
+  /** Set at a manual move and while it is tolerated: the group's own checks fail here. */
+  private boolean wasUnhealthy;
+
   /** Set when the group was handed over to this node; cleared once it runs here. */
   private boolean awaitingFirstStart;
 
@@ -61,6 +64,7 @@ public final class Preemption {
       manualPlacement.holdUntil(limit.isPositive() ? now.plus(limit) : Moment.NEVER);
     }
     toleratedAdvantage = manual ? bestPeerHealthAdvantage(now) : 0;
+    wasUnhealthy = health.isUnhealthyWithoutColocation(claim);
   }
 
   /** This node owns the group again, under a manual move that precedes a restart. */
@@ -68,6 +72,7 @@ public final class Preemption {
     awaitingFirstStart = true;
     manualPlacement.holdUntil(moveEnd);
     toleratedAdvantage = bestPeerHealthAdvantage(now);
+    wasUnhealthy = health.isUnhealthyWithoutColocation(claim);
   }
 
   /** A handover has failed at a stop: the group is restarted here before the next attempt. */
@@ -146,6 +151,7 @@ public final class Preemption {
         electorate.failsRequiredCheck(electorate.self(), claim)
             ? 0
             : Math.min(toleratedAdvantage, advantage);
+    endToleranceOnNewFailure();
     Optional<Move> move =
         advantage > toleratedAdvantage ? evaluateHealthMove(now, advantage) : evaluateFailback(now);
     if (deferralReason.isEmpty() && move.isPresent() && !now.hasReached(retryAt)) {
@@ -164,6 +170,17 @@ public final class Preemption {
       return Optional.empty();
     }
     return move;
+  }
+
+  /** The penalty cannot rise further while another group's failure keeps it at the maximum. */
+  private void endToleranceOnNewFailure() {
+    if (toleratedAdvantage == HealthPenalty.UNHEALTHY) {
+      boolean unhealthy = health.isUnhealthyWithoutColocation(claim);
+      if (unhealthy && !wasUnhealthy) {
+        toleratedAdvantage = 0;
+      }
+      wasUnhealthy = unhealthy;
+    }
   }
 
   private Optional<Move> evaluateHealthMove(Moment now, int advantage) {
