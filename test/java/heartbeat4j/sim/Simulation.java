@@ -349,6 +349,7 @@ final class Simulation {
    */
   private void requireNoAlarm() {
     awaitStopsOfRemovedResources();
+    awaitRepeatedStrayChecks();
     long end = world.now() + livenessBound();
     long risenAndReported = world.checks().risenAt() + timing.keepalive().toNanos();
     if (world.now() < risenAndReported) {
@@ -361,6 +362,17 @@ final class Simulation {
       awaitLiveness();
     }
     world.verifier().verdicts().requireNoAlarm();
+  }
+
+  /** A failed check clears no report of a stray copy, and the next one follows after 30 s. */
+  private void awaitRepeatedStrayChecks() {
+    long interval = 30 * Time.SECOND;
+    if (world.machines().stream()
+        .filter(it -> it.scripts().hasFailedSince(Verb.STATUS, world.now() - interval))
+        .anyMatch(it -> Verdicts.reports(it, "stray_resource"))) {
+      world.scheduler().runUntil(world.now() + interval);
+      awaitLiveness();
+    }
   }
 
   /** A removed resource whose stop has failed runs until the retry, which is rightly reported. */

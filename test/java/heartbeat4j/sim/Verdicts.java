@@ -18,6 +18,13 @@ final class Verdicts {
 
   private Verdicts() {}
 
+  /** Whether the machine's daemon reports the problem with this code. */
+  static boolean reports(Machine machine, String code) {
+    return document(machine).stream()
+        .flatMap(it -> StatusProblems.of(it).list().stream())
+        .anyMatch(it -> it.code().id().equals(code));
+  }
+
   /** The verdict, the problems and the notes, as lines of a scenario's transcript. */
   static List<String> describe(Machine machine) {
     return document(machine).stream()
