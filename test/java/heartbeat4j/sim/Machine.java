@@ -482,6 +482,11 @@ final class Machine {
     }
   }
 
+  /** The packets with a wrong signature that the running daemon has received. */
+  int badSignatureCount() {
+    return daemon.map(SimulatedProcess::badSignatureCount).orElse(0);
+  }
+
   /** The file members, which survives a power cut. */
   MemberState members() {
     return members;

@@ -12,6 +12,7 @@ import java.util.List;
 abstract class TranscriptEffects implements Effects {
   private final World world;
   private final NodeName nodeName;
+  private int badSignatureCount;
 
   TranscriptEffects(World world, NodeName nodeName) {
     this.world = world;
@@ -35,6 +36,13 @@ abstract class TranscriptEffects implements Effects {
   @Override
   public void onPacketDropped(LinkName link, DropReason reason, String text) {
     world.trace(nodeName, "rejected on " + link + ": " + reason);
+    if (reason == DropReason.BAD_SIGNATURE) {
+      badSignatureCount++;
+    }
+  }
+
+  int badSignatureCount() {
+    return badSignatureCount;
   }
 
   @Override

@@ -5,21 +5,22 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Applies the manual's remedy for an owner that has fallen silent without an armed watchdog: the
- * operator powers it off and runs {@code ha fence-confirm}.
+ * Applies the manual's remedy for an owner that has fallen silent without an armed watchdog, and
+ * for a peer that has sent only packets that fail authentication: the operator powers it off and
+ * runs {@code ha fence-confirm}.
  */
 final class UnguardedNodes {
   private UnguardedNodes() {}
 
   /** Looks for such a node for as long as some machines are absent. */
   static void confirmWhile(World world, List<Machine> present, BooleanSupplier stillAbsent) {
-    if (Row.of(world) != Row.WATCHDOG || !stillAbsent.getAsBoolean()) {
+    if (!stillAbsent.getAsBoolean()) {
       return;
     }
     for (Machine absent : world.machines()) {
       if (!present.contains(absent)) {
         present.stream()
-            .filter(it -> wasLastSeenUnarmed(world, it, absent))
+            .filter(it -> wasLastSeenUnarmed(world, it, absent) || awaitsKey(world, it))
             .forEach(it -> confirm(it, absent));
       }
     }
@@ -33,9 +34,17 @@ final class UnguardedNodes {
   private static boolean wasLastSeenUnarmed(World world, Machine machine, Machine absent) {
     long deadtime = world.timing().deadtime().toNanos();
     long silence = world.verifier().silence(machine, absent);
-    return silence > deadtime
+    return Row.of(world) == Row.WATCHDOG
+        && silence > deadtime
         && silence < world.now()
         && absent.watchdog().wasBrokenSince(world.now() - silence - deadtime);
+  }
+
+  /** Damaged packets look like those of a peer with another key. */
+  private static boolean awaitsKey(World world, Machine machine) {
+    return !(world.clusterSetup().isMultiNode() && world.clusterSetup().quorum())
+        && machine.badSignatureCount() >= 3
+        && Verdicts.reports(machine, "peer_key_differs");
   }
 
   private static void confirm(Machine by, Machine absent) {
