@@ -7,6 +7,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.SelfFenceState;
 import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.policy.VoteLease;
 import heartbeat4j.protocol.model.policy.WatchdogTiming;
 import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.Outbox;
@@ -35,10 +36,7 @@ final class PeerWatchdogs {
   private final Moment startedAt;
   private final Map<NodeName, Unconfigured> unconfigured = new TreeMap<>();
 
-  /** The peers whose vote timeout is advertised, not just assumed. */
-  private final Set<NodeName> peersWithReport = new TreeSet<>();
-
-  /** The peers that have acknowledged this generation; their reports replace an inherited wait. */
+  /** The peers that have acknowledged this generation; their vote timeouts are not just assumed. */
   private final Set<NodeName> acknowledgingPeers = new TreeSet<>();
 
   private TakeoverWaits inheritedWait = TakeoverWaits.NONE;
@@ -77,31 +75,32 @@ final class PeerWatchdogs {
   /** Stores a changed wait before the heartbeat that promises it is sent. */
   void updateStoredTakeoverWait(
       Moment now, Policy policy, Electorate electorate, Duration ownWait) {
-    Duration longest = Durations.longer(ownWait, unlessElapsed(now, inheritedWait.longest()));
+    // The next daemon may start with a shorter deadtime, while the votes of this one still count.
+    Duration voteTimeout = policy.requiresMajority() ? VoteLease.timeoutOf(policy) : Duration.ZERO;
+    Duration longest =
+        Durations.longer(
+            Durations.longer(ownWait, voteTimeout), unlessElapsed(now, inheritedWait.longest()));
     SortedMap<NodeName, Duration> byPeer = new TreeMap<>();
-    Duration configured = configuredWait(policy);
+    Duration configured = Durations.longer(configuredWait(policy), voteTimeout);
     for (PeerOwnershipState member : electorate.peers()) {
       if (selfFenceState(member) != SelfFenceState.OFF) {
         unconfigured.remove(member.name());
       } else if (policy.quorum().selfFence() && member.peer().hasBeenSeen()) {
         recordPeerWithoutSelfFence(now, member);
       }
-      member.ownershipReport().ifPresent(_ -> peersWithReport.add(member.name()));
       if (member.hasTwoWayContact()) {
         acknowledgingPeers.add(member.name());
       }
+      // A peer that has never acknowledged this generation has received none of its votes.
       boolean promised =
-          selfFenceState(member) != SelfFenceState.OFF
-              || (policy.requiresMajority() && hasLongerVoteTimeout(now, electorate, member));
+          acknowledgingPeers.contains(member.name())
+              && (selfFenceState(member) != SelfFenceState.OFF
+                  || (policy.requiresMajority() && hasLongerVoteTimeout(now, voteTimeout, member)));
       Duration wait =
-          promised && acknowledgingPeers.contains(member.name())
-              ? Duration.ZERO
+          promised
+              ? member.voteTimeout()
               : unlessElapsed(now, inheritedWait.forPeer(member.name()));
-      // A peer that has never reported has received no vote, so nothing was promised to it.
-      if (promised && peersWithReport.contains(member.name())) {
-        wait = Durations.longer(wait, member.voteTimeout());
-        longest = Durations.longer(longest, wait);
-      }
+      longest = Durations.longer(longest, wait);
       // The configured wait applies anyway; including it saves a write at each first report.
       byPeer.put(member.name(), Durations.longer(wait, configured));
     }
@@ -122,10 +121,8 @@ final class PeerWatchdogs {
    * restart. That timeout must be stored, because the next daemon's startup wait relies on it.
    */
   private static boolean hasLongerVoteTimeout(
-      Moment now, Electorate electorate, PeerOwnershipState member) {
-    return member.peer().hasBeenSeen()
-        && !member.isGone(now)
-        && member.voteTimeout().compareTo(electorate.voteTimeout()) > 0;
+      Moment now, Duration ownTimeout, PeerOwnershipState member) {
+    return !member.isGone(now) && member.voteTimeout().compareTo(ownTimeout) > 0;
   }
 
   private void recordPeerWithoutSelfFence(Moment now, PeerOwnershipState member) {
