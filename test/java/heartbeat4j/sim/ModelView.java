@@ -5,7 +5,6 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.MemberList;
 import heartbeat4j.protocol.model.policy.Policy;
-import heartbeat4j.protocol.model.policy.VoteLease;
 import heartbeat4j.protocol.model.resource.GroupName;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
 /** One daemon generation's view of all its peers, with the conditions that several rules share. */
 final class ModelView {
   private final Generation generation;
-  private final Moment startedAt;
   private final Map<NodeName, ModelPeer> peers = new LinkedHashMap<>();
 
   /** The senders that ha.cf does not list; a former member may back this node. */
@@ -27,7 +25,6 @@ final class ModelView {
 
   ModelView(Moment now, Policy policy, Generation generation) {
     this.now = now;
-    this.startedAt = now;
     this.policy = policy;
     this.generation = generation;
     policy.peers().forEach(name -> peers.put(name, new ModelPeer(name, now, policy)));
@@ -133,21 +130,9 @@ final class ModelView {
     return occupants(group).map(ModelPeer::name).findFirst();
   }
 
-  /**
-   * Rule 7: a peer other than the candidate that may run the group. Not in the models: a voter
-   * disregards the claim of a peer that has restarted and not yet reported, once its own earlier
-   * votes have expired, unless it relies on fencing and a majority. Rule 1 still protects that
-   * peer's groups.
-   */
+  /** Rule 7: a peer other than the candidate that may run the group. */
   Optional<NodeName> conflictingPeerForVote(GroupName group, NodeName candidate) {
-    boolean disregardsRestarted =
-        now.hasReached(startedAt.plus(VoteLease.timeoutOf(policy)))
-            && !(policy.fenceDevice().isPresent() && policy.requiresMajority());
-    return occupants(group)
-        .filter(it -> it.isReportCurrent() || !disregardsRestarted)
-        .map(ModelPeer::name)
-        .filter(it -> !it.equals(candidate))
-        .findFirst();
+    return occupants(group).map(ModelPeer::name).filter(it -> !it.equals(candidate)).findFirst();
   }
 
   private Stream<ModelPeer> occupants(GroupName group) {

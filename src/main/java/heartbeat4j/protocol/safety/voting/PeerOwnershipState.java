@@ -110,9 +110,15 @@ public final class PeerOwnershipState implements OnlyPeer {
 
   /** For a peer without a current report. */
   private boolean mayRunAnything(Moment now) {
-    // A restart voids its report, but stops none of its resources.
-    boolean restarted = hasEverReported && report.received().isEmpty();
-    return peer.isAlive() || mustBeFenced() || (restarted && !isGone(now));
+    return peer.isAlive() || mustBeFenced() || isUnreportedSinceRestart(now);
+  }
+
+  /** A restart voids the peer's report, but stops none of its resources. */
+  boolean isUnreportedSinceRestart(Moment now) {
+    return state instanceof Unverified
+        && hasEverReported
+        && report.received().isEmpty()
+        && !isGone(now);
   }
 
   /** Whether the peer can be assumed to run nothing, regardless of any votes. */

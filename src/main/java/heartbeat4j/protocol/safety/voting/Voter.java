@@ -79,7 +79,9 @@ final class Voter {
     return !electorate.memberChange().blocksStarts()
         && isFreeOfEarlierVotes(now)
         && !electorate.anyPeerMatches(
-            it -> !it.name().equals(node) && it.stance(now, group).mayBeRunning());
+            it ->
+                !it.name().equals(node)
+                    && (it.stance(now, group).mayBeRunning() || it.isUnreportedSinceRestart(now)));
   }
 
   /** The groups in haresources, plus any that a peer reports: its file may be newer. */
