@@ -99,6 +99,8 @@ public final class Peer {
   private Moment oneWaySince = Moment.NEVER;
   private Moment lastHeartbeatAt;
   private long lastHeartbeatSequence;
+  private Moment receivedSince = Moment.NEVER;
+  private long clockOffsetSeconds;
   private Duration deadtime;
   private long acknowledgedSequence;
   private AddressReport addresses = AddressReport.NONE;
@@ -352,6 +354,12 @@ public final class Peer {
     return !isAlive() || now.hasReached(lastHeartbeatAt.plus(limit));
   }
 
+  /** Whether its heartbeats since the last silence of a deadtime span at least that long. */
+  public boolean hasBeenReceivedFor(Duration time) {
+    return !receivedSince.equals(Moment.NEVER)
+        && lastHeartbeatAt.hasReached(receivedSince.plus(time));
+  }
+
   public PeerEndpoints endpoints() {
     return endpoints;
   }
@@ -411,7 +419,10 @@ public final class Peer {
     return new Receipt(Classification.MESSAGE, change, linkCameUp);
   }
 
-  private void recordHeartbeat(Moment now, long sequence, Body.Status status) {
+  private void recordHeartbeat(Moment now, Message.Header header, Body.Status status) {
+    if (isSilentFor(now, deadtime)) {
+      receivedSince = now;
+    }
     seen = true;
     departed = false;
     lastHeartbeatAt = now;

@@ -184,6 +184,9 @@ public final class PeerOwnershipState implements OnlyPeer {
    * reports that it cannot take anything itself. That report expires after the peer's deadtime,
    * even if degraded local health keeps the peer alive for longer.
    *
+   * <p>After a silence, this node may have sent the same report. It must have expired first, or
+   * each node would take the group without the other's vote.
+   *
    * @param tiebreakerReached whether this node reaches the tie-breaker, or none is configured
    */
   void updateAbstention(Moment now, Generation ownGeneration, boolean tiebreakerReached) {
@@ -193,6 +196,7 @@ public final class PeerOwnershipState implements OnlyPeer {
             && isLiveMember()
             && !peer.isSilentFor(now, peer.deadtime())
             && hasOneWayLink(now)
+            && peer.hasBeenReceivedFor(policy.timing().deadtime())
             && (report.received().filter(it -> !it.quorate()).isPresent()
                 || mustFenceUs(now, ownGeneration));
   }
