@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
 
 /** The state of one peer: its generation, status, links and the content of its last heartbeat. */
 public final class Peer {
@@ -285,6 +286,14 @@ public final class Peer {
     return lastHeartbeatAt;
   }
 
+  /**
+   * The peer's system time less the local monotonic time, at its last heartbeat. It varies by a
+   * second through rounding, and rises if the local clock stops or the peer's is set forward.
+   */
+  public long clockOffsetSeconds() {
+    return clockOffsetSeconds;
+  }
+
   public long lastHeartbeatSequence() {
     return lastHeartbeatSequence;
   }
@@ -409,7 +418,7 @@ public final class Peer {
     // A heartbeat counts even if other messages have overtaken it.
     if (message.body() instanceof Body.Status status && header.sequence() > lastHeartbeatSequence) {
       boolean returned = isDead() && change == PeerChange.NONE;
-      recordHeartbeat(now, header.sequence(), status);
+      recordHeartbeat(now, header, status);
       endpoints = endpoints.withMacsOf(message);
       version = PeerVersion.of(message, status);
       advertisedLinks = Message.findFieldValue(message.extra(), LINKS_FIELD).orElse("");
@@ -426,7 +435,8 @@ public final class Peer {
     seen = true;
     departed = false;
     lastHeartbeatAt = now;
-    lastHeartbeatSequence = sequence;
+    lastHeartbeatSequence = header.sequence();
+    clockOffsetSeconds = header.sentAt() - TimeUnit.NANOSECONDS.toSeconds(now.nanos());
     setState(status.state());
     status.deadtimeMillis().ifPresent(millis -> deadtime = Duration.ofMillis(millis));
     addresses = status.addresses();

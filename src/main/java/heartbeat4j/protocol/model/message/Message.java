@@ -46,7 +46,7 @@ public record Message(Header header, Body body, List<Text> extra) {
    * The fields that every message carries.
    *
    * @param sequence from 1 within one generation; 0 for the types that have none ("NS_...")
-   * @param sentAt Unix seconds, informational; stamped when the message leaves
+   * @param sentAt Unix seconds; stamped when the message leaves
    * @param load first line of /proc/loadavg, informational; may be empty
    * @param destination absent for a message to all nodes
    * @param destinationUuid takes precedence over the name if known

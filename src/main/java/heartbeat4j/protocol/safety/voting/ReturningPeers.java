@@ -26,12 +26,16 @@ final class ReturningPeers {
     /** When this node sent the heartbeat that the peer acknowledged in that contact. */
     Moment acknowledgedAt = Moment.LONG_AGO;
 
+    long clockOffsetSeconds;
+
     /** Set while the peer is dead; cleared when it is back. */
     boolean wasDead;
 
     /** Set while the peer lists this node as dead; cleared once it has ceased to. */
     boolean declaredUsDead;
   }
+
+  private static final String PAUSED = "this node was paused, and a peer may have run the group";
 
   private final Electorate electorate;
   private final Map<NodeName, Contact> contacts = new TreeMap<>();
@@ -42,6 +46,9 @@ final class ReturningPeers {
    */
   private Moment staleVotesExpireAt = Moment.NEVER;
 
+  /** What to repeat when those votes have expired. */
+  private Reclaim reclaimAfterPause = Reclaim.ofAddresses(PAUSED);
+
   ReturningPeers(Electorate electorate) {
     this.electorate = electorate;
   }
@@ -50,7 +57,7 @@ final class ReturningPeers {
   void update(Moment now, Collection<ClaimState> claims) {
     if (now.hasReached(staleVotesExpireAt)) {
       staleVotesExpireAt = Moment.NEVER;
-      reclaimAfterPause(claims);
+      requestReclaimAfterPause(claims);
     }
     for (PeerOwnershipState member : electorate.peers()) {
       Contact contact = contacts.computeIfAbsent(member.name(), _ -> new Contact());
@@ -61,12 +68,19 @@ final class ReturningPeers {
               .filter(it -> it.declaredDead().contains(electorate.self()))
               .isPresent();
       contact.wasDead |= member.peer().isDead();
-      if (listsUsAsDead && !contact.declaredUsDead && isTooEarlyToBeDead(now, contact)) {
-        staleVotesExpireAt = now.plus(electorate.policy().voteHoldTime());
+      if (listsUsAsDead
+          && !contact.declaredUsDead
+          && (isTooEarlyToBeDead(now, contact) || hasLocalClockFallenBehind(member, contact))) {
+        onPauseFound(now, Reclaim.ofAll(PAUSED));
       }
       contact.declaredUsDead |= listsUsAsDead;
       if (!member.hasTwoWayContact() || listsUsAsDead) {
         continue;
+      }
+      if (!member.peer().generation().equals(contact.generation)
+          && hasLocalClockFallenBehind(member, contact)) {
+        // A reboot may also have set the peer's clock forward, so nothing is notified.
+        onPauseFound(now, Reclaim.ofAddresses(PAUSED));
       }
       findDoubt(member, contact)
           .ifPresent(
@@ -77,6 +91,7 @@ final class ReturningPeers {
       contact.generation = member.peer().generation();
       contact.at = member.peer().lastHeartbeatAt();
       contact.acknowledgedAt = member.lastContactAt();
+      contact.clockOffsetSeconds = member.peer().clockOffsetSeconds();
       contact.wasDead = false;
       contact.declaredUsDead = false;
     }
@@ -89,12 +104,24 @@ final class ReturningPeers {
     return !now.hasReached(contact.acknowledgedAt.plus(half).plus(half));
   }
 
-  private void reclaimAfterPause(Collection<ClaimState> claims) {
+  /** Finds a pause that is followed by a partition, or during which the peer has restarted. */
+  private static boolean hasLocalClockFallenBehind(PeerOwnershipState member, Contact contact) {
+    return !contact.generation.equals(Generation.UNKNOWN)
+        && member.peer().clockOffsetSeconds() - contact.clockOffsetSeconds > 1;
+  }
+
+  private void onPauseFound(Moment now, Reclaim reclaim) {
+    if (staleVotesExpireAt.equals(Moment.NEVER) || reclaim.notifies()) {
+      reclaimAfterPause = reclaim;
+    }
+    staleVotesExpireAt = now.plus(electorate.policy().voteHoldTime());
+  }
+
+  private void requestReclaimAfterPause(Collection<ClaimState> claims) {
     if (electorate.majority().isRequired() && electorate.policy().fenceDevice().isEmpty()) {
-      Reclaim reclaim = Reclaim.ofAll("this node was paused, and a peer may have run the group");
       claims.stream()
           .filter(it -> it.stance().mayBeRunning())
-          .forEach(it -> it.requestReclaim(reclaim));
+          .forEach(it -> it.requestReclaim(reclaimAfterPause));
     }
   }
 
