@@ -62,6 +62,10 @@ final class Regrouping {
   private Policy policy;
   private boolean unfinished;
   private boolean reassignmentPending;
+
+  /** A removed line is still being probed, so its resources may turn out to be running. */
+  private boolean probePending;
+
   private long revision;
 
   Regrouping(
@@ -131,7 +135,7 @@ final class Regrouping {
 
   /** Whether running resources have yet to be regrouped or stopped to match haresources. */
   boolean isInProgress() {
-    return reassignmentPending || !moving.isEmpty() || !leavingResources.isEmpty();
+    return reassignmentPending || probePending || !moving.isEmpty() || !leavingResources.isEmpty();
   }
 
   /** Whether a partly disabled line still has one of its disabled resources here. */
@@ -215,7 +219,9 @@ final class Regrouping {
   private void regroup() {
     moving.clear();
     receiving.clear();
+    probePending = false;
     for (GroupRunner from : List.copyOf(runners.values())) {
+      probePending |= from.state() == GroupState.UNKNOWN && !lines.containsKey(from.group().name());
       boolean blocked = from.state() == GroupState.BLOCKED;
       if (hasLeavingResources(from) && !blocked && !moveResources(from)) {
         moving.add(from.group().name());
