@@ -30,6 +30,7 @@ import heartbeat4j.linux.state.PidFile;
 import heartbeat4j.linux.state.UuidFile;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.protocol.model.Generation;
+import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.resources.address.AddressEvent;
@@ -199,8 +200,9 @@ public final class Daemon {
             engine,
             components.auxiliaryServices().watchdog()::feed,
             () -> {
-              priority.update(context.now(), engine.config().policy().timing().deadtime());
-              pingSystemdWatchdog(context);
+              Moment now = context.now();
+              priority.update(now, engine.config().policy().timing().deadtime());
+              process.systemd().pingWatchdog(now, reason -> process.log(WARN, reason));
               components.sampleGroupPlacements(engine);
               rehearsal.startIfDue(engine);
             });
@@ -208,10 +210,6 @@ public final class Daemon {
     process.systemd().notifyStopping();
     process.log(INFO, configuration.self() + " Heartbeat shutdown complete.");
     return 0;
-  }
-
-  private void pingSystemdWatchdog(DaemonContext context) {
-    process.systemd().pingWatchdog(context.now(), reason -> process.log(WARN, reason));
   }
 
   private void requireReadableConfigFiles() throws StartRefusal {

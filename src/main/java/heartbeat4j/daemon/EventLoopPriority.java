@@ -38,9 +38,7 @@ final class EventLoopPriority {
 
   /** On the loop's thread, in each iteration. */
   void update(Moment now, Duration deadtime) {
-    long cpuNanos = threadCpuNanos.getAsLong();
-    if (cpuNanos - lastCpuNanos > ITERATION_CPU_MAX.toNanos()
-        && deadtime.compareTo(SHORT_DEADTIME) > 0) {
+    if (deadtime.compareTo(SHORT_DEADTIME) > 0 && wasIterationLong()) {
       if (resumeAt.equals(Moment.NEVER)) {
         suspend.run();
       }
@@ -49,6 +47,11 @@ final class EventLoopPriority {
       resumeAt = Moment.NEVER;
       resume.run();
     }
-    lastCpuNanos = cpuNanos;
+  }
+
+  private boolean wasIterationLong() {
+    long before = lastCpuNanos;
+    lastCpuNanos = threadCpuNanos.getAsLong();
+    return lastCpuNanos - before > ITERATION_CPU_MAX.toNanos();
   }
 }
