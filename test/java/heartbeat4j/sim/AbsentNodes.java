@@ -28,7 +28,7 @@ final class AbsentNodes {
   static Optional<AbsentNodes> draw(World world, Random random) {
     List<Machine> machines = new ArrayList<>(world.machines());
     Collections.shuffle(machines, random);
-    boolean quorum = world.clusterSetup().isMultiNode() && world.clusterSetup().quorum();
+    boolean quorum = world.clusterSetup().requiresMajority();
     int most = quorum ? (machines.size() - 1) / 2 : machines.size() - 1;
     List<Machine> absentMachines = machines.subList(0, 1 + random.nextInt(most));
     boolean dead = random.nextBoolean() || !quorum;

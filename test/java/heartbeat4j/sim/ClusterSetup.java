@@ -183,6 +183,10 @@ record ClusterSetup(
     return size() > 2;
   }
 
+  boolean requiresMajority() {
+    return isMultiNode() && quorum;
+  }
+
   int size() {
     return kinds.size();
   }

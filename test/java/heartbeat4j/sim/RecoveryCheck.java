@@ -88,8 +88,7 @@ final class RecoveryCheck {
   }
 
   private boolean canRun(Group group, List<Machine> up) {
-    boolean needsMajority = world.clusterSetup().isMultiNode() && world.clusterSetup().quorum();
-    return (!needsMajority || 2 * up.size() > world.machines().size())
+    return (!world.clusterSetup().requiresMajority() || 2 * up.size() > world.machines().size())
         && world.eligibleOwners(group).stream().anyMatch(up::contains);
   }
 

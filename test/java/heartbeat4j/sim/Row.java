@@ -20,7 +20,7 @@ enum Row {
     if (world.row().isPresent()) {
       return world.row().get();
     }
-    boolean quorum = world.clusterSetup().isMultiNode() && world.clusterSetup().quorum();
+    boolean quorum = world.clusterSetup().requiresMajority();
     if (world.fences().isPresent()) {
       return FENCING;
     }

@@ -369,7 +369,7 @@ final class Simulation {
     long interval = 30 * Time.SECOND;
     if (world.machines().stream()
         .filter(it -> it.scripts().hasFailedSince(Verb.STATUS, world.now() - interval))
-        .anyMatch(it -> Verdicts.reports(it, "stray_resource"))) {
+        .anyMatch(it -> !Verdicts.subjectsOf(it, "stray_resource").isEmpty())) {
       world.scheduler().runUntil(world.now() + interval);
       awaitLiveness();
     }

@@ -20,7 +20,7 @@ final class UnguardedNodes {
     for (Machine absent : world.machines()) {
       if (!present.contains(absent)) {
         present.stream()
-            .filter(it -> wasLastSeenUnarmed(world, it, absent) || awaitsKey(world, it))
+            .filter(it -> wasLastSeenUnarmed(world, it, absent) || awaitsKey(world, it, absent))
             .forEach(it -> confirm(it, absent));
       }
     }
@@ -41,10 +41,10 @@ final class UnguardedNodes {
   }
 
   /** Damaged packets look like those of a peer with another key. */
-  private static boolean awaitsKey(World world, Machine machine) {
-    return !(world.clusterSetup().isMultiNode() && world.clusterSetup().quorum())
+  private static boolean awaitsKey(World world, Machine machine, Machine absent) {
+    return !world.clusterSetup().requiresMajority()
         && machine.badSignatureCount() >= 3
-        && Verdicts.reports(machine, "peer_key_differs");
+        && Verdicts.subjectsOf(machine, "peer_key_differs").contains(absent.name().text());
   }
 
   private static void confirm(Machine by, Machine absent) {

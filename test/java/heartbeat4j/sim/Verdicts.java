@@ -3,6 +3,7 @@ package heartbeat4j.sim;
 import heartbeat4j.protocol.assessment.StatusDocuments;
 import heartbeat4j.protocol.model.status.Finding;
 import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblems;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +19,13 @@ final class Verdicts {
 
   private Verdicts() {}
 
-  /** Whether the machine's daemon reports the problem with this code. */
-  static boolean reports(Machine machine, String code) {
+  /** The nodes or groups for which the machine's daemon reports the problem with this code. */
+  static List<String> subjectsOf(Machine machine, String code) {
     return document(machine).stream()
         .flatMap(it -> StatusProblems.of(it).list().stream())
-        .anyMatch(it -> it.code().id().equals(code));
+        .filter(it -> it.code().id().equals(code))
+        .map(StatusProblem::subject)
+        .toList();
   }
 
   /** The verdict, the problems and the notes, as lines of a scenario's transcript. */
