@@ -63,7 +63,7 @@ final class Regrouping {
   private boolean unfinished;
   private boolean reassignmentPending;
 
-  /** A removed line is still being probed, so its resources may turn out to be running. */
+  /** A group is still being probed, so a resource that has left its line may be running. */
   private boolean probePending;
 
   private long revision;
@@ -221,7 +221,7 @@ final class Regrouping {
     receiving.clear();
     probePending = false;
     for (GroupRunner from : List.copyOf(runners.values())) {
-      probePending |= from.state() == GroupState.UNKNOWN && !lines.containsKey(from.group().name());
+      probePending |= from.state() == GroupState.UNKNOWN && !isWhollyInLine(from);
       boolean blocked = from.state() == GroupState.BLOCKED;
       if (hasLeavingResources(from) && !blocked && !moveResources(from)) {
         moving.add(from.group().name());
@@ -313,8 +313,11 @@ final class Regrouping {
 
   /** Whether the group may run a resource that its line no longer names. */
   private boolean hasLeavingResources(GroupRunner runner) {
-    return runner.mayHoldResources()
-        && !runner.group().resources().stream().allMatch(it -> isInLine(runner.group().name(), it));
+    return runner.mayHoldResources() && !isWhollyInLine(runner);
+  }
+
+  private boolean isWhollyInLine(GroupRunner runner) {
+    return runner.group().resources().stream().allMatch(it -> isInLine(runner.group().name(), it));
   }
 
   private boolean holds(GroupName group, Resource resource) {
