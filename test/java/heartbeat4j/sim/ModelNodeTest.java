@@ -444,16 +444,17 @@ class ModelNodeTest {
   }
 
   @Test
-  void restartedPeerKeepsItsClaimUntilEarlierVotesHaveExpired() {
+  void restartedPeerKeepsItsClaimUntilItIsGone() {
     alice = begin(UNFENCED);
-    now = now.plus(WAIT.dividedBy(2));
+    now = now.plus(WAIT.multipliedBy(2));
     receives(BOB, OWNING);
     restarts(BOB);
     receives(CAROL, ASKING);
 
     assertRejected("rule 7", () -> votesFor(CAROL));
 
-    now = now.plus(WAIT.dividedBy(2));
+    now = now.plus(WAIT.multipliedBy(2));
+    receives(CAROL, ASKING);
     votesFor(CAROL);
     assertEquals(List.of(ModelStep.VOTE_FOR_CANDIDATE), checked);
   }
