@@ -113,6 +113,16 @@ class AwaitedPeerTest extends AbstractEditedClusterTest {
   }
 
   @Test
+  void operatorOfTheRandomRunsEndsNoWaitThatAnotherKeyHasNotCaused() {
+    bootWithoutAlice("alice bob fence wait_for_all");
+
+    UnguardedNodes.confirmWhile(cluster.world(), List.of(cluster.machine("bob")), () -> true);
+    cluster.run(30);
+
+    assertEquals(List.of(Kind.WAITING_FOR_ALL), obstacles("bob"));
+  }
+
+  @Test
   void waitForAllEndsWhenAReloadTurnsItOff() {
     bootWithoutAlice("alice bob fence wait_for_all");
 

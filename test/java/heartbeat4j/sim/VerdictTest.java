@@ -172,6 +172,18 @@ class VerdictTest {
   }
 
   @Test
+  void strayCopyThatIsStillReportedAfterTheNextCheckIsAViolation() {
+    start();
+    bob.scripts().startByHand(new ResourceSlot(WEB, 1));
+    run(45);
+    assertTrue(codes(bob).contains(Code.STRAY_RESOURCE));
+
+    run(30);
+
+    assertThrows(Violation.class, world.verifier().verdicts()::requireNoAlarm);
+  }
+
+  @Test
   void alarmInAHealthyClusterIsAViolation() {
     start();
     world.verifier().verdicts().requireNoAlarm();
