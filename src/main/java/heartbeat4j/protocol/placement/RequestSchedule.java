@@ -36,7 +36,12 @@ public final class RequestSchedule {
     boolean held = claim.stance().mayBeRunning();
     boolean unowned = willing && !mayRunOnPeer && !held;
     unownedSince = unowned ? Moment.earlier(unownedSince, now) : Moment.NEVER;
-    everHeld = everHeld || held || electorate.isHeldByPeer(now, claim.name());
+    // An owner that hands the bundle over before starting it never reports that it holds it.
+    everHeld =
+        everHeld
+            || held
+            || electorate.isHeldByPeer(now, claim.name())
+            || ranking.pendingHandover(claim).isPresent();
   }
 
   /** Delays the next request. The vote may be split, so a higher-priority node retries sooner. */
