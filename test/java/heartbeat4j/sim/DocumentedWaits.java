@@ -4,13 +4,15 @@ import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.policy.Monitor;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.resources.GroupRunner;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /**
  * The waits that the manual adds to the liveness bound. Each applies only while its cause is
- * present on the simulated hosts. Only the local health score is taken from a daemon.
+ * present on the simulated hosts. Only the local health score and flap damping are taken from a
+ * daemon.
  */
 final class DocumentedWaits {
   private static final long RETRY = GroupRunner.RETRY.toNanos();
@@ -96,14 +98,26 @@ final class DocumentedWaits {
     return 1 + machine.status().orElseThrow().condition().health() / 2.0;
   }
 
-  /** A failed start is retried if no other node can take the group, or a part of it runs. */
+  /**
+   * A failed start is retried if no other node can take the group, a part of it runs, or flap
+   * damping holds it.
+   */
   private boolean awaitsStartRetry(Group group, List<Machine> owners) {
     long remembered = HealthReport.FAILED_START_TIMEOUT.toNanos();
     boolean failedEverywhere =
         owners.stream().allMatch(it -> failedWithin(it, Verb.START, remembered));
     return owners.stream()
         .filter(it -> failedWithin(it, Verb.START, RETRY))
-        .anyMatch(it -> failedEverywhere || it.scripts().runsAny(group.name()));
+        .anyMatch(
+            it ->
+                failedEverywhere || it.scripts().runsAny(group.name()) || isFlapDamped(group, it));
+  }
+
+  private static boolean isFlapDamped(Group group, Machine machine) {
+    return machine.status().orElseThrow().groups().stream()
+        .filter(it -> it.name().equals(group.name()))
+        .flatMap(it -> it.ownership().stream())
+        .anyMatch(Status.Ownership::damped);
   }
 
   /**

@@ -46,6 +46,33 @@ class RecoveryCheckTest {
                 """);
   }
 
+  @Test
+  void flappingGroupWhoseFailedStartIsNotRetriedIsAViolation() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
+                nodes alice bob
+                auto_failback off
+                flap_damping 2 300
+                group alice web
+                > start alice
+                > start bob
+                > run 3s
+                > move web bob on alice
+                > run 1s
+                > move web alice on alice
+                > run 1s
+                > fail web on bob start 1
+                > move web bob on alice
+                > run 1s
+                > expect-recovery
+                > run 50s
+                > pause alice
+                > pause bob
+                > run 40s
+                """);
+  }
+
   private static void assertViolation(String expected, String scenario) {
     String message =
         assertThrows(Violation.class, () -> Scenario.play(scenario.lines().toList())).getMessage();
