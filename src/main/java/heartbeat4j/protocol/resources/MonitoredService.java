@@ -61,7 +61,9 @@ final class MonitoredService {
   private final Monitor.Method method;
   private Moment nextCheckAt = Moment.NEVER;
 
-  /** When the next confirmation check is due; never after a success or a regular check. */
+  /**
+   * When the next confirmation check is due; never after a success or a conclusive regular check.
+   */
   private Moment confirmationAt = Moment.NEVER;
 
   private boolean healthy = true;
@@ -218,7 +220,9 @@ final class MonitoredService {
   void recordCheckResult(Moment now, Outcome result, boolean inGrace) {
     ResourceStatus status = result.status();
     nextCheckAt = now.plus(monitor.interval());
-    confirmationAt = Moment.NEVER;
+    // An unknown status neither confirms a start nor ends an outage.
+    boolean unconfirmed = status == ResourceStatus.UNKNOWN && (down || awaitsConfirmation());
+    confirmationAt = unconfirmed ? nextCheckAt : Moment.NEVER;
     changedAt = Moment.earlier(changedAt, now);
     checkedAt = Optional.of(now);
     detail = result.detail();
