@@ -185,10 +185,13 @@ public final class ReportRelay {
   /**
    * After a restart, a peer cannot list an owner that it has not received. That owner has lost its
    * previous generation's vote after one vote timeout; once the peer is active, it has it fenced.
+   * The timeout of a node that is confirmed off does not count.
    */
   private boolean knowsAllHolders(Moment now, PeerOwnershipState member) {
     return hasAnswered(member)
-        && member.hasReportedFor(now, electorate.longestVoteTimeout())
+        && member.hasReportedFor(now, electorate.voteTimeout())
+        && electorate.peers().stream()
+            .allMatch(it -> it.isConfirmedOff() || member.hasReportedFor(now, it.voteTimeout()))
         && member.peer().state().equals(Peer.ACTIVE);
   }
 
