@@ -23,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.TimeUnit;
 
 /** The state of one peer: its generation, status, links and the content of its last heartbeat. */
 public final class Peer {
@@ -436,7 +435,7 @@ public final class Peer {
     departed = false;
     lastHeartbeatAt = now;
     lastHeartbeatSequence = header.sequence();
-    clockOffsetSeconds = header.sentAt() - TimeUnit.NANOSECONDS.toSeconds(now.nanos());
+    clockOffsetSeconds = header.sentAt() - Duration.ofNanos(now.nanos()).toSeconds();
     setState(status.state());
     status.deadtimeMillis().ifPresent(millis -> deadtime = Duration.ofMillis(millis));
     addresses = status.addresses();
