@@ -79,6 +79,7 @@ final class DaemonComponents implements LinkListener {
   private final HistoryService history;
 
   private final AtomicLong loopedBack = new AtomicLong();
+  private volatile Moment nextFloodLogAt = Moment.LONG_AGO;
   private final RecentPackets sentPackets = new RecentPackets();
   private final SerialLinks serialLinks;
   private final LinkExpectations linkExpectations;
@@ -281,8 +282,22 @@ final class DaemonComponents implements LinkListener {
                         packet.sender().getHostAddress(),
                         result -> notifySilentPeerDiagnosis(result, packet.sender())));
     if (!queued) {
-      String from = packet.sender().getHostAddress();
-      onPacketDropped(link, DropReason.FLOODED, from + " exceeds its share of the receive queue");
+      onFlooded(link, packet.sender());
+    }
+  }
+
+  /**
+   * Logs at most one packet per second. A link that formats a line for each would fall behind, and
+   * the kernel would then drop the peers' heartbeats too.
+   */
+  private void onFlooded(LinkName link, InetAddress sender) {
+    Moment now = context.now();
+    if (now.hasReached(nextFloodLogAt)) {
+      nextFloodLogAt = now.plus(Duration.ofSeconds(1));
+      String text = sender.getHostAddress() + " exceeds its share of the receive queue";
+      onPacketDropped(link, DropReason.FLOODED, text);
+    } else {
+      counters.increment(DropReason.FLOODED.counter());
     }
   }
 
