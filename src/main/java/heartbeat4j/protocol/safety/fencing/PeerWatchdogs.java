@@ -36,7 +36,7 @@ final class PeerWatchdogs {
   private final Moment startedAt;
   private final Map<NodeName, Unconfigured> unconfigured = new TreeMap<>();
 
-  /** The peers that have acknowledged this generation; their vote timeouts are not just assumed. */
+  /** The peers that have acknowledged this generation; their reports replace an inherited wait. */
   private final Set<NodeName> acknowledgingPeers = new TreeSet<>();
 
   private TakeoverWaits inheritedWait = TakeoverWaits.NONE;
@@ -91,15 +91,18 @@ final class PeerWatchdogs {
       if (member.hasTwoWayContact()) {
         acknowledgingPeers.add(member.name());
       }
-      // A peer that has never acknowledged this generation has received none of its votes.
+      // A peer that has reported may have received a vote, even if no acknowledgement arrived.
       boolean promised =
-          acknowledgingPeers.contains(member.name())
+          member.hasEverReported()
               && (selfFenceState(member) != SelfFenceState.OFF
                   || (policy.requiresMajority() && hasLongerVoteTimeout(now, voteTimeout, member)));
       Duration wait =
-          promised
-              ? member.voteTimeout()
+          promised && acknowledgingPeers.contains(member.name())
+              ? Duration.ZERO
               : unlessElapsed(now, inheritedWait.forPeer(member.name()));
+      if (promised) {
+        wait = Durations.longer(wait, member.voteTimeout());
+      }
       longest = Durations.longer(longest, wait);
       // The configured wait applies anyway; including it saves a write at each first report.
       byPeer.put(member.name(), Durations.longer(wait, configured));

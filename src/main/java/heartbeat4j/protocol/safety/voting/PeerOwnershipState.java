@@ -477,7 +477,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     return peer.isAlive() && peer.fencingState().requestsFencing();
   }
 
-  boolean hasEverReported() {
+  public boolean hasEverReported() {
     return hasEverReported;
   }
 
