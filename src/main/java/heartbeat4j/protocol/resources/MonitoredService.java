@@ -221,7 +221,8 @@ final class MonitoredService {
     ResourceStatus status = result.status();
     nextCheckAt = now.plus(monitor.interval());
     // An unknown status neither confirms a start nor ends an outage.
-    boolean unconfirmed = status == ResourceStatus.UNKNOWN && (down || awaitsConfirmation());
+    boolean unconfirmed =
+        status == ResourceStatus.UNKNOWN && (down || starting || awaitsConfirmation());
     confirmationAt = unconfirmed ? nextCheckAt : Moment.NEVER;
     changedAt = Moment.earlier(changedAt, now);
     checkedAt = Optional.of(now);
