@@ -73,7 +73,10 @@ public final class RequestSchedule {
         everHeld
             ? ranking.countBetterEligibleNodes(now, claim)
             : ranking.countBetterNodesAtColdStart(now, claim);
-    if (nodesAhead > 0 && electorate.mayPeerHaveOtherGroups()) {
+    // The peer may have seen an owner, and then waits for the node with the highest priority.
+    if (nodesAhead > 0
+        && electorate.mayPeerHaveOtherGroups()
+        && !ranking.priorityOrder(claim).getFirst().equals(electorate.self())) {
       return Moment.NEVER;
     }
     return unownedSince.plus(Durations.multiply(electorate.voteTimeout(), nodesAhead));
