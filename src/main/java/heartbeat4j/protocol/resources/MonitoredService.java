@@ -340,7 +340,11 @@ final class MonitoredService {
     }
   }
 
+  /** A service whose last check has failed stays unconfirmed until its next check. */
   void clearFailures() {
+    if (down) {
+      confirmationAt = Moment.earlier(confirmationAt, nextCheckAt);
+    }
     healthy = true;
     streak = 0;
     down = false;
