@@ -73,10 +73,10 @@ public final class RequestSchedule {
         everHeld
             ? ranking.countBetterEligibleNodes(now, claim)
             : ranking.countBetterNodesAtColdStart(now, claim);
-    // The peer may have seen an owner, and then waits for the node with the highest priority.
+    // Only an eligible peer with a higher priority is sure not to wait for this node in turn.
     if (nodesAhead > 0
         && electorate.mayPeerHaveOtherGroups()
-        && !ranking.priorityOrder(claim).getFirst().equals(electorate.self())) {
+        && ranking.countBetterEligibleNodes(now, claim) > 0) {
       return Moment.NEVER;
     }
     return unownedSince.plus(Durations.multiply(electorate.voteTimeout(), nodesAhead));
