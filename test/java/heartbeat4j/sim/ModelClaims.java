@@ -166,12 +166,22 @@ final class ModelClaims {
    */
   private Group lineAsReported(GroupName name) {
     Group line = host.line(name);
-    Group former = reassigned.getOrDefault(name, line);
+    Group former = reassigned.getOrDefault(name, lineAsStarted(line));
     boolean stays =
         isReportedFound(names(former))
             && !isReportedFound(names(line))
             && !view.peers().stream().allMatch(view::isGone);
     return stays ? former : line;
+  }
+
+  /** A daemon that restarts with a changed file finds a resource under the line that started it. */
+  private Group lineAsStarted(Group line) {
+    return host.active().stream()
+        .filter(it -> contains(line, it.resource()))
+        .map(ResourceSlot::line)
+        .filter(it -> !it.preferredNode().equals(line.preferredNode()))
+        .findFirst()
+        .orElse(line);
   }
 
   private boolean isReportedFound(List<GroupName> names) {

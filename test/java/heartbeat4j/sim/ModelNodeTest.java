@@ -333,6 +333,25 @@ class ModelNodeTest {
   }
 
   @Test
+  void lineReassignedDuringARestartIsAdoptedOnlyWithTheVotesForItsFormerBundle() {
+    active.add(new ResourceSlot(WEB, 0));
+    Policy reassigned = policy(PAIR, World.group("bob", "web"));
+    alice = new ModelNode(now, reassigned, FIRST, new Host(), checked::add);
+    name = new GroupName("@alice");
+    Entry found = new Entry(name, FOUND, Optional.empty(), Optional.empty());
+    Entry asking = new Entry(new GroupName("@bob"), ASKING, Optional.empty(), Optional.empty());
+    sends(heartbeat(List.of(found, asking), 0));
+    Entry owning = new Entry(name, OWNING, Optional.of(BOB), Optional.empty());
+    Entry granted = new Entry(asking.group(), IDLE, Optional.of(ALICE), Optional.empty());
+    receives(BOB, heartbeat(List.of(owning, granted), sent));
+    assertRejected("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
+
+    grants(BOB, sent);
+    acquires(OwnershipReason.ALREADY_RUNNING);
+    assertEquals(List.of(ModelStep.ADOPTED), checked);
+  }
+
+  @Test
   void holdingStartsPermitsNoAdoptionButDroppingAProtectionDoes() {
     alice = begin(PAIR);
     name = new GroupName("@alice");
