@@ -97,6 +97,11 @@ final class GroupLine {
         : unknown.stream().filter(it -> !records.of(it).isStarted()).toList();
   }
 
+  /** See {@link ResourceRecord#isAddressMissing}. */
+  boolean isAddressMissing(Resource resource) {
+    return records.of(resource).isAddressMissing();
+  }
+
   /** Writes the marker from which the next daemon learns what to stop, and in which order. */
   void markHeld() {
     outbox.add(new Action.GroupHeld(current));

@@ -170,7 +170,7 @@ public final class GroupRunner {
   void onAddressLost(String address, String cause, boolean expired) {
     for (Resource resource : resourcesWithKey(address)) {
       records.of(resource).setWithdrawn(expired);
-      records.of(resource).markLost();
+      records.of(resource).markAddressMissing();
     }
     starts.scheduleRestore("Address", address, cause);
   }

@@ -184,9 +184,13 @@ final class GroupStarts {
 
   /**
    * Whether to skip the start of a resource whose status is unknown. The fault behind that status
-   * would probably fail the start too, which would stop a working group.
+   * would probably fail the start too, which would stop a working group. A group that has lost its
+   * address does not work.
    */
   private boolean trySkipUnknownResource(int index) {
+    if (line.isAddressMissing(resourceAt(index))) {
+      return false;
+    }
     if (!line.unprovenResources().contains(resourceAt(index))) {
       return line.resourcesWithUnknownStatus().contains(resourceAt(index));
     }

@@ -47,6 +47,7 @@ final class ResourceRecord {
   private Optional<Action.RunScript> job = Optional.empty();
   private boolean startFailed;
   private boolean withdrawn;
+  private boolean addressMissing;
 
   ResourceRecord(ScriptLimits limits) {
     this.limits = limits;
@@ -111,6 +112,17 @@ final class ResourceRecord {
     }
   }
 
+  /** As {@link #markLost}, but the kernel has shown it, whereas another group's stop may fail. */
+  void markAddressMissing() {
+    markLost();
+    addressMissing = state != ResourceState.INACTIVE;
+  }
+
+  /** Whether this address was lost, and has not been started, found or given up since. */
+  boolean isAddressMissing() {
+    return addressMissing;
+  }
+
   /** The group no longer has to stop the resource. */
   void release(GroupName group) {
     rejections.remove(group);
@@ -121,6 +133,7 @@ final class ResourceRecord {
 
   private void apply(Transition transition) {
     state = transition.apply(state);
+    addressMissing &= state == ResourceState.POSSIBLY_ACTIVE;
     check(
         users.isEmpty() == (state == ResourceState.INACTIVE),
         "a resource is %s with the users %s",
