@@ -141,14 +141,17 @@ final class DocumentedWaits {
 
   /**
    * A crashed service is restarted after {@code fall} failed checks; later if it keeps crashing.
-   * The checks can fail only once its status script is truthful.
+   * The checks can fail only once its status script works and is truthful.
    */
   private boolean awaitsMonitor(Group group, Machine machine) {
     for (Monitor monitor : world.checks().rules().monitors()) {
       boolean exhausted = machine.scripts().crashCount(group.name()) > monitor.restarts();
       long wait = monitor.interval().toNanos() * monitor.fall() + (exhausted ? RETRY : 0);
       long since = world.now() - wait;
-      long crashedSince = world.hadUnreliableStatusSince(group.name(), since) ? 0 : since;
+      boolean undetectable =
+          world.hadUnreliableStatusSince(group.name(), since)
+              || failedWithin(machine, Verb.STATUS, wait);
+      long crashedSince = undetectable ? 0 : since;
       if (monitor.group().equals(group.name())
           && machine.scripts().hasCrashedSince(group.name(), crashedSince)) {
         return true;

@@ -73,6 +73,25 @@ class RecoveryCheckTest {
                 """);
   }
 
+  @Test
+  void crashedServiceThatIsNotRestartedAfterItsStatusWorksAgainIsAViolation() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
+                nodes alice
+                group alice web
+                monitor web 10 3 1
+                > start alice
+                > run 5s
+                > die web on alice
+                > fail web on alice status 1
+                > expect-recovery
+                > run 10s
+                > pause alice
+                > run 50s
+                """);
+  }
+
   private static void assertViolation(String expected, String scenario) {
     String message =
         assertThrows(Violation.class, () -> Scenario.play(scenario.lines().toList())).getMessage();

@@ -515,9 +515,12 @@ final class SimulatedScripts {
     } else if (starts) {
       failedLastStart.remove(slot);
     }
+    if (job.verb() == Verb.STATUS) {
+      return;
+    }
     if (fails) {
       failedAt.put(job.verb(), world.now());
-    } else if (job.verb() != Verb.STATUS) {
+    } else {
       world
           .verifier()
           .onOperation(new Operation.Script(machine.name(), job.verb(), job.resource()));
@@ -526,6 +529,9 @@ final class SimulatedScripts {
 
   private void recordStatusCall(Action.RunScript job, ResourceSlot slot, boolean failed) {
     if (job.verb() == Verb.STATUS) {
+      if (failed) {
+        failedAt.put(Verb.STATUS, world.now());
+      }
       unknownStatus.remove(slot);
       if (failed || world.hasUnreliableStatus(job.group())) {
         unknownStatus.add(slot);
