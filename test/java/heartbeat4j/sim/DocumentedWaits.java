@@ -150,7 +150,7 @@ final class DocumentedWaits {
       long since = world.now() - wait;
       boolean undetectable =
           world.hadUnreliableStatusSince(group.name(), since)
-              || failedWithin(machine, Verb.STATUS, wait);
+              || machine.scripts().hasFailedStatusSince(group.name(), since);
       long crashedSince = undetectable ? 0 : since;
       if (monitor.group().equals(group.name())
           && machine.scripts().hasCrashedSince(group.name(), crashedSince)) {

@@ -92,6 +92,28 @@ class RecoveryCheckTest {
                 """);
   }
 
+  @Test
+  void failedStatusCallsOfAnotherGroupDoNotExcuseACrashedService() {
+    assertViolation(
+        "row PLAIN: web is still down",
+        """
+                nodes alice
+                group alice web
+                group alice mail
+                monitor web 10 3 1
+                monitor mail 1 3 1
+                > start alice
+                > run 5s
+                > die web on alice
+                > expect-recovery
+                > run 18s
+                > fail mail on alice status 1
+                > run 2s
+                > pause alice
+                > run 40s
+                """);
+  }
+
   private static void assertViolation(String expected, String scenario) {
     String message =
         assertThrows(Violation.class, () -> Scenario.play(scenario.lines().toList())).getMessage();

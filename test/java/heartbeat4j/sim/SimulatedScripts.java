@@ -71,6 +71,7 @@ final class SimulatedScripts {
   private final Map<ResourceSlot, Long> crashedAt = new TreeMap<>();
   private final Map<ResourceSlot, Integer> crashCounts = new TreeMap<>();
   private final Map<Verb, Long> failedAt = new EnumMap<>(Verb.class);
+  private final Map<GroupName, Long> statusFailedAt = new TreeMap<>();
   private final TreeSet<ResourceSlot> crashing = new TreeSet<>();
   private final Map<ResourceSlot, Sickness> sick = new TreeMap<>();
   private final Set<ResourceSlot> failedLastStart = new TreeSet<>();
@@ -284,6 +285,11 @@ final class SimulatedScripts {
   /** Whether a script with this verb has failed or timed out since that time. */
   boolean hasFailedSince(Verb verb, long time) {
     return failedAt.getOrDefault(verb, Long.MIN_VALUE) >= time;
+  }
+
+  /** Whether a status call for a resource of the group has failed or timed out since that time. */
+  boolean hasFailedStatusSince(GroupName group, long time) {
+    return statusFailedAt.getOrDefault(group, Long.MIN_VALUE) >= time;
   }
 
   /** Whether a script runs that the group may have to wait for: any but the monitor of another. */
@@ -531,6 +537,7 @@ final class SimulatedScripts {
     if (job.verb() == Verb.STATUS) {
       if (failed) {
         failedAt.put(Verb.STATUS, world.now());
+        statusFailedAt.put(job.group(), world.now());
       }
       unknownStatus.remove(slot);
       if (failed || world.hasUnreliableStatus(job.group())) {
