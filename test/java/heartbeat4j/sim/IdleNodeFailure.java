@@ -2,7 +2,9 @@ package heartbeat4j.sim;
 
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.Status;
+import heartbeat4j.protocol.resources.GroupRunner;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +31,7 @@ final class IdleNodeFailure {
    */
   void verify(Consumer<Machine> start) {
     if (enabled) {
-      awaitFailedStartsForgotten();
+      awaitFailuresForgotten();
     }
     Optional<Machine> idle =
         world.machines().stream().filter(this::runsNothing).reduce((_, last) -> last);
@@ -46,8 +48,14 @@ final class IdleNodeFailure {
     requireSame(before, idle.get(), "came back");
   }
 
-  /** Waits until failed starts expire, because that causes a failback whatever else happens. */
-  void awaitFailedStartsForgotten() {
+  /** Waits until failed stops and starts expire, which causes a failback whatever else happens. */
+  void awaitFailuresForgotten() {
+    long retry = GroupRunner.RETRY.plus(world.limits().status()).toNanos();
+    if (world.machines().stream()
+        .anyMatch(it -> it.scripts().hasFailedSince(Verb.STOP, world.now() - retry))) {
+      world.scheduler().runUntil(world.now() + retry);
+      runForDeadtimes(3);
+    }
     if (world.machines().stream().anyMatch(it -> failedStarts(it) > 0)) {
       world.scheduler().runUntil(world.now() + HealthReport.FAILED_START_TIMEOUT.toNanos());
       runForDeadtimes(3);

@@ -394,7 +394,7 @@ final class Simulation {
   }
 
   private void requireServiceUnderOneWayCut() {
-    idleNodeFailure.awaitFailedStartsForgotten();
+    idleNodeFailure.awaitFailuresForgotten();
     new RestartWithAbsentNode(world, seed, chaos).check(this::awaitFinalPlacement);
     adminChaos.ifPresent(it -> it.verifyRandomSetting(this::awaitLiveness, livenessBound()));
     if (!world.clusterSetup().isMultiNode() || !world.clusterSetup().quorum()) {
