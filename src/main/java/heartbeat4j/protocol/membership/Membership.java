@@ -331,7 +331,7 @@ public final class Membership {
 
   public Duration failureTimeoutFor(Peer peer) {
     Duration initial = communicationUp ? Duration.ZERO : peer.startupWait(initialTimeout);
-    return health.extendTimeout(Durations.longer(initial, peer.deadtime()));
+    return Durations.longer(initial, health.extendTimeout(peer.deadtime()));
   }
 
   private void declareDead(Moment now, Peer peer) {

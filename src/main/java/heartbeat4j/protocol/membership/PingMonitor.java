@@ -148,7 +148,7 @@ public final class PingMonitor {
   }
 
   private Moment failureDeadlineOf(Watched node, StallDetector stallDetector) {
-    Duration timeout = stallDetector.localHealth().extendTimeout(timeout());
+    Duration timeout = timeout(stallDetector.localHealth());
     return Moment.later(node.lastReply.plus(timeout), stallDetector.detectionResumesAt());
   }
 
@@ -161,8 +161,9 @@ public final class PingMonitor {
     return false;
   }
 
-  private Duration timeout() {
-    return allKnown ? policy.deadping() : Durations.longer(policy.deadping(), initialTimeout);
+  private Duration timeout(LocalHealth health) {
+    Duration deadping = health.extendTimeout(policy.deadping());
+    return allKnown ? deadping : Durations.longer(deadping, initialTimeout);
   }
 
   private void declareDead(Moment now, Watched node, StallDetector stallDetector) {
@@ -175,7 +176,7 @@ public final class PingMonitor {
         "no ping reply was received for %s; the timeout is %s"
             .formatted(
                 Formats.seconds(now.since(node.lastReply)),
-                Formats.seconds(stallDetector.localHealth().extendTimeout(timeout()))));
+                Formats.seconds(timeout(stallDetector.localHealth()))));
     if (answeredBefore) {
       outbox.log(INFO, "Link %s:%s dead.".formatted(name, name));
       outbox.add(new Action.NotifyLink(name, new LinkName(name.text()), /* up= */ false));
