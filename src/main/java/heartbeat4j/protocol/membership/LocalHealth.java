@@ -161,12 +161,13 @@ public final class LocalHealth {
   }
 
   /**
-   * How much later than this node a peer may declare a node dead, given this node's timeout and the
-   * peer's timeout and score; never negative.
+   * How much later a dead peer may declare this node dead in turn, given that peer's timeout and
+   * score; never negative.
    */
-  public Duration detectionLag(Duration timeout, Duration peerTimeout, int score) {
+  public Duration detectionLag(Peer peer, Duration peerTimeout, int score) {
     Duration latest = extendTimeout(peerTimeout, Math.max(score, score()));
-    return Durations.longer(latest.minus(extendTimeout(timeout)), Duration.ZERO);
+    return Durations.longer(
+        latest.minus(peer.deadtime()).minus(peer.timeoutExtension()), Duration.ZERO);
   }
 
   /**

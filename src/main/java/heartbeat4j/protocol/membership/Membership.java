@@ -330,12 +330,17 @@ public final class Membership {
   }
 
   public Duration failureTimeoutFor(Peer peer) {
+    return Durations.longer(unextendedTimeoutFor(peer), health.extendTimeout(peer.deadtime()));
+  }
+
+  private Duration unextendedTimeoutFor(Peer peer) {
     Duration initial = communicationUp ? Duration.ZERO : peer.startupWait(initialTimeout);
-    return Durations.longer(initial, health.extendTimeout(peer.deadtime()));
+    return Durations.longer(initial, peer.deadtime());
   }
 
   private void declareDead(Moment now, Peer peer) {
     boolean announcedShutdown = peer.markDead(now);
+    peer.setTimeoutExtension(failureTimeoutFor(peer).minus(unextendedTimeoutFor(peer)));
     outbox.logDecision(
         WARN,
         "node %s: is dead".formatted(peer.name()),

@@ -102,6 +102,7 @@ public final class Peer {
   private Moment receivedSince = Moment.NEVER;
   private long clockOffsetSeconds;
   private Duration deadtime;
+  private Duration timeoutExtension = Duration.ZERO;
   private long acknowledgedSequence;
   private AddressReport addresses = AddressReport.NONE;
   private PeerEndpoints endpoints = PeerEndpoints.NONE;
@@ -318,6 +319,15 @@ public final class Peer {
   /** The silence after which it is declared dead, as advertised in its heartbeats. */
   public Duration deadtime() {
     return deadtime;
+  }
+
+  /** How much later than a healthy node this node last declared it dead. */
+  public Duration timeoutExtension() {
+    return timeoutExtension;
+  }
+
+  void setTimeoutExtension(Duration extension) {
+    timeoutExtension = extension;
   }
 
   /** The lease of its addresses in seconds, from its last heartbeat. */
