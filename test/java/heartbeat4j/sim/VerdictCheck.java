@@ -10,6 +10,7 @@ import heartbeat4j.protocol.model.status.StatusDocument;
 import heartbeat4j.protocol.model.status.StatusProblem;
 import heartbeat4j.protocol.model.status.StatusProblems;
 import heartbeat4j.protocol.model.status.StatusProblems.Verdict;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,11 @@ final class VerdictCheck {
 
   /** Since when each line has not run exactly once. */
   private final Map<Group, Long> wrongSince = new LinkedHashMap<>();
+
+  private record Observation(int machine, Group line) {}
+
+  /** When the only fault of a line was last a second copy that the machine could not notice. */
+  private final Map<Observation, Long> unnoticeableAt = new HashMap<>();
 
   /** When the nodes last had different files or settings, or one of them was absent. */
   private long dividedAt;
@@ -65,7 +71,11 @@ final class VerdictCheck {
   }
 
   private boolean runsOnce(Group line) {
-    List<SimulatedScripts> hosts = world.machines().stream().map(Machine::scripts).toList();
+    return runsOnceOn(world.machines(), line);
+  }
+
+  private static boolean runsOnceOn(List<Machine> machines, Group line) {
+    List<SimulatedScripts> hosts = machines.stream().map(Machine::scripts).toList();
     return hosts.stream().anyMatch(it -> it.runsAll(line.name()) && !it.failsApplicationCheck(line))
         && hosts.stream().filter(it -> it.runsAny(line.name())).count() <= 1;
   }
@@ -78,11 +88,31 @@ final class VerdictCheck {
     for (Group line : world.groups()) {
       if (runsOnce(line) || isExempt(line)) {
         wrongSince.remove(line);
-      } else if (wrongSince.computeIfAbsent(line, _ -> world.now()) < world.now() - bound(line)) {
+        continue;
+      }
+      world.machines().forEach(machine -> recordUnnoticeableCopy(machine, line));
+      if (wrongSince.computeIfAbsent(line, _ -> world.now()) < world.now() - bound(line)) {
         world.machines().forEach(machine -> requireAlarm(machine, line));
       }
     }
     world.scheduler().schedule(SAMPLE_INTERVAL, this::sample);
+  }
+
+  private void recordUnnoticeableCopy(Machine machine, Group line) {
+    long deadtime = world.timing().deadtime().toNanos();
+    List<Machine> inContact =
+        world.machines().stream()
+            .filter(it -> it.equals(machine) || reception.silence(machine, it) < deadtime)
+            .toList();
+    if (runsOnceOn(inContact, line)) {
+      unnoticeableAt.put(new Observation(machine.index(), line), world.now());
+    }
+  }
+
+  /** While the node with that copy is still silent, its absence is reason enough for an alarm. */
+  private boolean hasBecomeNoticeableSince(Machine machine, Group line, long since) {
+    long last = unnoticeableAt.getOrDefault(new Observation(machine.index(), line), Long.MIN_VALUE);
+    return last >= since && last < world.now();
   }
 
   private boolean isInStep(Machine machine) {
@@ -125,7 +155,9 @@ final class VerdictCheck {
 
   private void requireAlarm(Machine machine, Group line) {
     long since = world.now() - bound(line);
-    if (!hasRunSince(machine, since) || !machine.groups().contains(line)) {
+    if (!hasRunSince(machine, since)
+        || !machine.groups().contains(line)
+        || hasBecomeNoticeableSince(machine, line, since)) {
       return;
     }
     StatusDocument document = Verdicts.document(machine).orElseThrow();

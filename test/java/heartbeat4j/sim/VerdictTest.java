@@ -61,6 +61,31 @@ class VerdictTest {
         .toList();
   }
 
+  /** No monitor looks for the copy, which the operator has started outside maintenance. */
+  @Test
+  void copyThatStaysUnnoticedAfterItsNodeHasReturnedIsAViolation() {
+    String scenario =
+        """
+        nodes alice bob carol
+        group alice web
+        > start alice
+        > start bob
+        > start carol
+        > run 600s
+        > isolate carol
+        > run 10s
+        > by-hand web on carol
+        > run 60s
+        > heal
+        > run 60s
+        """;
+
+    String message =
+        assertThrows(Violation.class, () -> Scenario.play(scenario.lines().toList())).getMessage();
+
+    assertTrue(message.startsWith("alice reports OK at 715"), message);
+  }
+
   @Test
   void monitorOnOnlyOneNodeIsAWarningOnBoth() {
     start();
