@@ -2,9 +2,7 @@ package heartbeat4j.sim;
 
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.resource.Group;
-import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.Status;
-import heartbeat4j.protocol.resources.GroupRunner;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,10 +48,8 @@ final class IdleNodeFailure {
 
   /** Waits until failed stops and starts expire, which causes a failback whatever else happens. */
   void awaitFailuresForgotten() {
-    long retry = GroupRunner.RETRY.plus(world.limits().status()).toNanos();
-    if (world.machines().stream()
-        .anyMatch(it -> it.scripts().hasFailedSince(Verb.STOP, world.now() - retry))) {
-      world.scheduler().runUntil(world.now() + retry);
+    if (world.machines().stream().anyMatch(it -> it.scripts().awaitsStopRetry())) {
+      world.scheduler().runUntil(world.now() + SimulatedScripts.stopRetryNanos(world));
       runForDeadtimes(3);
     }
     if (world.machines().stream().anyMatch(it -> failedStarts(it) > 0)) {

@@ -9,6 +9,7 @@ import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.StatusText;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.resources.GroupRunner;
 import heartbeat4j.protocol.resources.address.AddressMachine;
 import java.util.EnumMap;
 import java.util.List;
@@ -70,8 +71,7 @@ final class SimulatedScripts {
   private final Map<String, InjectedFailure> injectedFailures = new TreeMap<>();
   private final Map<ResourceSlot, Long> crashedAt = new TreeMap<>();
   private final Map<ResourceSlot, Integer> crashCounts = new TreeMap<>();
-  private final Map<Verb, Long> failedAt = new EnumMap<>(Verb.class);
-  private final Map<GroupName, Long> statusFailedAt = new TreeMap<>();
+  private final Map<Verb, Map<GroupName, Long>> failedAt = new EnumMap<>(Verb.class);
   private final TreeSet<ResourceSlot> crashing = new TreeSet<>();
   private final Map<ResourceSlot, Sickness> sick = new TreeMap<>();
   private final Set<ResourceSlot> failedLastStart = new TreeSet<>();
@@ -284,12 +284,22 @@ final class SimulatedScripts {
 
   /** Whether a script with this verb has failed or timed out since that time. */
   boolean hasFailedSince(Verb verb, long time) {
-    return failedAt.getOrDefault(verb, Long.MIN_VALUE) >= time;
+    return failedAt.getOrDefault(verb, Map.of()).values().stream().anyMatch(it -> it >= time);
   }
 
   /** Whether a status call for a resource of the group has failed or timed out since that time. */
   boolean hasFailedStatusSince(GroupName group, long time) {
-    return statusFailedAt.getOrDefault(group, Long.MIN_VALUE) >= time;
+    return failedAt.getOrDefault(Verb.STATUS, Map.of()).getOrDefault(group, Long.MIN_VALUE) >= time;
+  }
+
+  /** Whether a stop has failed so recently that the daemon may not have retried it yet. */
+  boolean awaitsStopRetry() {
+    return hasFailedSince(Verb.STOP, world.now() - stopRetryNanos(world));
+  }
+
+  /** The longest time from a failed stop to its retry, including a status call. */
+  static long stopRetryNanos(World world) {
+    return GroupRunner.RETRY.plus(world.limits().status()).toNanos();
   }
 
   /** Whether a script runs that the group may have to wait for: any but the monitor of another. */
@@ -525,7 +535,7 @@ final class SimulatedScripts {
       return;
     }
     if (fails) {
-      failedAt.put(job.verb(), world.now());
+      recordFailure(job);
     } else {
       world
           .verifier()
@@ -533,11 +543,14 @@ final class SimulatedScripts {
     }
   }
 
+  private void recordFailure(Action.RunScript job) {
+    failedAt.computeIfAbsent(job.verb(), _ -> new TreeMap<>()).put(job.group(), world.now());
+  }
+
   private void recordStatusCall(Action.RunScript job, ResourceSlot slot, boolean failed) {
     if (job.verb() == Verb.STATUS) {
       if (failed) {
-        failedAt.put(Verb.STATUS, world.now());
-        statusFailedAt.put(job.group(), world.now());
+        recordFailure(job);
       }
       unknownStatus.remove(slot);
       if (failed || world.hasUnreliableStatus(job.group())) {

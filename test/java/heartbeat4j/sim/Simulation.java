@@ -10,7 +10,6 @@ import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.Verb;
 import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.placement.PlacementFactory;
-import heartbeat4j.protocol.resources.GroupRunner;
 import heartbeat4j.protocol.wire.auth.Method;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -377,11 +376,10 @@ final class Simulation {
 
   /** A removed resource whose stop has failed runs until the retry, which is rightly reported. */
   private void awaitStopsOfRemovedResources() {
-    long retry = GroupRunner.RETRY.plus(world.limits().status()).toNanos();
     if (world.machines().stream()
-        .filter(it -> it.scripts().hasFailedSince(Verb.STOP, world.now() - retry))
+        .filter(it -> it.scripts().awaitsStopRetry())
         .anyMatch(this::runsRemovedResource)) {
-      world.scheduler().runUntil(world.now() + retry);
+      world.scheduler().runUntil(world.now() + SimulatedScripts.stopRetryNanos(world));
       awaitLiveness();
     }
   }
