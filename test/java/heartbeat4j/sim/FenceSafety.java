@@ -11,7 +11,7 @@ import java.util.function.ToLongBiFunction;
  * Checks when a node may fence a peer as dead. The peer must have been silent for deadtime, and the
  * fencing node must not have stalled within the last deadtime; fencing on request is exempt. If two
  * undisturbed nodes of a pair lose each other and a fence delay is configured, their attempts must
- * begin about that delay apart.
+ * begin about that delay apart, unless an operator has started one of them.
  */
 final class FenceSafety {
   /** Allows for clock drift. */
@@ -40,8 +40,14 @@ final class FenceSafety {
       requireEvidence(by, victim);
       requireFenceDelay(by, victim);
     }
-    begun.put(by.index(), world.now());
+    if (isAutomatic(reason)) {
+      begun.put(by.index(), world.now());
+    }
     attempts++;
+  }
+
+  private static boolean isAutomatic(String reason) {
+    return reason.equals(FenceLog.REASON_DEAD) || reason.equals(FenceLog.REASON_REQUESTED);
   }
 
   /** How many attempts have begun so far. */

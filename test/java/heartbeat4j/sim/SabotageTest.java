@@ -93,6 +93,7 @@ class SabotageTest {
     "REPLAYS_ARE_RENUMBERED, replayed-shutdown",
     "FENCING_IS_CONFIRMED_EARLY, fence-delay-after-a-restart",
     "FENCING_IS_CONFIRMED_LATE, fence-delay-after-a-local-fault",
+    "FENCE_WITHOUT_DELAY, fence-delay",
     "START_BEFORE_FENCED, renamed-group-waits-for-fencing",
     "VOTE_IS_FREED_EARLY, self-fence-hung-stop",
     "VOTE_IS_FORGOTTEN_AT_RESTART, voter-between-two-starts-again",
