@@ -223,6 +223,7 @@ public final class Preemption {
                 .optionalMoveObstacle(now, to)
                 .or(() -> health.pingObstacle(to, MoveReason.FAILBACK))
                 .or(() -> findReasonTargetCannotStart(now, to))
+                .or(() -> findReasonStartWouldBeDelayed(now))
                 .or(
                     () ->
                         manualPlacement.isExpired()
@@ -260,6 +261,14 @@ public final class Preemption {
     return electorate
         .findVoterOutOfReach(to)
         .map(it -> "%s needs the vote of %s, which does not receive it".formatted(to, it));
+  }
+
+  /** A group that has not started here yet is handed over, which saves a start and a stop. */
+  private Optional<String> findReasonStartWouldBeDelayed(Moment now) {
+    return electorate
+        .findPeerWaitingForAbsentNodes(now)
+        .filter(_ -> !claim.areAllGroupsStopped())
+        .map(it -> "%s may still be waiting for an absent node".formatted(it));
   }
 
   private boolean isAutoFailbackOn() {

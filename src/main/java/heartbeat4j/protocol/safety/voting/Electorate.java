@@ -203,6 +203,20 @@ public final class Electorate {
         .findFirst();
   }
 
+  /**
+   * A live peer that may not yet regard the absent nodes as gone. A new generation counts their
+   * silence from its own start, and neither elects an owner nor starts a group before its timeout.
+   */
+  public Optional<NodeName> findPeerWaitingForAbsentNodes(Moment now) {
+    if (!anyPeerMatches(it -> it.isGone(now))) {
+      return Optional.empty();
+    }
+    return peersByName.values().stream()
+        .filter(it -> it.hasTwoWayContact() && !it.hasReportedFor(now, it.voteTimeout()))
+        .map(PeerOwnershipState::name)
+        .findFirst();
+  }
+
   /** The peers that vote for a node other than this one. */
   public Stream<PeerOwnershipState> peersVotingForOthers(GroupName group) {
     return peersByName.values().stream()
