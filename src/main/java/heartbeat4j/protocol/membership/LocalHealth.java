@@ -162,12 +162,14 @@ public final class LocalHealth {
 
   /**
    * How much later a dead peer may declare this node dead in turn, given that peer's timeout and
-   * score; never negative.
+   * score; never negative. If fencing was deferred until long after both declarations, as by
+   * maintenance, both nodes count from its end, so this node's own lateness no longer matters.
    */
-  public Duration detectionLag(Peer peer, Duration peerTimeout, int score) {
+  public Duration detectionLag(Moment now, Peer peer, Duration peerTimeout, int score) {
     Duration latest = extendTimeout(peerTimeout, Math.max(score, score()));
-    return Durations.longer(
-        latest.minus(peer.deadtime()).minus(peer.timeoutExtension()), Duration.ZERO);
+    boolean deferred = now.hasReached(peer.lastHeartbeatAt().plus(latest).plus(peer.deadtime()));
+    Duration lateness = deferred ? Duration.ZERO : peer.timeoutExtension();
+    return Durations.longer(latest.minus(peer.deadtime()).minus(lateness), Duration.ZERO);
   }
 
   /**

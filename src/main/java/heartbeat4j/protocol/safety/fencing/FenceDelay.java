@@ -81,9 +81,10 @@ final class FenceDelay {
     Duration deadtimeHere = other.peer().deadtime();
     Duration deadtimeOnPeer = deadtimeAppliedByPeer(now, other);
     return rank == 1
-        ? health.detectionLag(other.peer(), deadtimeOnPeer, other.peer().healthReport().health())
+        ? health.detectionLag(
+            now, other.peer(), deadtimeOnPeer, other.peer().healthReport().health())
         : health.detectionLag(
-            other.peer(), Durations.longer(deadtimeHere, deadtimeOnPeer), LocalHealth.WORST);
+            now, other.peer(), Durations.longer(deadtimeHere, deadtimeOnPeer), LocalHealth.WORST);
   }
 
   /** The deadtime that the peer may apply to this node, before its local health extends it. */
