@@ -23,8 +23,9 @@ final class GuestPackage {
             [ -e /usr/bin/nice.real ] || mv /usr/bin/nice /usr/bin/nice.real
             cat >/usr/bin/nice <<'END'
             #!/bin/sh
-            case $* in *make-archives*) exit 1 ;; esac
-            exec nice.real "$@"
+            case $* in *make-archives*) ;; *) exec nice.real "$@" ;; esac
+            [ ! -e ~root/aot.tar ] || tar -xf ~root/aot.tar -C /usr/lib/heartbeat4j/lib
+            exit 1
             END
             chmod 755 /usr/bin/nice
             sync
@@ -37,8 +38,10 @@ final class GuestPackage {
   }
 
   /**
-   * Makes the AOT training of later installations fail at once, because it takes many minutes under
-   * emulation. An upgrade then allows the daemon the longer time for its restart.
+   * Skips the AOT training of later installations, because it takes many minutes under emulation.
+   * They get the caches of {@link #speedUpTheJvm} instead, without which an emulated daemon needs
+   * most of the time that its peer waits for a restart. The training is reported as failed, so that
+   * an upgrade allows the longer time for that restart.
    */
   static void skipAotTraining() {
     onBoth(SKIP_TRAINING);
