@@ -72,6 +72,7 @@ class DatabaseIT {
     }
     REPORT.forEach(System.out::println);
     Files.write(VmLab.DIRECTORY.resolve("database.txt"), REPORT);
+    VmLab.saveJournals();
     if (!KEEP) {
       control("down");
     }

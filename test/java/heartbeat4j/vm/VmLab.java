@@ -120,6 +120,13 @@ final class VmLab {
     log(fact);
   }
 
+  /** Saves the journals of all boots, which are lost with the disks when the lab is removed. */
+  static void saveJournals() throws IOException {
+    for (String host : HOSTS) {
+      Files.writeString(DIRECTORY.resolve(host + ".journal"), attempt(host, "journalctl").text());
+    }
+  }
+
   private static String diagnostics() {
     String script =
         "systemctl --failed; journalctl -n 120 -t heartbeat -t dopd -t kernel -t systemd";
