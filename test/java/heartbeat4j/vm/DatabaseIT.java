@@ -72,9 +72,12 @@ class DatabaseIT {
     }
     REPORT.forEach(System.out::println);
     Files.write(VmLab.DIRECTORY.resolve("database.txt"), REPORT);
-    VmLab.saveJournals();
-    if (!KEEP) {
-      control("down");
+    try {
+      VmLab.saveJournals();
+    } finally {
+      if (!KEEP) {
+        control("down");
+      }
     }
   }
 

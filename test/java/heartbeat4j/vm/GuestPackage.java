@@ -17,6 +17,8 @@ final class GuestPackage {
             (cd "$root/usr/lib/heartbeat4j/lib" && tar -c ./*.aot*) >'%s'
             """;
 
+  private static final String INSTALL_CACHES = "tar -xf ~root/aot.tar -C /usr/lib/heartbeat4j/lib";
+
   /** The package calls make-archives through nice(1). */
   private static final String SKIP_TRAINING =
       """
@@ -24,7 +26,7 @@ final class GuestPackage {
             cat >/usr/bin/nice <<'END'
             #!/bin/sh
             case $* in *make-archives*) ;; *) exec nice.real "$@" ;; esac
-            [ ! -e ~root/aot.tar ] || tar -xf ~root/aot.tar -C /usr/lib/heartbeat4j/lib
+            [ ! -e ~root/aot.tar ] || %s
             exit 1
             END
             chmod 755 /usr/bin/nice
@@ -44,7 +46,7 @@ final class GuestPackage {
    * an upgrade allows the longer time for that restart.
    */
   static void skipAotTraining() {
-    onBoth(SKIP_TRAINING);
+    onBoth(SKIP_TRAINING.formatted(INSTALL_CACHES));
   }
 
   /** Installs AOT caches that were built here, which shows that they work on a different CPU. */
@@ -52,10 +54,7 @@ final class GuestPackage {
     Path caches = VmLab.DIRECTORY.resolve("aot.tar");
     run("client", BUILD_CACHES.formatted(built, caches));
     copyToBoth(caches);
-    onBoth(
-        """
-                tar -xf aot.tar -C /usr/lib/heartbeat4j/lib
-                echo HEARTBEAT_LAZY_JIT=1 >/etc/default/heartbeat
-                """);
+    onBoth(INSTALL_CACHES);
+    onBoth("echo HEARTBEAT_LAZY_JIT=1 >/etc/default/heartbeat");
   }
 }
