@@ -2,10 +2,8 @@ package heartbeat4j.protocol.ownership;
 
 import static java.util.stream.Collectors.joining;
 
-import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
-import heartbeat4j.protocol.model.policy.AddressLease;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.safety.voting.Candidacies;
 import heartbeat4j.protocol.safety.voting.Candidacy;
@@ -13,7 +11,6 @@ import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 import heartbeat4j.protocol.safety.voting.Voting;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +52,12 @@ public final class CleanStops {
 
   /** Why a shutdown of the node would stop another owner's groups, or leave its own stopped. */
   public Optional<Obstacle> findObstacle(Moment now, NodeName stopping) {
-    return findDependentOwner(now, stopping).or(() -> findStrandedGroups(now, stopping));
+    return findObstacle(now, new Contacts(now, policy, electorate), stopping);
+  }
+
+  private Optional<Obstacle> findObstacle(Moment now, Contacts contacts, NodeName stopping) {
+    return findDependentOwner(now, contacts, stopping)
+        .or(() -> findStrandedGroups(now, contacts, stopping));
   }
 
   /**
@@ -64,12 +66,13 @@ public final class CleanStops {
    */
   public Map<NodeName, Obstacle> findObstaclesFromFailedLinks(Moment now) {
     Map<NodeName, Obstacle> obstacles = new TreeMap<>();
+    Contacts contacts = new Contacts(now, policy, electorate);
     if (electorate.majority().isRequired()
         && !electorate.memberChange().blocksStarts()
-        && policy.nodes().stream().allMatch(it -> isPresent(now, it))
-        && policy.nodes().stream().anyMatch(it -> !missingVoters(now, it).isEmpty())) {
+        && policy.nodes().stream().allMatch(contacts::isPresent)
+        && policy.nodes().stream().anyMatch(it -> !contacts.missingVoters(it).isEmpty())) {
       for (NodeName node : policy.nodes()) {
-        findObstacle(now, node).ifPresent(it -> obstacles.put(node, it));
+        findObstacle(now, contacts, node).ifPresent(it -> obstacles.put(node, it));
       }
     }
     return obstacles;
@@ -77,17 +80,22 @@ public final class CleanStops {
 
   /** Why another owner needs the node's vote; this also forbids a planned restart. */
   Optional<Obstacle> findDependentOwner(Moment now, NodeName stopping) {
+    return findDependentOwner(now, new Contacts(now, policy, electorate), stopping);
+  }
+
+  private Optional<Obstacle> findDependentOwner(Moment now, Contacts contacts, NodeName stopping) {
     return policy.nodes().stream()
-        .filter(it -> !it.equals(stopping) && !hasMajorityWithout(now, it, stopping))
-        .filter(it -> runsGroups(now, it) && areInContact(now, it, stopping))
+        .filter(it -> !it.equals(stopping) && !hasMajorityWithout(contacts, it, stopping))
+        .filter(it -> runsGroups(now, it) && contacts.areInContact(it, stopping))
         .findFirst()
         .map(
             owner ->
-                describe(now, "%s would lose its majority and stop its groups", owner, stopping));
+                describe(
+                    contacts, "%s would lose its majority and stop its groups", owner, stopping));
   }
 
   /** A group that no node is eligible to take is a matter of placement, not of contact. */
-  private Optional<Obstacle> findStrandedGroups(Moment now, NodeName stopping) {
+  private Optional<Obstacle> findStrandedGroups(Moment now, Contacts contacts, NodeName stopping) {
     for (Candidacy candidacy : candidacies.all()) {
       ClaimState claim = candidacy.claim();
       if (!holds(now, stopping, candidacy) || voting.adminRules().isPinnedByMaintenance(claim)) {
@@ -95,10 +103,10 @@ public final class CleanStops {
       }
       List<NodeName> eligible = eligibleSuccessors(now, claim, stopping);
       if (!eligible.isEmpty()
-          && eligible.stream().noneMatch(it -> hasMajorityWithout(now, it, stopping))) {
+          && eligible.stream().noneMatch(it -> hasMajorityWithout(contacts, it, stopping))) {
         return Optional.of(
             describe(
-                now,
+                contacts,
                 "%s would have no majority to take the groups over",
                 eligible.getFirst(),
                 stopping));
@@ -109,8 +117,9 @@ public final class CleanStops {
 
   /** Whether another node could take the bundle after the shutdown of this one. */
   boolean hasSuccessor(Moment now, ClaimState claim) {
+    Contacts contacts = new Contacts(now, policy, electorate);
     return eligibleSuccessors(now, claim, policy.self()).stream()
-        .anyMatch(it -> hasMajorityWithout(now, it, policy.self()));
+        .anyMatch(it -> hasMajorityWithout(contacts, it, policy.self()));
   }
 
   private List<NodeName> eligibleSuccessors(Moment now, ClaimState claim, NodeName stopping) {
@@ -134,72 +143,25 @@ public final class CleanStops {
         || (!electorate.hasSameHaresources() && !member.report().heldBundles().isEmpty());
   }
 
-  private boolean hasMajorityWithout(Moment now, NodeName node, NodeName stopping) {
+  private boolean hasMajorityWithout(Contacts contacts, NodeName node, NodeName stopping) {
     if (!electorate.majority().isRequired()) {
       return true;
     }
-    int lost = 1 + missingVotersOtherThan(now, node, stopping).size();
+    int lost = 1 + contacts.missingVotersOtherThan(node, stopping).size();
     return policy.nodes().size() - lost >= electorate.majority().votesNeeded();
   }
 
-  private List<NodeName> missingVotersOtherThan(Moment now, NodeName node, NodeName stopping) {
-    return missingVoters(now, node).stream().filter(it -> !it.equals(stopping)).toList();
-  }
-
-  private List<NodeName> missingVoters(Moment now, NodeName node) {
-    List<NodeName> missing = new ArrayList<>(policy.nodes());
-    missing.removeIf(it -> it.equals(node) || (isPresent(now, it) && areInContact(now, node, it)));
-    return missing;
-  }
-
-  /** A node counts as alive until its deadtime, although it may already have left. */
-  private boolean isPresent(Moment now, NodeName node) {
-    if (node.equals(policy.self())) {
-      return true;
-    }
-    PeerOwnershipState member = electorate.peer(node);
-    Peer peer = member.peer();
-    return member.isLiveMember()
-        && member.report().received().isPresent()
-        && peer.wasRecentlySeen(now)
-        && !AddressLease.isPlannedRestartDeadtime(peer.deadtime(), policy.timing());
-  }
-
-  private boolean areInContact(Moment now, NodeName one, NodeName other) {
-    return receives(now, one, other) && receives(now, other, one);
-  }
-
-  /**
-   * A node acknowledges the same heartbeat until its deadtime, but the vote expires earlier. So the
-   * acknowledgement must have advanced while both nodes were sending.
-   */
-  private boolean receives(Moment now, NodeName receiver, NodeName sender) {
-    if (receiver.equals(policy.self())) {
-      return electorate.peer(sender).peer().isAlive();
-    }
-    Moment bothSending =
-        Moment.earlier(lastHeartbeatOf(now, receiver), lastHeartbeatOf(now, sender));
-    return electorate
-        .peer(receiver)
-        .report()
-        .lastReceptionOf(sender)
-        .filter(it -> !bothSending.hasReached(it.plus(policy.voteHoldTime())))
-        .isPresent();
-  }
-
-  private Moment lastHeartbeatOf(Moment now, NodeName node) {
-    return node.equals(policy.self()) ? now : electorate.peer(node).peer().lastHeartbeatAt();
-  }
-
-  private Obstacle describe(Moment now, String consequence, NodeName node, NodeName stopping) {
-    List<NodeName> missing = missingVotersOtherThan(now, node, stopping);
+  private static Obstacle describe(
+      Contacts contacts, String consequence, NodeName node, NodeName stopping) {
+    List<NodeName> missing = contacts.missingVotersOtherThan(node, stopping);
     String links =
         missing.stream()
-            .filter(it -> isPresent(now, it))
+            .filter(contacts::isPresent)
             .flatMap(
                 it ->
                     Stream.concat(
-                        describeLoss(now, it, node).stream(), describeLoss(now, node, it).stream()))
+                        describeLoss(contacts, it, node).stream(),
+                        describeLoss(contacts, node, it).stream()))
             .collect(joining(" and "));
     return new Obstacle(
         consequence.formatted(node)
@@ -209,8 +171,9 @@ public final class CleanStops {
         !links.isEmpty());
   }
 
-  private Optional<String> describeLoss(Moment now, NodeName receiver, NodeName sender) {
-    return receives(now, receiver, sender)
+  private static Optional<String> describeLoss(
+      Contacts contacts, NodeName receiver, NodeName sender) {
+    return contacts.receives(receiver, sender)
         ? Optional.empty()
         : Optional.of("%s receives no heartbeats from %s".formatted(receiver, sender));
   }
