@@ -101,7 +101,7 @@ class ResourceRecordsTest {
   @Test
   void removedResourceIsForgottenOnlyOnceItHasStopped() {
     finish(WEB, Verb.START, 0);
-    records.of(DISK).setStartFailed(true);
+    records.setStartFailed(DISK, true);
 
     records.setLines(List.of(), Fixture.LIMITS);
     assertTrue(records.of(DISK).isUsedBy(WEB.name()));

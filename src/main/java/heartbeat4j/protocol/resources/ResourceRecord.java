@@ -45,7 +45,6 @@ final class ResourceRecord {
   private String lastRun = "";
   private boolean lastRunInconclusive;
   private Optional<Action.RunScript> job = Optional.empty();
-  private boolean startFailed;
   private boolean withdrawn;
   private boolean addressMissing;
 
@@ -221,18 +220,6 @@ final class ResourceRecord {
 
   void setJob(Optional<Action.RunScript> call) {
     job = call;
-  }
-
-  /**
-   * Whether its last start on this node has failed. Unlike a failure that affects placement, this
-   * does not expire: only a success or an operator shows that the cause is gone.
-   */
-  boolean hasStartFailed() {
-    return startFailed;
-  }
-
-  void setStartFailed(boolean failed) {
-    startFailed = failed;
   }
 
   /**

@@ -34,6 +34,12 @@ final class ResourceRecords {
    */
   private final Map<GroupName, Set<Resource>> unknown = new LinkedHashMap<>();
 
+  /**
+   * The resources whose last start on this node has failed. Unlike a failure that affects
+   * placement, this does not expire: only a success or an operator shows that the cause is gone.
+   */
+  private final Set<ResourceKey> failedStarts = new LinkedHashSet<>();
+
   private ScriptLimits limits;
 
   ResourceRecords(ScriptLimits limits, Outbox outbox) {
@@ -49,6 +55,7 @@ final class ResourceRecords {
   void setLines(List<Group> lines, ScriptLimits changedLimits) {
     limits = changedLimits;
     records.values().removeIf(ResourceRecord::isObsolete);
+    failedStarts.retainAll(records.keySet());
     unknown.keySet().retainAll(new TreeSet<>(lines.stream().map(Group::name).toList()));
     records.values().forEach(ResourceRecord::clearLines);
     for (Group line : lines) {
@@ -65,10 +72,8 @@ final class ResourceRecords {
 
   /** Keeps the failed starts of the previous generation of this process. */
   void continueFrom(ResourceRecords previous) {
-    records.forEach(
-        (key, record) ->
-            record.setStartFailed(
-                previous.records.containsKey(key) && previous.records.get(key).hasStartFailed()));
+    failedStarts.addAll(previous.failedStarts);
+    failedStarts.retainAll(records.keySet());
   }
 
   ScriptLimits limits() {
@@ -181,7 +186,16 @@ final class ResourceRecords {
             .toList();
   }
 
+  void setStartFailed(Resource resource, boolean failed) {
+    if (failed) {
+      failedStarts.add(resource.key());
+    } else {
+      failedStarts.remove(resource.key());
+    }
+  }
+
   boolean hasAnyStartFailed(List<Resource> resources) {
-    return resources.stream().anyMatch(it -> of(it).hasStartFailed());
+    return !failedStarts.isEmpty()
+        && resources.stream().map(Resource::key).anyMatch(failedStarts::contains);
   }
 }

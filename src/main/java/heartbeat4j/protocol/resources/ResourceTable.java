@@ -406,9 +406,9 @@ public final class ResourceTable implements LocalResources {
         && (end.result().succeeded() || !runners.get(call.group()).wasScriptAborted())) {
       strayChecks.recordIfSeenStopped(call, end.result());
       if (call.verb() == Verb.START) {
-        records.of(call.resource()).setStartFailed(!end.result().succeeded());
+        records.setStartFailed(call.resource(), !end.result().succeeded());
       } else if (call.verb() == Verb.STATUS && StatusText.reportsRunning(end.result())) {
-        records.of(call.resource()).setStartFailed(false);
+        records.setStartFailed(call.resource(), false);
       }
     }
   }
@@ -452,7 +452,7 @@ public final class ResourceTable implements LocalResources {
   /** Clears a group's failures on this node; refused if there is no such group. */
   public CommandResult clearFailures(GroupName name) {
     findRunner(name).ifPresent(GroupRunner::clearFailures);
-    regrouping.configuredResources(name).forEach(it -> records.of(it).setStartFailed(false));
+    regrouping.configuredResources(name).forEach(it -> records.setStartFailed(it, false));
     strayChecks.clearStrays(regrouping.configuredResources(name));
     return runners.containsKey(name)
         ? CommandResult.accepted()
