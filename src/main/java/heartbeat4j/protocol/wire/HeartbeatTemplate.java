@@ -169,11 +169,14 @@ public final class HeartbeatTemplate {
       }
       int start = item.contentStart() + part.gapPrefix().length;
       String text = new String(body, start, item.contentEnd() - start, StandardCharsets.ISO_8859_1);
+      texts.put(part.gap(), text);
+      at = item.position();
+    }
+    // Only now, because each packet is tried against the templates of all senders.
+    for (String text : texts.values()) {
       if (!isPrintableAscii(text)) {
         return Optional.empty();
       }
-      texts.put(part.gap(), text);
-      at = item.position();
     }
     return Arrays.equals(body, at, body.length, lastNetstring, 0, lastNetstring.length)
         ? toMessage(texts)
