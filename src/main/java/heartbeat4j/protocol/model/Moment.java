@@ -14,11 +14,11 @@ public record Moment(long nanos) implements Comparable<Moment> {
   public static final Moment LONG_AGO = new Moment(Long.MIN_VALUE / 2);
 
   public Moment plus(Duration duration) {
-    return this.equals(NEVER) ? NEVER : new Moment(nanos + duration.toNanos());
+    return nanos == NEVER.nanos ? NEVER : new Moment(nanos + duration.toNanos());
   }
 
   public Moment minus(Duration duration) {
-    return this.equals(NEVER) ? NEVER : new Moment(nanos - duration.toNanos());
+    return nanos == NEVER.nanos ? NEVER : new Moment(nanos - duration.toNanos());
   }
 
   public Duration since(Moment earlier) {

@@ -50,24 +50,23 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
   /** The nodes by priority; the target of a handover comes first. */
   List<NodeName> priorityOrder(ClaimState claim) {
     List<NodeName> order =
-        Placement.sortByHealth(
-            takeoverOrder(claim), node -> electorate.healthPenaltyOf(node, claim));
+        electorate.hasAnyHealthPenalty()
+            ? Placement.sortByHealth(
+                takeoverOrder(claim), node -> electorate.healthPenaltyOf(node, claim))
+            : new ArrayList<>(takeoverOrder(claim));
     pendingHandover(claim).map(Handover::to).filter(order::remove).ifPresent(order::addFirst);
     return order;
   }
 
   /** The pending handover of the bundle, by this node or by a peer. */
   public Optional<Handover> pendingHandover(ClaimState claim) {
-    if (!electorate.anyPeerMatches(it -> !it.report().handovers().isEmpty())) {
-      return claim.handover();
+    Optional<Handover> handover = claim.handover();
+    for (PeerOwnershipState member : electorate.peers()) {
+      if (handover.isEmpty() && !member.report().handovers().isEmpty()) {
+        handover = member.reportedHandover(claim.name());
+      }
     }
-    return claim
-        .handover()
-        .or(
-            () ->
-                electorate.peers().stream()
-                    .flatMap(member -> member.reportedHandover(claim.name()).stream())
-                    .findFirst());
+    return handover;
   }
 
   private List<NodeName> higherPriorityNodes(List<NodeName> order) {
@@ -77,11 +76,13 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
 
   /** The number of eligible nodes with a higher priority than this node. */
   public int countBetterEligibleNodes(Moment now, ClaimState claim) {
-    List<NodeName> order = priorityOrder(claim);
-    return (int)
-        higherPriorityNodes(order).stream()
-            .filter(node -> eligibility.isEligible(now, node, claim))
-            .count();
+    int count = 0;
+    for (NodeName node : higherPriorityNodes(priorityOrder(claim))) {
+      if (eligibility.ineligibilityReason(now, node, claim).isEmpty()) {
+        count++;
+      }
+    }
+    return count;
   }
 
   /**

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -223,9 +222,17 @@ public record OwnershipReport(
   /** The groups whose entries differ between two reports. */
   public static Set<GroupName> changedGroups(
       Map<GroupName, Entry> before, Map<GroupName, Entry> after) {
-    Set<GroupName> groups = new LinkedHashSet<>(before.keySet());
-    groups.addAll(after.keySet());
-    groups.removeIf(group -> Objects.equals(before.get(group), after.get(group)));
+    Set<GroupName> groups = new LinkedHashSet<>();
+    for (Entry entry : before.values()) {
+      if (!entry.equals(after.get(entry.group()))) {
+        groups.add(entry.group());
+      }
+    }
+    for (GroupName group : after.keySet()) {
+      if (!before.containsKey(group)) {
+        groups.add(group);
+      }
+    }
     return groups;
   }
 }

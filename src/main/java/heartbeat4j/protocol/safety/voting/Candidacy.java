@@ -270,7 +270,8 @@ public final class Candidacy {
    * stopped it. The peer's report suffices for this even before it is known to be current.
    */
   boolean isAlsoReportedByPeer(Moment now) {
-    return electorate.anyPeerMatches(each -> each.stance(now, name()).mayBeRunning());
+    GroupName name = name();
+    return electorate.anyPeerMatches(each -> each.stance(now, name).mayBeRunning());
   }
 
   /**

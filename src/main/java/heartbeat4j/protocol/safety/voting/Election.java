@@ -7,6 +7,7 @@ import heartbeat4j.protocol.model.message.OwnershipReport;
 import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.resources.ResourceTable;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -71,14 +72,22 @@ public final class Election {
     Set<GroupName> parts = new LinkedHashSet<>(names);
     evaluated.forEach(each -> parts.addAll(each.bundle().parts()));
     boolean mayElect = mayVoteForNewOwner(now, phase);
+    List<Candidacy> pending = evaluated;
     boolean changed = true;
     // A stance and this node's vote depend on each other.
     for (int round = 0; changed; round++) {
       check(round < ROUNDS_MAX, "the votes and claims for %s do not converge", names);
       changed = voter.updateVotes(now, parts, mayElect, candidacies.indexByPart());
-      for (Candidacy each : evaluated) {
-        changed |= each.evaluate(now, hasOwnVote(each), mustRelease(now, phase, each));
+      List<Candidacy> nextRound = new ArrayList<>();
+      for (Candidacy each : pending) {
+        boolean stanceChanged = each.evaluate(now, hasOwnVote(each), mustRelease(now, phase, each));
+        changed |= stanceChanged;
+        // Most candidacies stay idle, and that does not depend on this node's vote.
+        if (stanceChanged || each.stance() != Stance.IDLE) {
+          nextRound.add(each);
+        }
       }
+      pending = nextRound;
     }
     evaluated.forEach(each -> each.scheduleEvaluation(now, hasOwnVote(each)));
     return candidacies.buildReportEntries(

@@ -27,6 +27,10 @@ import java.util.stream.Stream;
 /** The members of the cluster as this node knows them: their reports, votes and reachability. */
 public final class Electorate {
   private final Map<NodeName, PeerOwnershipState> peersByName = new LinkedHashMap<>();
+
+  /** The same peers; an evaluation scans them several times for each group. */
+  private final PeerOwnershipState[] peerArray;
+
   private final Transmitter transmitter;
   private final ConfigConsistency consistency;
   private final MemberChange memberChange;
@@ -57,6 +61,7 @@ public final class Electorate {
     this.voteLease = new VoteLease(policy);
     this.majority = new Majority(policy, peersByName.values(), voteLease, memberChange);
     peers.forEach(peer -> peersByName.put(peer.name(), peer));
+    this.peerArray = peers.toArray(PeerOwnershipState[]::new);
   }
 
   public void setPolicy(Policy changed) {
@@ -147,7 +152,7 @@ public final class Electorate {
   /** The longest vote timeout of any member. */
   public Duration longestVoteTimeout() {
     Duration longest = voteTimeout();
-    for (PeerOwnershipState member : peersByName.values()) {
+    for (PeerOwnershipState member : peerArray) {
       longest = Durations.longer(longest, member.voteTimeout());
     }
     return longest;
@@ -167,7 +172,7 @@ public final class Electorate {
   Moment wakeAt(Moment now) {
     Moment wake = hasQuorum(now) ? majority.quorumExpiresAt() : Moment.NEVER;
     wake = Moment.earlier(wake, majority.startupGraceWakeAt(now));
-    for (PeerOwnershipState member : peersByName.values()) {
+    for (PeerOwnershipState member : peerArray) {
       if (member.peer().isDead() && !member.isGone(now)) {
         wake = Moment.earlier(wake, member.goneAt());
       }
@@ -289,7 +294,7 @@ public final class Electorate {
 
   /** A loop, because this runs for each group in each step, which is too often for a stream. */
   public boolean anyPeerMatches(Predicate<PeerOwnershipState> filter) {
-    for (PeerOwnershipState member : peersByName.values()) {
+    for (PeerOwnershipState member : peerArray) {
       if (filter.test(member)) {
         return true;
       }
@@ -336,6 +341,11 @@ public final class Electorate {
     return penalty.isNone()
         ? 0
         : claim.bundle().groupNames().stream().mapToInt(penalty::penaltyFor).max().orElse(0);
+  }
+
+  public boolean hasAnyHealthPenalty() {
+    return !local.penalty().isNone()
+        || anyPeerMatches(it -> !it.peer().healthReport().penalty().isNone());
   }
 
   HealthPenalty penaltyOf(NodeName node) {

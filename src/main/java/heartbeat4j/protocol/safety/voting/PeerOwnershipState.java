@@ -159,10 +159,8 @@ public final class PeerOwnershipState implements OnlyPeer {
 
   /** The peer's reported stance, valid until it is gone, even if it does not receive this node. */
   public Stance stance(Moment now, GroupName group) {
-    OwnershipReport.Entry entry = report.entries().get(group);
-    return entry == null || entry.stance() == Stance.IDLE || isGone(now)
-        ? Stance.IDLE
-        : entry.stance();
+    Stance reported = report.stance(group);
+    return reported == Stance.IDLE || isGone(now) ? Stance.IDLE : reported;
   }
 
   /** The silence after which the peer has stopped its groups and its virtual IPs may be probed. */

@@ -40,6 +40,10 @@ public final class PeerReport {
 
   private long sequence;
   private Map<GroupName, Entry> entries = new LinkedHashMap<>();
+
+  /** The stances other than idle. They are few, and are looked up for every group and peer. */
+  private final Map<GroupName, Stance> stances = new LinkedHashMap<>();
+
   private List<Entry> handovers = List.of();
   private List<GroupName> ownedBundles = List.of();
   private String haresourcesChecksum = NO_CHECKSUM;
@@ -97,8 +101,13 @@ public final class PeerReport {
 
   private Collection<GroupName> setEntries(List<Entry> incoming) {
     Map<GroupName, Entry> before = entries;
-    entries = new LinkedHashMap<>();
-    incoming.forEach(entry -> entries.putIfAbsent(entry.group(), entry));
+    entries = LinkedHashMap.newLinkedHashMap(incoming.size());
+    stances.clear();
+    for (Entry entry : incoming) {
+      if (entries.putIfAbsent(entry.group(), entry) == null && entry.stance() != Stance.IDLE) {
+        stances.put(entry.group(), entry.stance());
+      }
+    }
     handovers = entries.values().stream().filter(it -> it.handover().isPresent()).toList();
     ownedBundles = bundlesWith(Stance.OWNING::equals);
     return OwnershipReport.changedGroups(before, entries);
@@ -132,6 +141,7 @@ public final class PeerReport {
     Entry last = entries.get(group);
     if (last != null && last.stance() == Stance.UNFIT) {
       entries.put(group, new Entry(group, Stance.IDLE, last.vote(), last.handover()));
+      stances.remove(group);
     }
   }
 
@@ -139,6 +149,10 @@ public final class PeerReport {
 
   Map<GroupName, Entry> entries() {
     return entries;
+  }
+
+  Stance stance(GroupName group) {
+    return stances.isEmpty() ? Stance.IDLE : stances.getOrDefault(group, Stance.IDLE);
   }
 
   /** The entries that hand a bundle over. */
@@ -156,10 +170,7 @@ public final class PeerReport {
   }
 
   private List<GroupName> bundlesWith(Predicate<Stance> stance) {
-    return entries.values().stream()
-        .filter(entry -> stance.test(entry.stance()))
-        .map(Entry::group)
-        .toList();
+    return stances.keySet().stream().filter(it -> stance.test(stances.get(it))).toList();
   }
 
   boolean claimsAnyGroup() {
