@@ -110,7 +110,7 @@ final class InMemoryCluster {
     }
   }
 
-  private Policy policy(NodeName self, List<NodeName> nodes) {
+  Policy policy(NodeName self, List<NodeName> nodes) {
     List<Group> lines =
         IntStream.range(0, groupCount)
             .mapToObj(i -> Fixture.group(nodes.get(i % nodes.size()), resourceNames(i)))
@@ -200,6 +200,20 @@ final class InMemoryCluster {
   InMemoryCluster reportCheckResult(NodeName name, boolean good) {
     host(name).pendingEvents.add(new Event.CheckFinished(DISK, good, "full"));
     return this;
+  }
+
+  /** The node itself, for a test that steps it by hand from here on. */
+  Node node(NodeName name) {
+    return host(name).node;
+  }
+
+  /** The events that have queued up for the node since {@link #kill} stopped it. */
+  List<Event> backlog(NodeName name) {
+    return List.copyOf(host(name).pendingEvents);
+  }
+
+  Moment now() {
+    return now;
   }
 
   private ClusterHost host(NodeName name) {

@@ -85,7 +85,7 @@ public final class StallDetector {
   }
 
   /** The longest harmless delay. It ignores keepalive: at a high rate, some may be missed. */
-  static Duration toleratedDelay(Policy policy, Duration deadtime) {
+  public static Duration toleratedDelay(Policy policy, Duration deadtime) {
     OptionalInt lease = policy.lease().effectiveSeconds(policy.timing());
     Duration limit =
         lease.isPresent()

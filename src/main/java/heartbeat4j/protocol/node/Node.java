@@ -20,7 +20,6 @@ import heartbeat4j.protocol.membership.SilentNodes;
 import heartbeat4j.protocol.membership.StallDetector;
 import heartbeat4j.protocol.membership.Transmitter;
 import heartbeat4j.protocol.model.CommandResult;
-import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.LinkName;
@@ -78,9 +77,6 @@ import java.util.SortedMap;
  * after all queued input.
  */
 public final class Node implements ClusterView {
-  /** How often received heartbeats are evaluated within one batching delay. */
-  private static final int EVALUATIONS_PER_BATCH = 3;
-
   private final NodeUuid uuid;
   private final Outbox outbox = new Outbox();
   private final Transmitter transmitter;
@@ -114,6 +110,7 @@ public final class Node implements ClusterView {
   private final RollbackDetector rollbackDetector;
   private final ClusterAssessment assessment;
   private final SteadyState steadyState;
+  private final EvaluationBatch batch = new EvaluationBatch();
   private Policy policy;
 
   private Moment wake;
@@ -280,12 +277,16 @@ public final class Node implements ClusterView {
     stallResponse.warnOrRejoin(
         lateness, policy.nodes().size() > 1 || condition.memberChange().isChanging());
     steadyState.onEvent(now, policy, event);
+    // An action at this point stems from a stall or from expired votes, which must not wait.
+    boolean deferred =
+        batch.mayDefer(now, event, wake, ownership.batchDelay(), policy)
+            && outbox.pendingActions().isEmpty();
     dispatch(now, event);
-    if (shouldDeferEvaluation(now, event)) {
-      Duration delay = Durations.divide(ownership.batchDelay(), EVALUATIONS_PER_BATCH);
-      wake = Moment.earlier(wake, now.plus(delay));
+    if (deferred) {
+      wake = Moment.earlier(wake, EvaluationBatch.evaluationDueAt(now, ownership.batchDelay()));
     } else {
       evaluateUnlessSteady(now);
+      batch.onEvaluated(now);
       nextTimer = computeNextTimer();
       wake =
           ownership.areHeartbeatsSuspended()
@@ -345,18 +346,6 @@ public final class Node implements ClusterView {
       case Event.NodeListChanging _ -> {}
       case Event.ShutdownRequested(String reason) -> ownership.beginShutdown(reason);
     }
-  }
-
-  /**
-   * In a large cluster, heartbeats arrive in bursts. A node that evaluated all groups after each
-   * one would fall behind, lose its votes, and so cause still more traffic for its peers. The timer
-   * fires after a backlog and evaluates once for all of it, so it may be one batch late.
-   */
-  private boolean shouldDeferEvaluation(Moment now, Event event) {
-    return event instanceof Event.MessageArrived(Message message, _, _)
-        && (message.body() instanceof Body.Status || message.body() instanceof Body.Ack)
-        && ownership.batchDelay().isPositive()
-        && !now.hasReached(wake.plus(ownership.batchDelay()));
   }
 
   private void evaluateUnlessSteady(Moment now) {

@@ -7,10 +7,10 @@ import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 import heartbeat4j.protocol.safety.voting.Phase;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Set;
 
 /**
  * Tracks which groups must be evaluated again in a step. A large cluster receives hundreds of
@@ -33,7 +33,7 @@ final class DirtyGroups {
       HealthPenalty ownPenalty,
       List<PeerOwnershipState.Summary> members) {}
 
-  private final TreeSet<GroupName> marked = new TreeSet<>();
+  private final Set<GroupName> marked = new LinkedHashSet<>();
   private GlobalInputs lastInputs =
       new GlobalInputs(
           new Phase.Init(),
@@ -63,6 +63,7 @@ final class DirtyGroups {
             || event instanceof Event.PingReplied
             || event instanceof Event.CheckFinished
             || event instanceof Event.AddressInterfaces
+            || (event instanceof Event.HostSeen seen && seen.isOnlyDiagnostic())
             || event instanceof Event.ScriptEnds);
   }
 
@@ -87,7 +88,7 @@ final class DirtyGroups {
 
   /** Returns the marked groups and clears the marks. */
   List<GroupName> takeMarked() {
-    List<GroupName> groups = new ArrayList<>(marked);
+    List<GroupName> groups = marked.stream().sorted().toList();
     marked.clear();
     return groups;
   }

@@ -54,7 +54,12 @@ public sealed interface Event {
    *
    * @param detail the value for the evidence's message; may be empty
    */
-  record HostSeen(NodeName node, HostEvidence evidence, String detail) implements Event {}
+  record HostSeen(NodeName node, HostEvidence evidence, String detail) implements Event {
+    /** Whether it affects only messages for operators. Another key can prolong the startup wait. */
+    public boolean isOnlyDiagnostic() {
+      return evidence != HostEvidence.OTHER_KEY;
+    }
+  }
 
   /** A local heartbeat link has lost or regained its carrier. */
   record CarrierChanged(LinkName link, boolean present) implements Event {}
