@@ -98,9 +98,7 @@ class ReleaseIT {
         switchVersion(host, program);
         cluster.awaitRscStatus("local", "local");
       }
-      Set<String> missing = new TreeSet<>(keys);
-      missing.removeAll(statusKeys(primary));
-      assertEquals(Set.of(), missing, "keys of ha status --json");
+      awaitStatusKeys(primary, keys);
     }
 
     assertEquals(started, SvcLog.of(cluster.lab).completedCalls(), cluster.lab::diagnostics);
@@ -510,6 +508,18 @@ class ReleaseIT {
 
   private static long generation(LabHost host) {
     return Long.parseLong(host.read("lib/hb_generation").strip());
+  }
+
+  /** Some keys are absent at times, such as a health check's next run while the check runs. */
+  private void awaitStatusKeys(LabHost host, Set<String> keys) {
+    Set<String> missing = new TreeSet<>(keys);
+    Await.until(
+        "ha status --json has printed each key of the release",
+        () -> "missing: " + missing,
+        () -> {
+          missing.removeAll(statusKeys(host));
+          return missing.isEmpty();
+        });
   }
 
   private Set<String> statusKeys(LabHost host) {
