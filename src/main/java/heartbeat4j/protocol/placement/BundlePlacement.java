@@ -104,11 +104,12 @@ public class BundlePlacement implements PlacementAdvisor {
 
   @Override
   public boolean shouldRetryFailedStart(Moment now) {
-    Duration wait =
-        voting.eligibility().isAnyPeerEligible(now, claim)
-            ? HealthReport.FAILED_START_TIMEOUT
-            : GroupRunner.RETRY;
-    return now.hasReached(claim.stanceEnteredAt().plus(wait))
+    boolean peerEligible = voting.eligibility().isAnyPeerEligible(now, claim);
+    Duration wait = peerEligible ? HealthReport.FAILED_START_TIMEOUT : GroupRunner.RETRY;
+    // The bundle was left to the peers, but none of them has it or can take it any more.
+    boolean abandoned = !peerEligible && !electorate.isHeldByPeer(now, claim.name());
+    return abandoned
+        || now.hasReached(claim.stanceEnteredAt().plus(wait))
         || electorate.incomingHandover(claim.name()).filter(Handover::manual).isPresent()
         || !voting.eligibility().isAnyAllowedPeerPresent(claim);
   }
