@@ -44,6 +44,7 @@ final class ResourceRecord {
 
   private String lastRun = "";
   private boolean lastRunInconclusive;
+  private long newestFinishedJob;
   private Optional<Action.RunScript> job = Optional.empty();
   private boolean withdrawn;
   private boolean addressMissing;
@@ -208,7 +209,13 @@ final class ResourceRecord {
     return lastRunInconclusive;
   }
 
-  void setLastRun(String description, boolean inconclusive) {
+  /** Whether a later call has already finished; calls of several groups for an address overlap. */
+  boolean hasResultNewerThan(Action.RunScript call) {
+    return newestFinishedJob > call.job().number();
+  }
+
+  void setLastRun(Action.RunScript call, String description, boolean inconclusive) {
+    newestFinishedJob = Math.max(newestFinishedJob, call.job().number());
     lastRun = description;
     lastRunInconclusive = inconclusive;
   }

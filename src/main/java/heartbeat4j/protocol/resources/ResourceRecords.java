@@ -98,11 +98,14 @@ final class ResourceRecords {
       }
       return;
     }
-    record.setLastRun(
-        aborted ? call.verb().word() + ": aborted" : describe(call, result),
+    boolean inconclusive =
         !aborted
             && call.verb() == Verb.STATUS
-            && ResourceStatus.of(call.resource(), result) == ResourceStatus.UNKNOWN);
+            && ResourceStatus.of(call.resource(), result) == ResourceStatus.UNKNOWN;
+    if (!inconclusive || !record.hasResultNewerThan(call)) {
+      record.setLastRun(
+          call, aborted ? call.verb().word() + ": aborted" : describe(call, result), inconclusive);
+    }
     // A cloud address still runs here if its repeated start has failed.
     if (call.purpose() == Purpose.RECLAIM || (aborted && call.verb() == Verb.STATUS)) {
       return;
