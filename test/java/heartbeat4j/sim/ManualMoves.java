@@ -176,10 +176,21 @@ final class ManualMoves {
           || (ending && mayEscapeProbe(host))
           || (ending && !stoppedDependencies(host, copy.slot()).isEmpty())) {
         copies.remove(copy);
-        world.trace(host.name(), "OPERATOR stops " + copy.slot().resource());
-        stop(host, copy.slot());
+        if (!isManagedAgain(copy)) {
+          world.trace(host.name(), "OPERATOR stops " + copy.slot().resource());
+          stop(host, copy.slot());
+        }
       }
     }
+  }
+
+  /** Whether the copy's group has left maintenance and runs there, while other groups have not. */
+  private static boolean isManagedAgain(Copy copy) {
+    Machine host = copy.host();
+    return lines(host, copy.slot().resource()).stream()
+        .map(Group::name)
+        .filter(group -> admin(host).filter(it -> !it.unmanaged().contains(group)).isPresent())
+        .anyMatch(host.scripts()::runsAll);
   }
 
   /** Whether maintenance may end although this host is neither probed nor fenced. */
