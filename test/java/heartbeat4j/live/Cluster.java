@@ -51,7 +51,10 @@ final class Cluster implements ScenarioRetry.Fixture {
    * commands have the same paths with either package.
    */
   static Cluster withPackage(String failback, String... moreLines) {
-    return on(Lab.withOwnSystem(Pair.CC, "primary", "secondary"), failback, 1, moreLines);
+    Lab lab = Lab.withOwnSystem(Pair.CC, "primary", "secondary");
+    Cluster cluster = on(lab, failback, 1, moreLines);
+    lab.hosts().forEach(LabHost::useDefaultPriority);
+    return cluster;
   }
 
   /** Writes the files of both hosts. */
@@ -64,7 +67,7 @@ final class Cluster implements ScenarioRetry.Fixture {
       boolean moves = failback.equals("on") && host.program() == Program.JAVA;
       boolean own = config.contains("flap_damping");
       String damping = moves && !own ? "flap_damping off\n" : "";
-      host.write("ha.d/ha.cf", "rw-r--r--", config + damping);
+      host.writeHaCf(config + damping);
       host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret\n");
       host.write("ha.d/haresources", "rw-r--r--", RESOURCES);
       host.write("ha.d/resource.d/Svc", "rwxr-xr-x", serviceScript());

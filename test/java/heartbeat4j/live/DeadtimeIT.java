@@ -13,8 +13,8 @@ class DeadtimeIT {
     try (Cluster cluster = Cluster.build(Pair.CJ, "off", 1)) {
       LabHost c = cluster.primary;
       LabHost java = cluster.secondary;
-      c.write("ha.d/ha.cf", "rw-r--r--", config(12));
-      java.write("ha.d/ha.cf", "rw-r--r--", config(3));
+      c.writeHaCf(config(12));
+      java.writeHaCf(config(3));
       cluster.startAndAwaitGroups();
       WireTap tap = WireTap.open(cluster.lab);
       cluster.lab.await("a beat", () -> tap.count(java, Body.Status.class) > 0);

@@ -28,6 +28,8 @@ class HandlersIT {
           "HA_auth",
           // Heartbeat 3 omits it where it cannot enable core dumps, as under sudo.
           "HA_coredumps",
+          // Only the ha.cf of Heartbeat 3 has this directive; see LabHost.writeHaCf.
+          "HA_rtprio",
           // What Heartbeat was given by whoever started it.
           "HA_REBOOT",
           "HEARTBEAT_LAZY_JIT",

@@ -14,6 +14,12 @@ import java.util.stream.Stream;
 
 /** One host of a lab: its files, its daemon, its cables and its power. */
 final class LabHost {
+  /**
+   * heartbeat4j runs at realtime priority 2. Heartbeat 3.0.6 defaults to 1, and its processes that
+   * send and receive run one level below its {@code rtprio}.
+   */
+  private static final String HEARTBEAT3_PRIORITY = "rtprio 3\n";
+
   private final Lab lab;
   private final String name;
   private final String address;
@@ -42,6 +48,16 @@ final class LabHost {
   }
 
   // --- files ------------------------------------------------------------------------------
+
+  /** Writes an ha.cf with which the daemons of other labs cannot starve this host's daemon. */
+  void writeHaCf(String text) {
+    write("ha.d/ha.cf", "rw-r--r--", program == Program.C ? text + HEARTBEAT3_PRIORITY : text);
+  }
+
+  /** For a host that will change to heartbeat4j, which would otherwise starve other labs. */
+  void useDefaultPriority() {
+    write("ha.d/ha.cf", "rw-r--r--", read("ha.d/ha.cf").replace(HEARTBEAT3_PRIORITY, ""));
+  }
 
   /** Writes a file below ha.d, init.d, lib or etc of the host's disk. */
   void write(String path, String permissions, String text) {

@@ -30,7 +30,7 @@ class ObserveIT {
             + media
             + "node primary secondary\n";
     for (LabHost host : lab.hosts()) {
-      host.write("ha.d/ha.cf", "rw-r--r--", config);
+      host.writeHaCf(config);
       host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret\n");
       host.write("ha.d/haresources", "rw-r--r--", Cluster.RESOURCES);
       host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.serviceScript());

@@ -32,7 +32,7 @@ class PacketReorderingIT {
   private static Cluster throughRelay(Pair pair) {
     Cluster cluster = Cluster.build(pair, "off", 1);
     for (LabHost host : cluster.lab.hosts()) {
-      host.write("ha.d/ha.cf", "rw-r--r--", CONFIG);
+      host.writeHaCf(CONFIG);
     }
     cluster
         .lab

@@ -27,6 +27,7 @@ class ProgramChangeIT {
 
     changing.command("heartbeat", "-k").mustSucceed();
     cluster.awaitAll(cluster.secondary);
+    changing.useDefaultPriority();
     changing.install(Program.JAVA);
     generation = rejoin(cluster, generation);
 

@@ -99,10 +99,7 @@ class SerialLinkIT {
 
   private static void configure(LabHost host, String links) {
     String config = Cluster.config("off", "baud 115200\n" + links);
-    host.write(
-        "ha.d/ha.cf",
-        "rw-r--r--",
-        config.replace("deadtime 3", "deadtime 6").replace("200ms", "500ms"));
+    host.writeHaCf(config.replace("deadtime 3", "deadtime 6").replace("200ms", "500ms"));
   }
 
   private static Path device(Cluster cluster, LabHost host) {

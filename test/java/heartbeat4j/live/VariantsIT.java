@@ -99,7 +99,7 @@ class VariantsIT {
   private static void scenario(Variant variant, Cluster cluster) {
     for (LabHost host : cluster.lab.hosts()) {
       host.write("ha.d/authkeys", "rw-------", variant.keys);
-      host.write("ha.d/ha.cf", "rw-r--r--", Cluster.config("off", variant.lines));
+      host.writeHaCf(Cluster.config("off", variant.lines));
       host.addIpv6();
     }
     TestMessages messages = TestMessages.on(cluster.lab);
