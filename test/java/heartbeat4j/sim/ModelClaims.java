@@ -284,11 +284,13 @@ final class ModelClaims {
 
   /** The model's {@code HAS_VOTE}; the parts of a merged bundle are voted on together. */
   private boolean hasVoted(ModelPeer peer, List<GroupName> names) {
-    long beat = peer.acknowledgedSequence(view.self(), view.generation());
-    return isFresh(beat)
-        && names.stream()
-            .filter(it -> beat >= requestedFrom.getOrDefault(it, Long.MAX_VALUE))
-            .anyMatch(it -> peer.vote(it).equals(Optional.of(view.self())));
+    for (GroupName name : names) {
+      long beat = peer.votedSequence(name, view.self(), view.generation());
+      if (beat >= requestedFrom.getOrDefault(name, Long.MAX_VALUE) && isFresh(beat)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** M4: the model's {@code KEEPS_BY} for every stored list, while the settings differ. */

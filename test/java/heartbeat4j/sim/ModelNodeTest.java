@@ -220,6 +220,53 @@ class ModelNodeTest {
   }
 
   @Test
+  void withheldVoteDoesNotCountEvenIfTheVoterThenShutsDown() {
+    requests();
+    grants(BOB, sent);
+    receives(BOB, IDLE);
+    assertRejected("rule 2", this::wins);
+
+    shutsDown(BOB);
+    assertRejected("rule 2", this::wins);
+  }
+
+  @Test
+  void voteThatIsWithheldAfterAShutdownNoticeCountsUntilItExpires() {
+    requests();
+    grants(BOB, sent);
+    shutsDown(BOB);
+    receives(BOB, IDLE);
+    wins();
+    assertEquals(List.of(ModelStep.ELECTED_BY_MAJORITY), checked);
+
+    now = now.plus(WAIT.dividedBy(2));
+    assertRejected("rule 2", this::wins);
+  }
+
+  @Test
+  void voteBeforeAShutdownNoticeDoesNotCountAfterARestart() {
+    requests();
+    grants(BOB, sent);
+    shutsDown(BOB);
+    restarts(BOB);
+    receives(BOB, IDLE);
+
+    assertRejected("rule 2", this::wins);
+  }
+
+  @Test
+  void voteBeforeAShutdownNoticeDoesNotCountForALaterRequest() {
+    requests();
+    grants(BOB, sent);
+    shutsDown(BOB);
+    sends(IDLE);
+    sends(ASKING);
+    receives(BOB, IDLE);
+
+    assertRejected("rule 2", this::wins);
+  }
+
+  @Test
   void ownVoteDoesNotCountWhileAPeerHasIt() {
     votesForOwnerBob();
     receives(BOB, ASKING);
@@ -540,6 +587,10 @@ class ModelNodeTest {
     receives(node, new Body.Status("init", OptionalLong.empty(), true, Optional.empty()));
   }
 
+  private void shutsDown(NodeName node) {
+    receives(node, new Body.ShutdownDone());
+  }
+
   private void wins() {
     acquires(OwnershipReason.UNOWNED);
   }
@@ -585,8 +636,8 @@ class ModelNodeTest {
     receives(from, heartbeat(stance, Optional.empty(), sent));
   }
 
-  private void receives(NodeName from, Body.Status status) {
-    step(new Event.MessageArrived(message(from, ++received, status), new LinkName("eth0")));
+  private void receives(NodeName from, Body body) {
+    step(new Event.MessageArrived(message(from, ++received, body), new LinkName("eth0")));
   }
 
   private void step(Event input, Action... actions) {

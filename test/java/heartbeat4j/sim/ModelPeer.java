@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What one daemon has received about one peer: the model's {@code may_run}, {@code confirmed},
@@ -41,6 +42,9 @@ final class ModelPeer {
   private Optional<OwnershipReport> report = Optional.empty();
 
   private Generation reportGeneration = Generation.UNKNOWN;
+
+  /** The newest report of the present generation when that generation was known to have ended. */
+  private Optional<OwnershipReport> reportBeforeOff = Optional.empty();
 
   /** A newer report that another node has passed on. */
   private Optional<Connectivity.Report> relayed = Optional.empty();
@@ -94,6 +98,9 @@ final class ModelPeer {
     // A report that is encoded for another list of groups cannot be read.
     boolean reports = status.ownership().isPresent() && status.ownership().get().runs().isEmpty();
     released = !reports && isOff();
+    if (!header.generation().equals(generation)) {
+      reportBeforeOff = Optional.empty();
+    }
     generation = header.generation();
     sequence = header.sequence();
     inherited = false;
@@ -141,6 +148,7 @@ final class ModelPeer {
   void confirmOff(Generation upTo) {
     if (!covers(upTo)) {
       offUpTo = Optional.of(upTo);
+      reportBeforeOff = report.filter(_ -> isReportCurrent() && covers(generation));
     }
   }
 
@@ -250,12 +258,17 @@ final class ModelPeer {
     return inherited && hasReported() && !claimsAny();
   }
 
-  /** Rule 6: the votes of its previous generation are void. */
-  Optional<NodeName> vote(GroupName group) {
-    return report
-        .filter(_ -> isReportCurrent())
-        .flatMap(it -> it.findEntry(group))
-        .flatMap(Entry::vote);
+  /**
+   * The newest heartbeat of that generation of a node that it has answered with its vote, or 0. By
+   * rule 6, the votes of its previous generation are void. A daemon discards the reports of a
+   * generation that has ended, which in the model is a loss of those heartbeats.
+   */
+  long votedSequence(GroupName group, NodeName node, Generation of) {
+    return Stream.concat(report.filter(_ -> isReportCurrent()).stream(), reportBeforeOff.stream())
+        .filter(it -> it.findEntry(group).flatMap(Entry::vote).equals(Optional.of(node)))
+        .mapToLong(it -> acknowledgedSequence(it.echoes(), node, of))
+        .max()
+        .orElse(0);
   }
 
   /** The heartbeat of that generation of a node that its votes answer, or 0. */
