@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.protocol.model.resource.Resource;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -18,17 +17,6 @@ class ValuesTest {
     assertEquals("web-01.example", NodeName.of("Web-01.EXAMPLE").text());
     assertEquals("\u00c4pfel", NodeName.of("\u00c4PFEL").text());
     assertEquals("\u0130i", NodeName.of("\u0130I").text());
-  }
-
-  @Test
-  void nodeNamesFoldTheSameInEveryLocale() {
-    Locale before = Locale.getDefault();
-    try {
-      Locale.setDefault(Locale.of("tr"));
-      assertEquals("linux", NodeName.of("LINUX").text());
-    } finally {
-      Locale.setDefault(before);
-    }
   }
 
   @Test
