@@ -241,9 +241,11 @@ public final class Administration {
    * Returns the current restrictions; called before the groups are evaluated.
    *
    * @param gone that peer runs nothing any more, so its probes are not waited for
+   * @param required that peer's probes are waited for, however long it is silent
    * @param leaving this node stops everything; its next generation probes
    */
-  public Restrictions evaluate(Moment now, Predicate<Peer> gone, boolean leaving) {
+  public Restrictions evaluate(
+      Moment now, Predicate<Peer> gone, Predicate<Peer> required, boolean leaving) {
     if (now.hasReached(store.wakeAt())) {
       store.expiredSettings(now).forEach(it -> mergeSetting(now, it));
     }
@@ -252,7 +254,7 @@ public final class Administration {
         addNewResourcesToSettings(now);
         maintenance.probeAllIfSettingDropped();
       }
-      List<PeerReport> reports = peerReports(now, gone);
+      List<PeerReport> reports = peerReports(now, gone, required);
       if (leaving) {
         maintenance.restartProbes();
       } else {
@@ -291,19 +293,32 @@ public final class Administration {
         && inputs.revision() == store.revision();
   }
 
-  private List<PeerReport> peerReports(Moment now, Predicate<Peer> gone) {
+  private List<PeerReport> peerReports(Moment now, Predicate<Peer> gone, Predicate<Peer> required) {
     Duration oneWayTimeout = policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS);
     List<PeerReport> reports = new ArrayList<>();
     for (Peer peer : peers) {
-      if (peer.adminReport().isPresent() && !gone.test(peer)) {
-        boolean behind =
-            hasDifferentSettings(peer)
-                && peer.isAlive()
-                && !peer.hasOneWayLinkFor(now, oneWayTimeout);
-        reports.add(new PeerReport(peer.name(), peer.adminReport().get(), behind));
+      if (required.test(peer) || !gone.test(peer)) {
+        boolean mustConfirm =
+            peer.isAlive() ? !peer.hasOneWayLinkFor(now, oneWayTimeout) : required.test(peer);
+        reports.add(
+            new PeerReport(
+                peer.name(),
+                peer.adminReport().map(AdminReport::unprobedOwned).orElse(List.of()),
+                peer.adminReport().map(AdminReport::unprobedOthers).orElse(List.of()),
+                mustConfirm && hasUnconfirmedSettings(peer)));
       }
     }
     return reports;
+  }
+
+  /** Whether maintenance is on or ending, and the peer has not reported its probes after it. */
+  public boolean lacksProbeOf(Peer peer) {
+    return peer.adminReport().filter(AdminReport::hasUnprobedTargets).isPresent()
+        || (!maintenance.hasNoTargets() && hasUnconfirmedSettings(peer));
+  }
+
+  private boolean hasUnconfirmedSettings(Peer peer) {
+    return !peer.hasBeenSeen() || hasDifferentSettings(peer);
   }
 
   private boolean hasDifferentSettings(Peer peer) {

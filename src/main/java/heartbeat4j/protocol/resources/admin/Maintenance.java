@@ -39,9 +39,10 @@ final class Maintenance {
   /**
    * A peer that may still run resources.
    *
-   * @param behind it receives this node's heartbeats, but has not reported the same settings
+   * @param behind it must report the same settings as this node, and has not done so
    */
-  record PeerReport(NodeName node, AdminReport report, boolean behind) {}
+  record PeerReport(
+      NodeName node, List<String> unprobedOwned, List<String> unprobedOthers, boolean behind) {}
 
   private final ResourceTable resources;
   private final SortedMap<String, Stage> stages = new TreeMap<>();
@@ -135,7 +136,7 @@ final class Maintenance {
   }
 
   private static boolean awaitsOwnerProbes(String id, List<PeerReport> peers) {
-    return peers.stream().anyMatch(it -> it.behind() || it.report().unprobedOwned().contains(id));
+    return peers.stream().anyMatch(it -> it.behind() || it.unprobedOwned().contains(id));
   }
 
   /** Whether another step would advance a stage, whatever its event. */
@@ -160,8 +161,8 @@ final class Maintenance {
   SortedSet<String> unprobedTargets(List<PeerReport> peers) {
     SortedSet<String> ids = new TreeSet<>(stages.keySet());
     for (PeerReport peer : peers) {
-      ids.addAll(peer.report().unprobedOwned());
-      ids.addAll(peer.report().unprobedOthers());
+      ids.addAll(peer.unprobedOwned());
+      ids.addAll(peer.unprobedOthers());
     }
     return ids;
   }
@@ -173,8 +174,8 @@ final class Maintenance {
     SortedSet<NodeName> nodes = new TreeSet<>();
     for (PeerReport peer : peers) {
       if ((ending && peer.behind())
-          || !on.containsAll(peer.report().unprobedOwned())
-          || !on.containsAll(peer.report().unprobedOthers())) {
+          || !on.containsAll(peer.unprobedOwned())
+          || !on.containsAll(peer.unprobedOthers())) {
         nodes.add(peer.node());
       }
     }

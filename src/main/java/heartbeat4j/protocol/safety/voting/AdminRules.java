@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.safety.voting;
 
+import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.resource.GroupName;
@@ -27,8 +28,19 @@ public final class AdminRules {
   /** Updates the restrictions; returns true if they have changed. */
   public boolean updateRestrictions(Moment now, boolean leaving) {
     Restrictions before = restrictions;
+    for (PeerOwnershipState member : electorate.peers()) {
+      if (administration.lacksProbeOf(member.peer())) {
+        member.requireProbe(electorate.isReachableElsewhere(member));
+      } else {
+        member.clearProbeRequirement();
+      }
+    }
     Restrictions current =
-        administration.evaluate(now, peer -> isPeerAssumedStopped(now, peer.name()), leaving);
+        administration.evaluate(
+            now,
+            peer -> stateOf(peer).isGone(now),
+            peer -> stateOf(peer).mustBeProbedOrFenced(),
+            leaving);
     // Heartbeat 3 takes over any group that this node does not run, and waits for groups that
     // this node has agreed to run, so restrictions cannot apply.
     restrictions = electorate.hasLegacyPeer() ? Restrictions.NONE : current;
@@ -36,8 +48,8 @@ public final class AdminRules {
     return !restrictions.equals(before);
   }
 
-  private boolean isPeerAssumedStopped(Moment now, NodeName node) {
-    return electorate.findPeer(node).orElseThrow().isGone(now);
+  private PeerOwnershipState stateOf(Peer peer) {
+    return electorate.findPeer(peer.name()).orElseThrow();
   }
 
   public Optional<Wait> maintenanceEndWait() {

@@ -79,6 +79,9 @@ public final class PeerOwnershipState implements OnlyPeer {
   /** Derived by {@link #updateAbstention}: a group can be taken without its vote. */
   private boolean abstains;
 
+  /** See {@link #mustBeProbedOrFenced()}. */
+  private boolean mustBeProbedOrFenced;
+
   PeerOwnershipState(Peer peer, Policy policy, Duration voteTimeout) {
     this.peer = peer;
     this.report = new PeerReport(peer);
@@ -145,7 +148,32 @@ public final class PeerOwnershipState implements OnlyPeer {
   public boolean mayHoldResources() {
     return !state.isReportCurrent()
         || report.claimsAnyGroup()
+        || mustBeProbedOrFenced
         || peer.adminReport().filter(AdminReport::hasUnprobedTargets).isPresent();
+  }
+
+  /**
+   * Whether an operator may have started resources on the peer during maintenance, and a node can
+   * fence it. Its last report may predate the maintenance, and a relayed one omits the probes.
+   */
+  boolean mustBeProbedOrFenced() {
+    return mustBeProbedOrFenced;
+  }
+
+  /**
+   * Requires a probe of a peer that may be up. The requirement outlasts the evidence for that,
+   * because it is part of {@link #mayHoldResources}.
+   */
+  void requireProbe(boolean reachableElsewhere) {
+    mustBeProbedOrFenced =
+        fencing != Fencing.UNAVAILABLE
+            && !state.hasEnded()
+            && !usesLegacyProtocol()
+            && (peer.isAlive() || reachableElsewhere || awaitsFence() || mayHoldResources());
+  }
+
+  void clearProbeRequirement() {
+    mustBeProbedOrFenced = false;
   }
 
   /**
