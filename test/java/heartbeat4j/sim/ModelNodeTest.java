@@ -452,6 +452,7 @@ class ModelNodeTest {
             SettingHistory.NONE,
             List.of("web"),
             List.of(),
+            List.of(),
             new TreeMap<>());
     Body.Status idle =
         heartbeat(IDLE, Optional.empty(), 0)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.SettingHistory;
 import heartbeat4j.protocol.model.message.AdminReport;
 import heartbeat4j.protocol.model.status.Status.GroupState;
@@ -29,6 +30,7 @@ class AdminFieldsTest {
           SettingHistory.parse("5 alice 1800000001 bob 7").orElseThrow(),
           List.of("aaaaaa"),
           List.of("bbbbbb", "cc-cc_"),
+          List.of(NodeName.of("bob"), NodeName.of("carol")),
           new TreeMap<>(Map.of("dddddd", GroupState.STARTING)));
 
   private static List<Field> written() {

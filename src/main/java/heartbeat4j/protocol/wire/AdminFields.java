@@ -1,6 +1,7 @@
 package heartbeat4j.protocol.wire;
 
 import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.SettingHistory;
 import heartbeat4j.protocol.model.message.AdminReport;
 import heartbeat4j.protocol.model.status.Status.GroupState;
@@ -24,6 +25,7 @@ import java.util.regex.Pattern;
  * h4j_history   ROW              see {@link SettingHistory#formatRow}
  * h4j_unprobed  SUM ...          {@link AdminReport#unprobedOwned}
  * h4j_probing   SUM ...          {@link AdminReport#unprobedOthers}
+ * h4j_probed    NODE ...         {@link AdminReport#probedPeers}
  * h4j_states    SUM STATE ...
  * </pre>
  */
@@ -52,6 +54,8 @@ final class AdminFields {
     }
     writeListIfNotEmpty("h4j_unprobed", report.unprobedOwned(), fields);
     writeListIfNotEmpty("h4j_probing", report.unprobedOthers(), fields);
+    writeListIfNotEmpty(
+        "h4j_probed", report.probedPeers().stream().map(NodeName::text).toList(), fields);
     writeListIfNotEmpty("h4j_states", states, fields);
   }
 
@@ -72,6 +76,7 @@ final class AdminFields {
                     readHistory(map),
                     readChecksums(map, "h4j_unprobed"),
                     readChecksums(map, "h4j_probing"),
+                    readProbedPeers(map),
                     readGroupStates(map)));
   }
 
@@ -114,6 +119,15 @@ final class AdminFields {
       map.recordError(name + " is not a list of checksums");
     }
     return checksums;
+  }
+
+  private static List<NodeName> readProbedPeers(FieldMap map) {
+    List<String> names = readTokens(map, "h4j_probed", 1);
+    if (!names.stream().allMatch(NodeName::isValid)) {
+      map.recordError("h4j_probed is not a list of nodes");
+      return List.of();
+    }
+    return names.stream().map(NodeName::of).toList();
   }
 
   private static SortedMap<String, GroupState> readGroupStates(FieldMap map) {

@@ -1,6 +1,7 @@
 package heartbeat4j.protocol.model.message;
 
 import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.SettingHistory;
 import heartbeat4j.protocol.model.status.Status;
 import java.util.Collections;
@@ -20,6 +21,8 @@ import java.util.TreeMap;
  * @param history sent with the settings
  * @param unprobedOwned maintenance targets of which the sender has not probed the groups it runs
  * @param unprobedOthers those of which only the other groups are left to probe
+ * @param probedPeers the peers that have reported the sender's settings and all their probes, and
+ *     run only groups that they own; sent while another peer has yet to probe
  * @param transitions groups whose state on the sender is not the wanted one
  */
 public record AdminReport(
@@ -29,6 +32,7 @@ public record AdminReport(
     SettingHistory history,
     List<String> unprobedOwned,
     List<String> unprobedOthers,
+    List<NodeName> probedPeers,
     SortedMap<String, Status.GroupState> transitions) {
   /** A report with more settings or targets is rejected. */
   public static final int ENTRIES_MAX = 128;
@@ -40,6 +44,7 @@ public record AdminReport(
     settings = List.copyOf(settings);
     unprobedOwned = List.copyOf(unprobedOwned);
     unprobedOthers = List.copyOf(unprobedOthers);
+    probedPeers = List.copyOf(probedPeers);
     transitions = Collections.unmodifiableSortedMap(new TreeMap<>(transitions));
   }
 

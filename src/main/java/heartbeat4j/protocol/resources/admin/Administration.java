@@ -36,6 +36,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -45,6 +46,15 @@ import java.util.stream.Collectors;
  * agreeing on them.
  */
 public final class Administration {
+  /**
+   * What the ownership rules know of a peer.
+   *
+   * @param gone it is assumed to run nothing, so its probes are not waited for unless required
+   * @param probeRequired its probes are waited for, whichever links have failed
+   * @param runsOnlyOwnedGroups votes protect everything that it reports as running
+   */
+  public record PeerFacts(boolean gone, boolean probeRequired, boolean runsOnlyOwnedGroups) {}
+
   /** The inputs of the restrictions and of the report. */
   private record Inputs(
       long revision,
@@ -65,6 +75,9 @@ public final class Administration {
 
   /** The peers' settings whose end the last heartbeat has reported. */
   private List<AdminSetting> corrected = List.of();
+
+  /** The candidates for {@link AdminReport#probedPeers}; empty unless a peer has yet to probe. */
+  private List<Peer> peersWithOnlyOwnedGroups = List.of();
 
   private Inputs inputs = new Inputs(store.revision(), List.of(), List.of(), new TreeSet<>());
   private Restrictions restrictions = Restrictions.NONE;
@@ -240,12 +253,9 @@ public final class Administration {
   /**
    * Returns the current restrictions; called before the groups are evaluated.
    *
-   * @param gone that peer runs nothing any more, so its probes are not waited for
-   * @param required that peer's probes are waited for, however long it is silent
    * @param leaving this node stops everything; its next generation probes
    */
-  public Restrictions evaluate(
-      Moment now, Predicate<Peer> gone, Predicate<Peer> required, boolean leaving) {
+  public Restrictions evaluate(Moment now, Function<Peer, PeerFacts> facts, boolean leaving) {
     if (now.hasReached(store.wakeAt())) {
       store.expiredSettings(now).forEach(it -> mergeSetting(now, it));
     }
@@ -254,13 +264,17 @@ public final class Administration {
         addNewResourcesToSettings(now);
         maintenance.probeAllIfSettingDropped();
       }
-      List<PeerReport> reports = peerReports(now, gone, required);
+      List<PeerReport> reports = peerReports(now, facts);
       if (leaving) {
         maintenance.restartProbes();
       } else {
         maintenance.advanceProbeStages(reports);
       }
       stepAt = maintenance.canAdvanceProbeStage(reports) ? now : Moment.NEVER;
+      peersWithOnlyOwnedGroups =
+          peers.stream().anyMatch(it -> reportsUnprobedTargets(it) && !facts.apply(it).gone())
+              ? peers.stream().filter(it -> facts.apply(it).runsOnlyOwnedGroups()).toList()
+              : List.of();
       awaitedNodes = maintenance.nodesYetToProbe(policy.self(), reports);
       updateRestrictionsAndPersist(now, maintenance.unprobedTargets(reports));
     }
@@ -283,7 +297,7 @@ public final class Administration {
    */
   private boolean canSkipEvaluation() {
     for (Peer peer : peers) {
-      if (peer.adminReport().filter(AdminReport::hasUnprobedTargets).isPresent()) {
+      if (reportsUnprobedTargets(peer)) {
         return false;
       }
     }
@@ -293,13 +307,14 @@ public final class Administration {
         && inputs.revision() == store.revision();
   }
 
-  private List<PeerReport> peerReports(Moment now, Predicate<Peer> gone, Predicate<Peer> required) {
+  private List<PeerReport> peerReports(Moment now, Function<Peer, PeerFacts> facts) {
     Duration oneWayTimeout = policy.timing().keepaliveIntervals(Peer.RECONNECT_BEATS);
     List<PeerReport> reports = new ArrayList<>();
     for (Peer peer : peers) {
-      if (required.test(peer) || !gone.test(peer)) {
+      PeerFacts known = facts.apply(peer);
+      if (known.probeRequired() || !known.gone()) {
         boolean mustConfirm =
-            peer.isAlive() ? !peer.hasOneWayLinkFor(now, oneWayTimeout) : required.test(peer);
+            known.probeRequired() || (peer.isAlive() && !peer.hasOneWayLinkFor(now, oneWayTimeout));
         reports.add(
             new PeerReport(
                 peer.name(),
@@ -313,8 +328,28 @@ public final class Administration {
 
   /** Whether maintenance is on or ending, and the peer has not reported its probes after it. */
   public boolean lacksProbeOf(Peer peer) {
-    return peer.adminReport().filter(AdminReport::hasUnprobedTargets).isPresent()
-        || (!maintenance.hasNoTargets() && hasUnconfirmedSettings(peer));
+    return reportsUnprobedTargets(peer)
+        || (!maintenance.hasNoTargets()
+            && hasUnconfirmedSettings(peer)
+            && !isReportedAsProbed(peer));
+  }
+
+  private static boolean reportsUnprobedTargets(Peer peer) {
+    return peer.adminReport().filter(AdminReport::hasUnprobedTargets).isPresent();
+  }
+
+  /** Equal settings show that the reporting node refers to the latest maintenance. */
+  private boolean isReportedAsProbed(Peer peer) {
+    return peers.stream()
+        .flatMap(it -> it.adminReport().stream())
+        .anyMatch(it -> it.probedPeers().contains(peer.name()) && store.hasSameSettingsAs(it));
+  }
+
+  private List<NodeName> probedPeers() {
+    return peersWithOnlyOwnedGroups.stream()
+        .filter(it -> it.isAlive() && !hasDifferentSettings(it) && !reportsUnprobedTargets(it))
+        .map(Peer::name)
+        .toList();
   }
 
   private boolean hasUnconfirmedSettings(Peer peer) {
@@ -433,6 +468,7 @@ public final class Administration {
         confirmed ? SettingHistory.NONE : store.history(),
         maintenance.targetsAwaitingOwnerProbe(),
         maintenance.targetsAwaitingNonOwnerProbe(),
+        probedPeers(),
         transitions);
   }
 

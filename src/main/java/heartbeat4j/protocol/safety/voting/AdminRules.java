@@ -35,12 +35,7 @@ public final class AdminRules {
         member.clearProbeRequirement();
       }
     }
-    Restrictions current =
-        administration.evaluate(
-            now,
-            peer -> stateOf(peer).isGone(now),
-            peer -> stateOf(peer).mustBeProbedOrFenced(),
-            leaving);
+    Restrictions current = administration.evaluate(now, peer -> factsOf(now, peer), leaving);
     // Heartbeat 3 takes over any group that this node does not run, and waits for groups that
     // this node has agreed to run, so restrictions cannot apply.
     restrictions = electorate.hasLegacyPeer() ? Restrictions.NONE : current;
@@ -48,8 +43,13 @@ public final class AdminRules {
     return !restrictions.equals(before);
   }
 
-  private PeerOwnershipState stateOf(Peer peer) {
-    return electorate.findPeer(peer.name()).orElseThrow();
+  private Administration.PeerFacts factsOf(Moment now, Peer peer) {
+    PeerOwnershipState member = electorate.findPeer(peer.name()).orElseThrow();
+    boolean runsOnlyOwnedGroups =
+        member.state().isReportCurrent()
+            && member.report().heldBundles().equals(member.report().ownedBundles());
+    return new Administration.PeerFacts(
+        member.isGone(now), member.mustBeProbedOrFenced(), runsOnlyOwnedGroups);
   }
 
   public Optional<Wait> maintenanceEndWait() {
