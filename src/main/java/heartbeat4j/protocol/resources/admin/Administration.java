@@ -7,6 +7,7 @@ import heartbeat4j.protocol.model.AdminSetting;
 import heartbeat4j.protocol.model.AdminSetting.Kind;
 import heartbeat4j.protocol.model.AdminSetting.SettingKey;
 import heartbeat4j.protocol.model.Formats;
+import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.SettingHistory;
@@ -49,11 +50,11 @@ public final class Administration {
   /**
    * What the ownership rules know of a peer.
    *
-   * @param gone it is assumed to run nothing, so its probes are not waited for unless required
+   * @param absent its probes are not waited for unless they are required
    * @param probeRequired its probes are waited for, whichever links have failed
-   * @param runsOnlyOwnedGroups votes protect everything that it reports as running
+   * @param runsOnlyOwnedGroups it owns every group that it reports as running
    */
-  public record PeerFacts(boolean gone, boolean probeRequired, boolean runsOnlyOwnedGroups) {}
+  public record PeerFacts(boolean absent, boolean probeRequired, boolean runsOnlyOwnedGroups) {}
 
   /** The inputs of the restrictions and of the report. */
   private record Inputs(
@@ -272,7 +273,7 @@ public final class Administration {
       }
       stepAt = maintenance.canAdvanceProbeStage(reports) ? now : Moment.NEVER;
       peersWithOnlyOwnedGroups =
-          peers.stream().anyMatch(it -> reportsUnprobedTargets(it) && !facts.apply(it).gone())
+          peers.stream().anyMatch(it -> reportsUnprobedTargets(it) && !facts.apply(it).absent())
               ? peers.stream().filter(it -> facts.apply(it).runsOnlyOwnedGroups()).toList()
               : List.of();
       awaitedNodes = maintenance.nodesYetToProbe(policy.self(), reports);
@@ -312,7 +313,7 @@ public final class Administration {
     List<PeerReport> reports = new ArrayList<>();
     for (Peer peer : peers) {
       PeerFacts known = facts.apply(peer);
-      if (known.probeRequired() || !known.gone()) {
+      if (known.probeRequired() || !known.absent()) {
         boolean mustConfirm =
             known.probeRequired() || (peer.isAlive() && !peer.hasOneWayLinkFor(now, oneWayTimeout));
         reports.add(
@@ -338,11 +339,16 @@ public final class Administration {
     return peer.adminReport().filter(AdminReport::hasUnprobedTargets).isPresent();
   }
 
-  /** Equal settings show that the reporting node refers to the latest maintenance. */
+  /**
+   * Whether another node's report can replace the peer's own. Equal settings show that it refers to
+   * the latest maintenance. It never suffices for a node that runs a group: that node would restore
+   * a missing resource without a new vote, although the peer may run it under another group name.
+   */
   private boolean isReportedAsProbed(Peer peer) {
-    return peers.stream()
-        .flatMap(it -> it.adminReport().stream())
-        .anyMatch(it -> it.probedPeers().contains(peer.name()) && store.hasSameSettingsAs(it));
+    return !resources.isAnyRunning(Holdings.ALL)
+        && peers.stream()
+            .flatMap(it -> it.adminReport().stream())
+            .anyMatch(it -> it.probedPeers().contains(peer.name()) && store.hasSameSettingsAs(it));
   }
 
   private List<NodeName> probedPeers() {

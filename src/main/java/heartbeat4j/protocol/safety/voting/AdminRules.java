@@ -48,8 +48,12 @@ public final class AdminRules {
     boolean runsOnlyOwnedGroups =
         member.state().isReportCurrent()
             && member.report().heldBundles().equals(member.report().ownedBundles());
+    // A witness starts nothing, and its own wait would keep the groups unmanaged on all nodes.
+    boolean onWitness = electorate.policy().quorum().isWitness(electorate.self());
     return new Administration.PeerFacts(
-        member.isGone(now), member.mustBeProbedOrFenced(), runsOnlyOwnedGroups);
+        member.isGone(now) || (onWitness && peer.isDead()),
+        member.mustBeProbedOrFenced() && !onWitness,
+        runsOnlyOwnedGroups);
   }
 
   public Optional<Wait> maintenanceEndWait() {
