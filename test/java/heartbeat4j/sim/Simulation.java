@@ -349,6 +349,7 @@ final class Simulation {
   private void requireNoAlarm() {
     awaitStopsOfRemovedResources();
     awaitRepeatedStrayChecks();
+    awaitStartRetries();
     long end = world.now() + livenessBound();
     long risenAndReported = world.checks().risenAt() + timing.keepalive().toNanos();
     if (world.now() < risenAndReported) {
@@ -372,6 +373,24 @@ final class Simulation {
       world.scheduler().runUntil(world.now() + interval);
       awaitLiveness();
     }
+  }
+
+  /** A resource whose start has failed counts as failed until the retry, even if it still runs. */
+  private void awaitStartRetries() {
+    long interval = 60 * Time.SECOND;
+    if (world.machines().stream()
+        .filter(it -> it.scripts().hasFailedSince(Verb.START, world.now() - interval))
+        .anyMatch(this::reportsGroupWithFailedStart)) {
+      world.scheduler().runUntil(world.now() + interval);
+      awaitLiveness();
+    }
+  }
+
+  private boolean reportsGroupWithFailedStart(Machine machine) {
+    return world.groups().stream()
+        .filter(it -> machine.scripts().hasFailedLastStart(it.name()))
+        .anyMatch(
+            it -> Verdicts.subjectsOf(machine, "group_incomplete").contains(it.name().text()));
   }
 
   /** A removed resource whose stop has failed runs until the retry, which is rightly reported. */
