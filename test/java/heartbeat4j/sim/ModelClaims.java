@@ -417,10 +417,8 @@ final class ModelClaims {
       checked.accept(ModelStep.START_RETRIED);
     } else if (reloaded && joinsOwnedLine(group)) {
       checked.accept(ModelStep.LINE_JOINED);
-    } else if (reloaded
-        && (before == Stance.ASKING || before == Stance.IDLE)
-        && policy.nodes().size() == 2) {
-      // A reassigned line stays in its former bundle until both nodes have reloaded. The
+    } else if ((before == Stance.ASKING || before == Stance.IDLE) && policy.nodes().size() == 2) {
+      // After a reload or a restart, a reassigned line may stay in its former bundle. The
       // daemon records no acquisition of the empty bundle, but must have won it all the same.
       // If the peer abstains, the request and the win fall between two heartbeats.
       checked.accept(checkElection(List.of(group), List.of(group)));

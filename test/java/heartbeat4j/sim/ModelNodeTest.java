@@ -431,6 +431,27 @@ class ModelNodeTest {
     }
   }
 
+  @Test
+  void unrecordedAcquisitionInAPairIsRejectedWithoutThePeersVote() {
+    alice = begin(PAIR);
+    name = new GroupName("@alice");
+    requests();
+
+    assertRejected("rule 2: alice wins", () -> sends(OWNING));
+  }
+
+  @Test
+  void unrecordedAcquisitionInAPairIsAcceptedWithThePeersVote() {
+    alice = begin(PAIR);
+    name = new GroupName("@alice");
+    requests();
+    grants(BOB, sent);
+
+    sends(OWNING);
+
+    assertEquals(List.of(ModelStep.ELECTED_BY_ALL), checked);
+  }
+
   // ---- rule 3 ----
 
   @Test
