@@ -58,7 +58,9 @@ final class AdminSafety {
   void onScriptLaunched(Machine machine, GroupName group, ResourceSlot slot, Verb verb) {
     beforeLaunch.run();
     launches++;
-    if (verb != Verb.STATUS) {
+    // A stop after an unknown status is a precaution: the daemon has not found the resource.
+    if (verb == Verb.START
+        || (verb == Verb.STOP && !machine.scripts().hasUnknownStatus(slot.line()))) {
       startedByHand.remove(machine.name() + " " + slot.id());
     }
     String key = Acquisitions.key(machine, group);
