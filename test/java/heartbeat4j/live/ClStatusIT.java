@@ -142,41 +142,39 @@ class ClStatusIT {
   @ParameterizedTest
   @Pairs
   void bothImplementationsPrintTheSameForTheSameDaemon(Pair pair) {
-    ScenarioRetry.run(
-        () -> Cluster.build(pair, "off", 2).startAndAwaitGroups(),
-        cluster -> {
-          LabHost primary = cluster.primary;
-          assertSame(primary, UP);
-          if (pair == Pair.JJ) {
-            Predicate<String> usage = row -> row.isEmpty() || row.startsWith("-");
-            assertSameWithoutJava(primary, UP.stream().filter(usage.negate()).toList());
-          }
-          assertOthersAreRefused(primary);
-          Shell.Output named =
-              primary.run(
-                  java(),
-                  NO_PERF_DATA,
-                  "-cp",
-                  classPath(),
-                  "heartbeat4j.daemon.control.clientapi.SignOnMain",
-                  "mon");
-          assertTrue(named.text().contains("|info=no default client auth|"), named::text);
-          Interop.record(42, pair, "ok");
+    try (Cluster cluster = Cluster.build(pair, "off", 2).startAndAwaitGroups()) {
+      LabHost primary = cluster.primary;
+      assertSame(primary, UP);
+      if (pair == Pair.JJ) {
+        Predicate<String> usage = row -> row.isEmpty() || row.startsWith("-");
+        assertSameWithoutJava(primary, UP.stream().filter(usage.negate()).toList());
+      }
+      assertOthersAreRefused(primary);
+      Shell.Output named =
+          primary.run(
+              java(),
+              NO_PERF_DATA,
+              "-cp",
+              classPath(),
+              "heartbeat4j.daemon.control.clientapi.SignOnMain",
+              "mon");
+      assertTrue(named.text().contains("|info=no default client auth|"), named::text);
+      Interop.record(42, pair, "ok");
 
-          cluster.secondary.kill();
-          cluster.awaitAll(primary);
-          assertSame(primary, PEER_DEAD);
-          Interop.record(40, pair, "ok");
-          Interop.record(41, pair, "ok");
+      cluster.secondary.kill();
+      cluster.awaitAll(primary);
+      assertSame(primary, PEER_DEAD);
+      Interop.record(40, pair, "ok");
+      Interop.record(41, pair, "ok");
 
-          primary.pause();
-          assertSame(primary, List.of("rscstatus"));
-          assertEquals(12, runHeartbeat3ClStatus(primary, "rscstatus").exit());
-          primary.resume();
+      primary.pause();
+      assertSame(primary, List.of("rscstatus"));
+      assertEquals(12, runHeartbeat3ClStatus(primary, "rscstatus").exit());
+      primary.resume();
 
-          primary.kill();
-          assertSame(primary, STOPPED);
-        });
+      primary.kill();
+      assertSame(primary, STOPPED);
+    }
   }
 
   private static void assertSame(LabHost host, List<String> rows) {

@@ -12,7 +12,7 @@ import java.util.List;
  * The standard test cluster: two hosts with short timeouts. Group p (a virtual IP and service p)
  * prefers primary, group s (service s) prefers secondary.
  */
-final class Cluster implements ScenarioRetry.Fixture {
+final class Cluster implements AutoCloseable {
   static final String FLOATING = "198.51.100.100";
 
   /** The range of the virtual IPs; it contains no host's own address. */

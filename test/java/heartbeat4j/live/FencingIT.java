@@ -45,19 +45,17 @@ class FencingIT {
   @ParameterizedTest
   @Pairs
   void deadNodeIsFencedOnlyIfItHeldResources(Pair pair) {
-    ScenarioRetry.run(
-        () -> cluster(pair, "stonith_host * null primary secondary"),
-        cluster -> {
-          nodeWithoutResourcesIsNotFenced(cluster);
-          cluster.primary.startDaemon();
-          cluster.awaitRscStatus("none", "all");
-          cluster.primary.command("hb_takeover", "local").mustSucceed();
-          cluster.awaitRscStatus("local", "local");
-          cluster.awaitOwner("p", cluster.primary);
-          ownerIsFencedBeforeTheTakeover(cluster);
-          CLog.assertClean(cluster.lab);
-          Interop.record(ROW, pair, "ok");
-        });
+    try (Cluster cluster = cluster(pair, "stonith_host * null primary secondary")) {
+      nodeWithoutResourcesIsNotFenced(cluster);
+      cluster.primary.startDaemon();
+      cluster.awaitRscStatus("none", "all");
+      cluster.primary.command("hb_takeover", "local").mustSucceed();
+      cluster.awaitRscStatus("local", "local");
+      cluster.awaitOwner("p", cluster.primary);
+      ownerIsFencedBeforeTheTakeover(cluster);
+      CLog.assertClean(cluster.lab);
+      Interop.record(ROW, pair, "ok");
+    }
   }
 
   private static void nodeWithoutResourcesIsNotFenced(Cluster cluster) {
@@ -86,34 +84,29 @@ class FencingIT {
   @ParameterizedTest
   @Pairs
   void takeoverWaitsForManualFencing(Pair pair) {
-    ScenarioRetry.run(
-        () -> cluster(pair, "stonith_host * meatware primary secondary"),
-        cluster -> {
-          cluster.primary.kill();
-          cluster.lab.await(
-              "a person is asked",
-              () -> cluster.secondary.run("test", "-p", "/run/meatware.primary").exit() == 0);
-          // Long enough for a takeover that does not wait.
-          for (int i = 0; i < 5; i++) {
-            Safety.check(() -> assertNotEquals("all", cluster.secondary.rscStatus()));
-          }
-          SvcLog.of(cluster.lab).assertNotStarted("secondary", "p");
-          assertEquals(List.of(), results(cluster.secondary));
+    try (Cluster cluster = cluster(pair, "stonith_host * meatware primary secondary")) {
+      cluster.primary.kill();
+      cluster.lab.await(
+          "a person is asked",
+          () -> cluster.secondary.run("test", "-p", "/run/meatware.primary").exit() == 0);
+      // Long enough for a takeover that does not wait.
+      for (int i = 0; i < 5; i++) {
+        Safety.check(() -> assertNotEquals("all", cluster.secondary.rscStatus()));
+      }
+      SvcLog.of(cluster.lab).assertNotStarted("secondary", "p");
+      assertEquals(List.of(), results(cluster.secondary));
 
-          String confirmed = cluster.secondary.run("date", "+%s.%N").line();
-          cluster
-              .secondary
-              .run("sh", "-c", "echo y | timeout 20 meatclient -c primary")
-              .mustSucceed();
+      String confirmed = cluster.secondary.run("date", "+%s.%N").line();
+      cluster.secondary.run("sh", "-c", "echo y | timeout 20 meatclient -c primary").mustSucceed();
 
-          cluster.lab.await("p runs on secondary", () -> cluster.secondary.serves("p"));
-          Safety.check(
-              () -> assertTrue(firstStart(cluster, "secondary") > Double.parseDouble(confirmed)));
-          cluster.lab.await(
-              "the result is announced",
-              () -> results(cluster.secondary).equals(List.of("primary OK")));
-          Interop.record(ROW, pair, "ok");
-        });
+      cluster.lab.await("p runs on secondary", () -> cluster.secondary.serves("p"));
+      Safety.check(
+          () -> assertTrue(firstStart(cluster, "secondary") > Double.parseDouble(confirmed)));
+      cluster.lab.await(
+          "the result is announced",
+          () -> results(cluster.secondary).equals(List.of("primary OK")));
+      Interop.record(ROW, pair, "ok");
+    }
   }
 
   @Test

@@ -42,22 +42,20 @@ class HandlersIT {
   @ParameterizedTest
   @Pairs
   void handlersSeeTheSameUnderBothPrograms(Pair pair) {
-    ScenarioRetry.run(
-        () -> Cluster.build(pair, "off", 1),
-        cluster -> {
-          for (LabHost host : cluster.lab.hosts()) {
-            HandlerLog.install(host, "custom", "status", "ifstat", "hb_takeover");
-          }
-          cluster.startAndAwaitGroups();
+    try (Cluster cluster = Cluster.build(pair, "off", 1)) {
+      for (LabHost host : cluster.lab.hosts()) {
+        HandlerLog.install(host, "custom", "status", "ifstat", "hb_takeover");
+      }
+      cluster.startAndAwaitGroups();
 
-          customMessageRunsOnceOnBoth(cluster);
-          takeoverRunsOnBothAndMovesOnce(cluster);
-          if (pair.isMixed()) {
-            assertAlike(cluster, "status", "HA_st", "active");
-            assertAlike(cluster, "ifstat", "HA_st", "up");
-          }
-          statusHandlerRunsBeforeTheTakeover(cluster);
-        });
+      customMessageRunsOnceOnBoth(cluster);
+      takeoverRunsOnBothAndMovesOnce(cluster);
+      if (pair.isMixed()) {
+        assertAlike(cluster, "status", "HA_st", "active");
+        assertAlike(cluster, "ifstat", "HA_st", "up");
+      }
+      statusHandlerRunsBeforeTheTakeover(cluster);
+    }
   }
 
   private static void customMessageRunsOnceOnBoth(Cluster cluster) {

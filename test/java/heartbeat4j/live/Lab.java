@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A cluster of hosts in namespaces, made by test/lab/hosts.sh; closing removes it. */
-final class Lab implements ScenarioRetry.Fixture {
+final class Lab implements AutoCloseable {
   static final Path DIRECTORY = Path.of("test/lab").toAbsolutePath();
 
   /** The address of the switch, which is both the client and the hosts' router. */

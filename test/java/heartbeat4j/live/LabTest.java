@@ -13,6 +13,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("lab")
-@ExtendWith(LabCondition.class)
+@ExtendWith({LabCondition.class, ScenarioRetry.class})
 @Execution(ExecutionMode.CONCURRENT)
 @interface LabTest {}

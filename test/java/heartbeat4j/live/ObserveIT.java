@@ -91,8 +91,9 @@ class ObserveIT {
    */
   @Test
   void predictsAClustersActionsWithoutDisturbingIt() {
-    ScenarioRetry.run(
-        () -> lab(BROADCAST, "primary", "secondary", "third"), ObserveIT::followABroadcastPair);
+    try (Lab lab = lab(BROADCAST, "primary", "secondary", "third")) {
+      followABroadcastPair(lab);
+    }
   }
 
   private static void followABroadcastPair(Lab lab) {
@@ -144,7 +145,9 @@ class ObserveIT {
   /** Unicast packets go to the socket that was bound last: the observer must bind none. */
   @Test
   void unicastPacketsStillReachTheDaemonOnTheSameHost() {
-    ScenarioRetry.run(() -> lab(UNICAST, "primary", "secondary"), ObserveIT::followAUnicastPair);
+    try (Lab lab = lab(UNICAST, "primary", "secondary")) {
+      followAUnicastPair(lab);
+    }
   }
 
   private static void followAUnicastPair(Lab lab) {

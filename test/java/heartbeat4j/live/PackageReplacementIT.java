@@ -32,28 +32,26 @@ class PackageReplacementIT {
   void runningPairIsReplacedNodeByNodeAndThenSurvivesAPowerCut() throws IOException {
     Path built = PackageIT.builtPackage();
     LabCondition.need("modprobe", "kmod");
-    ScenarioRetry.run(
-        () -> Cluster.withPackage("off", "initdead 60", "deadtime 10"),
-        cluster -> {
-          cluster.lab.hosts().forEach(host -> startHeartbeat3(cluster, host, built));
-          awaitGroupOn(cluster, cluster.primary, cluster.secondary);
+    try (Cluster cluster = Cluster.withPackage("off", "initdead 60", "deadtime 10")) {
+      cluster.lab.hosts().forEach(host -> startHeartbeat3(cluster, host, built));
+      awaitGroupOn(cluster, cluster.primary, cluster.secondary);
 
-          replace(cluster, cluster.secondary);
-          cluster.primary.run("/usr/share/heartbeat/hb_standby", "all").mustSucceed();
-          awaitGroupOn(cluster, cluster.secondary, cluster.primary);
-          replace(cluster, cluster.primary);
-          cluster.primary.run("hb_takeover", "local").mustSucceed();
-          awaitGroupOn(cluster, cluster.primary, cluster.secondary);
-          SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
+      replace(cluster, cluster.secondary);
+      cluster.primary.run("/usr/share/heartbeat/hb_standby", "all").mustSucceed();
+      awaitGroupOn(cluster, cluster.secondary, cluster.primary);
+      replace(cluster, cluster.primary);
+      cluster.primary.run("hb_takeover", "local").mustSucceed();
+      awaitGroupOn(cluster, cluster.primary, cluster.secondary);
+      SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
 
-          ClientProbe probe = ClientProbe.start(cluster.lab, Cluster.FLOATING);
-          probe.awaitAnswerFrom("primary");
-          cluster.primary.powerCut();
+      ClientProbe probe = ClientProbe.start(cluster.lab, Cluster.FLOATING);
+      probe.awaitAnswerFrom("primary");
+      cluster.primary.powerCut();
 
-          probe.awaitAnswerFrom("secondary");
-          cluster.awaitOwner("p", cluster.secondary);
-          assertTrue(isMounted(cluster.secondary), cluster.lab::diagnostics);
-        });
+      probe.awaitAnswerFrom("secondary");
+      cluster.awaitOwner("p", cluster.secondary);
+      assertTrue(isMounted(cluster.secondary), cluster.lab::diagnostics);
+    }
   }
 
   private static void startHeartbeat3(Cluster cluster, LabHost host, Path built) {

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 class ProgramChangeIT {
   @Test
   void uuidAndGenerationSurviveProgramChangesKillsAndPowerCuts() {
-    ScenarioRetry.run(
-        () -> Cluster.build(Pair.CC, "off", 1).startAndAwaitGroups(),
-        ProgramChangeIT::changeProgramsToAndFro);
+    try (Cluster cluster = Cluster.build(Pair.CC, "off", 1).startAndAwaitGroups()) {
+      changeProgramsToAndFro(cluster);
+    }
   }
 
   private static void changeProgramsToAndFro(Cluster cluster) {

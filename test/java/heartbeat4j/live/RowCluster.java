@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * and p2) prefers primary, group s (service s1) prefers secondary. Starts and stops are read from
  * the services' own log, since the latest {@link #mark}.
  */
-final class RowCluster implements ScenarioRetry.Fixture {
+final class RowCluster implements AutoCloseable {
   static final String RESOURCES = "primary Svc::p1 Svc::p2\nsecondary Svc::s1\n";
 
   private static final List<String> SETTLED =
@@ -45,14 +45,12 @@ final class RowCluster implements ScenarioRetry.Fixture {
     this.secondary = cluster.secondary;
   }
 
-  /** Runs a scenario, with retries, and then fills its cells of the {@link Interop} table. */
+  /** Runs a scenario, and then fills its cells of the {@link Interop} table. */
   static void run(Supplier<RowCluster> factory, Consumer<RowCluster> scenario) {
-    ScenarioRetry.run(
-        factory,
-        rows -> {
-          scenario.accept(rows);
-          rows.publish();
-        });
+    try (RowCluster rows = factory.get()) {
+      scenario.accept(rows);
+      rows.publish();
+    }
   }
 
   private void publish() {

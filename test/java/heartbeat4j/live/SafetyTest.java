@@ -48,14 +48,14 @@ class SafetyTest {
   }
 
   @Test
-  void aTestThatAllowsOverlapsIsReplayed() {
+  void aTestThatAllowsOverlapsIsReplayed() throws Throwable {
     play(SafetyTest::overlap, SafetyTest::overlap);
 
     assertEquals(2, attempts);
   }
 
   @Test
-  void anOverlapAfterTheAssertionIsAllowed() {
+  void anOverlapAfterTheAssertionIsAllowed() throws Throwable {
     play(
         () -> {
           assertNone();
@@ -75,15 +75,15 @@ class SafetyTest {
   }
 
   /** The first attempt ends with a failure that may be replayed. */
-  private void play(Runnable first, Runnable second) {
-    ScenarioRetry.Fixture fixture = () -> attempts++;
+  private void play(Runnable first, Runnable second) throws Throwable {
     ScenarioRetry.run(
-        () -> fixture,
-        _ -> {
-          if (attempts == 0) {
-            first.run();
-            throw new ScenarioRetry.LostScriptMessage("the takeover", "");
-          }
+        () -> {
+          attempts++;
+          first.run();
+          throw new ScenarioRetry.LostScriptMessage("the takeover", "");
+        },
+        () -> {
+          attempts++;
           second.run();
         });
   }

@@ -1,23 +1,19 @@
 package heartbeat4j.live;
 
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.lang.reflect.Method;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Retries a scenario on a new cluster, a few times, after a known defect of Heartbeat 3.0.6 (C).
- * When two of its scripts write to its FIFO at the same time, their messages are corrupted, and a
- * group may stay down or the node in transition forever. A {@link Safety} violation is never
- * retried.
+ * Calls a test method again, a few times, after a known defect of Heartbeat 3.0.6 (C). When two of
+ * its scripts write to its FIFO at the same time, their messages are corrupted, and a group may
+ * stay down or the node in transition forever. A {@link Safety} violation is never retried.
  */
-final class ScenarioRetry {
+final class ScenarioRetry implements InvocationInterceptor {
   private static final int ATTEMPTS_MAX = 4;
-
-  private ScenarioRetry() {}
-
-  interface Fixture extends AutoCloseable {
-    @Override
-    void close();
-  }
 
   /** An expected state was not reached after C lost a message of its own scripts. */
   static final class LostScriptMessage extends AssertionError {
@@ -28,10 +24,35 @@ final class ScenarioRetry {
     }
   }
 
-  static <L extends Fixture> void run(Supplier<L> factory, Consumer<L> scenario) {
+  @Override
+  public void interceptTestMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> call,
+      ExtensionContext context)
+      throws Throwable {
+    // JUnit allows an invocation to proceed only once.
+    run(
+        invocation::proceed,
+        () ->
+            ReflectionSupport.invokeMethod(
+                call.getExecutable(),
+                context.getRequiredTestInstance(),
+                call.getArguments().toArray()));
+  }
+
+  @Override
+  public void interceptTestTemplateMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> call,
+      ExtensionContext context)
+      throws Throwable {
+    interceptTestMethod(invocation, call, context);
+  }
+
+  static void run(Executable firstAttempt, Executable laterAttempt) throws Throwable {
     for (int attempt = 1; ; attempt++) {
-      try (L fixture = factory.get()) {
-        scenario.accept(fixture);
+      try {
+        (attempt == 1 ? firstAttempt : laterAttempt).execute();
         return;
       } catch (LostScriptMessage lost) {
         if (attempt == ATTEMPTS_MAX) {

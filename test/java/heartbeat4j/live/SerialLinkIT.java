@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import heartbeat4j.ProductText;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Order;
@@ -16,16 +15,10 @@ import org.junit.jupiter.api.Test;
 @Order(2)
 class SerialLinkIT {
   @Test
-  void aMixedPairMovesGroupsOverASerialLineAlone() {
-    ScenarioRetry.run(
-        () -> Cluster.build(Pair.JC, "off", 1),
-        cluster -> {
-          try {
-            moveOverSerialLine(cluster);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+  void aMixedPairMovesGroupsOverASerialLineAlone() throws IOException {
+    try (Cluster cluster = Cluster.build(Pair.JC, "off", 1)) {
+      moveOverSerialLine(cluster);
+    }
   }
 
   private static void moveOverSerialLine(Cluster cluster) throws IOException {

@@ -3,7 +3,6 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,13 +37,8 @@ class UpgradeIT {
   private static final String HARESOURCES = "alice 198.51.100.100/24/eth0 Svc::p\nbob Svc::s\n";
 
   @Test
-  void everyCommandOfTheGuideWorksAndTheAddressStaysAlive() {
-    ScenarioRetry.run(
-        () -> Lab.withSystemd(Pair.CJ, "alice", "bob"), UpgradeIT::upgradeAndDowngrade);
-  }
-
-  private static void upgradeAndDowngrade(Lab lab) {
-    try {
+  void everyCommandOfTheGuideWorksAndTheAddressStaysAlive() throws IOException {
+    try (Lab lab = Lab.withSystemd(Pair.CJ, "alice", "bob")) {
       lab.hosts().forEach(UpgradeIT::prepare);
       Map<String, Identity> before = identities(lab);
       ClientProbe probe = ClientProbe.start(lab, Cluster.FLOATING);
@@ -61,8 +55,6 @@ class UpgradeIT {
         // Even between two C nodes, a report may overtake the last message of a handover.
         CLog.assertClean(host, CLog.Tolerated.LOSS);
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

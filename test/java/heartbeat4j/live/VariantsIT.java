@@ -92,8 +92,9 @@ class VariantsIT {
   @ParameterizedTest
   @EnumSource
   void longMessagesAndAHandOverPassInEveryForm(Variant variant) {
-    ScenarioRetry.run(
-        () -> Cluster.build(variant.pair, "off", 1), cluster -> scenario(variant, cluster));
+    try (Cluster cluster = Cluster.build(variant.pair, "off", 1)) {
+      scenario(variant, cluster);
+    }
   }
 
   private static void scenario(Variant variant, Cluster cluster) {
