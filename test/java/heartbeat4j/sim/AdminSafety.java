@@ -25,6 +25,7 @@ final class AdminSafety {
   private final World world;
   private final Map<String, Long> lastLaunch = new TreeMap<>();
   private final Set<String> startedByHand = new TreeSet<>();
+  private final Set<String> probedSinceManualStart = new TreeSet<>();
   private long launches;
   private Runnable beforeLaunch = () -> {};
 
@@ -43,11 +44,20 @@ final class AdminSafety {
   }
 
   void onStartedByHand(Machine machine, ResourceSlot slot) {
-    startedByHand.add(machine.name() + " " + slot.id());
+    startedByHand.add(key(machine, slot));
+    probedSinceManualStart.remove(key(machine, slot));
+  }
+
+  /** An unknown status counts as a probe only once maintenance has been turned off. */
+  void onStatusCall(Machine machine, GroupName group, ResourceSlot slot, boolean unknown) {
+    if (wasStartedByHand(machine, slot)
+        && !(unknown && wasInMaintenance(machine, group, world.now()))) {
+      probedSinceManualStart.add(key(machine, slot));
+    }
   }
 
   boolean wasStartedByHand(Machine machine, ResourceSlot slot) {
-    return startedByHand.contains(machine.name() + " " + slot.id());
+    return startedByHand.contains(key(machine, slot));
   }
 
   /** Whether an operator has started the resource, and maintenance has not ended there since. */
@@ -58,10 +68,8 @@ final class AdminSafety {
   void onScriptLaunched(Machine machine, GroupName group, ResourceSlot slot, Verb verb) {
     beforeLaunch.run();
     launches++;
-    // A stop after an unknown status is a precaution: the daemon has not found the resource.
-    if (verb == Verb.START
-        || (verb == Verb.STOP && !machine.scripts().hasUnknownStatus(slot.line()))) {
-      startedByHand.remove(machine.name() + " " + slot.id());
+    if (verb == Verb.START || (verb == Verb.STOP && !isPrecautionaryStop(machine, slot))) {
+      startedByHand.remove(key(machine, slot));
     }
     String key = Acquisitions.key(machine, group);
     if (verb == Verb.STATUS) {
@@ -77,9 +85,7 @@ final class AdminSafety {
     String target = target(machine, group);
     // Maintenance keeps addresses up, and postpones the other two settings.
     boolean postponed = isPinned(machine, slot.line());
-    boolean maintenance =
-        disk.wasActiveBefore(Kind.MAINTENANCE, AdminSetting.CLUSTER, decided)
-            || disk.wasActiveBefore(Kind.MAINTENANCE, target, decided);
+    boolean maintenance = wasInMaintenance(machine, group, decided);
     boolean disabled = disk.wasActiveBefore(Kind.DISABLED, target, decided);
     boolean standby = disk.wasActiveBefore(Kind.STANDBY, machine.name().text(), decided);
     require(
@@ -89,6 +95,22 @@ final class AdminSafety {
         slot.resource(),
         Time.text(world.now()),
         disk.activeSettings());
+  }
+
+  /** One unknown status makes the daemon stop the whole line, without having found the resource. */
+  private boolean isPrecautionaryStop(Machine machine, ResourceSlot slot) {
+    return machine.scripts().hasUnknownStatus(slot.line())
+        && !probedSinceManualStart.contains(key(machine, slot));
+  }
+
+  private static boolean wasInMaintenance(Machine machine, GroupName group, long time) {
+    AdminDisk disk = machine.admin();
+    return disk.wasActiveBefore(Kind.MAINTENANCE, AdminSetting.CLUSTER, time)
+        || disk.wasActiveBefore(Kind.MAINTENANCE, target(machine, group), time);
+  }
+
+  private static String key(Machine machine, ResourceSlot slot) {
+    return machine.name() + " " + slot.id();
   }
 
   private static String target(Machine machine, GroupName group) {

@@ -556,6 +556,8 @@ final class SimulatedScripts {
       if (failed || world.hasUnreliableStatus(job.group())) {
         unknownStatus.add(slot);
       }
+      boolean unknown = unknownStatus.contains(slot);
+      world.verifier().admin().onStatusCall(machine, job.group(), slot, unknown);
     }
   }
 
