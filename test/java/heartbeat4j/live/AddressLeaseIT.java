@@ -79,7 +79,7 @@ class AddressLeaseIT {
   void aRefreshedAddressOutlivesItsFirstLifetime(String kept, String left, int prefix) {
     Lifetime seconds = Lifetime.ofSeconds(10);
     assertEquals(MADE, network.add(address(kept, prefix, seconds)));
-    assertEquals(MADE, network.add(address(left, prefix, SHORT)));
+    assertEquals(MADE, network.add(address(left, prefix, seconds)));
 
     assertEquals(MADE, network.refresh(address(kept, prefix, LONG)));
     assertEquals(MADE, network.refresh(address(left, prefix, SHORT)));
@@ -122,7 +122,7 @@ class AddressLeaseIT {
     alice.run("ip", "addr", "add", "2001:db8:5::31/64", "dev", "eth0", "nodad").mustSucceed();
 
     InterfaceAddress detached = detachPrefixRoute("2001:db8:5::31");
-    assertEquals(MADE, network.refresh(detached.withLifetime(Lifetime.ofSeconds(2))));
+    assertEquals(MADE, network.refresh(detached.withLifetime(Lifetime.ofSeconds(10))));
     assertEquals(MADE, network.refresh(detached.withLifetime(SHORT)));
 
     awaitGone("2001:db8:5::31");

@@ -1,7 +1,5 @@
 package heartbeat4j.live;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,8 +43,7 @@ class LateInterfaceIT {
       cluster.lab.await("p runs once", () -> cluster.owners("p").size() == 1);
       LabHost owner = cluster.lab.host(cluster.owners("p").getFirst());
       cluster.assertAddressOn(owner);
-      String now = "Retrying the start of group";
-      assertTrue(log(owner).contains(now), cluster.lab::diagnostics);
+      owner.awaitLog("Retrying the start of group");
     }
   }
 
@@ -110,7 +107,7 @@ class LateInterfaceIT {
 
       ip(host, "link", "set", "eth0", "master", "br0");
       moveHostAddress(cluster, "eth0", "br0");
-      assertTrue(log(host).contains("virtual IPs use br0"), cluster.lab::diagnostics);
+      host.awaitLog("virtual IPs use br0");
 
       ip(host, "link", "set", "eth0", "nomaster");
       moveHostAddress(cluster, "br0", "eth0");

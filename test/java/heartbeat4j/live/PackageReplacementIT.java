@@ -67,6 +67,10 @@ class PackageReplacementIT {
     cluster.lab.await(
         "heartbeat4j on " + host.name() + " sees its peer",
         () -> host.run("ha", "status").text().contains("2 of 2 nodes online"));
+    // A node is online before it accepts a handover.
+    cluster.lab.await(
+        "both nodes have settled",
+        () -> cluster.lab.hosts().stream().noneMatch(it -> it.rscStatus().equals("transition")));
   }
 
   private static void awaitGroupOn(Cluster cluster, LabHost owner, LabHost standby) {
