@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** A network namespace that stands for one machine, and the probes that run in it. */
 final class Host implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 30;
+  private static final Pattern OUTGOING = Pattern.compile("(?:sent|sendErrors|dropped)=(\\d+)");
 
   private final String namespace;
   private final List<Probe> probes = new ArrayList<>();
@@ -185,15 +187,26 @@ final class Host implements AutoCloseable {
       return fail("no line \"" + prefix + "...\" in " + seenLines);
     }
 
-    /** A packet is counted only after it has left, so its receiver may see it first. */
-    String countsAfterSending() {
-      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-      String counts;
-      do {
-        send("counts");
-        counts = await("counts");
-      } while (counts.contains("sent=0,") && System.nanoTime() < end);
-      return counts;
+    /**
+     * Waits until the link has sent or discarded this many packets, and returns its counters. Each
+     * link sends on its own thread, and counts a packet only after it has left.
+     */
+    String awaitOutgoingPackets(String link, int packets) {
+      Await.until(
+          link + " has sent or discarded " + packets + " packets",
+          Duration.ofSeconds(TIMEOUT_SECONDS),
+          seenLines::toString,
+          () -> outgoingPackets(counts(link)) >= packets);
+      return counts(link);
+    }
+
+    private String counts(String link) {
+      send("counts");
+      return await("counts " + link);
+    }
+
+    private static int outgoingPackets(String counts) {
+      return OUTGOING.matcher(counts).results().mapToInt(it -> Integer.parseInt(it.group(1))).sum();
     }
 
     /** Repeats the action until a line with this prefix appears. */

@@ -23,7 +23,7 @@ class LinkIT extends TwoHostFixture {
     atBob.send("from bob");
     atAlice.await("packet eth0 from bob");
 
-    String counts = atAlice.countsAfterSending();
+    String counts = atAlice.awaitOutgoingPackets("ucast eth0", 1);
     assertTrue(counts.contains("sent=1, received=1, sendErrors=0, dropped=0"), counts);
   }
 
@@ -37,7 +37,7 @@ class LinkIT extends TwoHostFixture {
     atAlice.send("hello");
     atBob.await("packet eth0 hello");
 
-    String counts = atAlice.countsAfterSending();
+    String counts = atAlice.awaitOutgoingPackets("ucast eth0", 1);
     assertTrue(counts.contains("sent=1, received=0, sendErrors=0, dropped=0"), counts);
   }
 
@@ -141,10 +141,11 @@ class LinkIT extends TwoHostFixture {
     atAlice.await("failed bcast eth0 INTERFACE_DOWN");
     atAlice.send("one");
     atBob.await("packet eth1 one");
+    atAlice.awaitOutgoingPackets("bcast eth0", 2);
     bob.ip("link set eth0 up");
     atAlice.await("opened bcast eth0");
-    atAlice.send("end");
-    atBob.await("packet eth0 end");
+    // The kernel may report the carrier before the interface transmits again.
+    atBob.awaitAfter(() -> atAlice.send("end"), "packet eth0 end");
 
     assertEquals(1, atBob.outputLines().stream().filter("packet eth0 both"::equals).count());
     assertEquals(1, atBob.outputLines().stream().filter("packet eth1 both"::equals).count());
