@@ -2,21 +2,17 @@ package heartbeat4j;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.platform.launcher.EngineFilter;
-import org.junit.platform.launcher.core.LauncherConfig;
-import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
-import org.junit.platform.launcher.core.LauncherFactory;
 
 /** Every way to skip a test is listed, so that none passes unnoticed. */
 class SkippedTestsTest {
@@ -39,19 +35,7 @@ class SkippedTestsTest {
 
   private List<String> skippedIn(Class<?> tests) throws IOException {
     Path file = directory.resolve("skipped");
-    LauncherConfig config =
-        LauncherConfig.builder()
-            .enableTestExecutionListenerAutoRegistration(false)
-            .enableLauncherSessionListenerAutoRegistration(false)
-            .addTestExecutionListeners(new SkippedTests(file))
-            .build();
-    LauncherFactory.create(config)
-        .execute(
-            LauncherDiscoveryRequestBuilder.request()
-                .enableImplicitConfigurationParameters(false)
-                .selectors(selectClass(tests))
-                .filters(EngineFilter.includeEngines("junit-jupiter"))
-                .build());
+    NestedLauncher.execute(tests, new SkippedTests(file), Map.of());
     return Files.readAllLines(file).stream().sorted().toList();
   }
 

@@ -2,16 +2,13 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import heartbeat4j.NestedLauncher;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.platform.launcher.EngineFilter;
-import org.junit.platform.launcher.core.LauncherConfig;
-import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
-import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
@@ -46,22 +43,11 @@ class ScenarioRetryTest {
 
   private static TestExecutionSummary execute(Class<?> tests) {
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
-    LauncherConfig config =
-        LauncherConfig.builder()
-            .enableTestExecutionListenerAutoRegistration(false)
-            .enableLauncherSessionListenerAutoRegistration(false)
-            .addTestExecutionListeners(listener)
-            .build();
-    LauncherFactory.create(config)
-        .execute(
-            LauncherDiscoveryRequestBuilder.request()
-                .enableImplicitConfigurationParameters(false)
-                // These classes build no lab, so they need neither root nor programs.
-                .configurationParameter(
-                    "junit.jupiter.conditions.deactivate", LabCondition.class.getName())
-                .selectors(selectClass(tests))
-                .filters(EngineFilter.includeEngines("junit-jupiter"))
-                .build());
+    // These classes build no lab, so they need neither root nor programs.
+    NestedLauncher.execute(
+        tests,
+        listener,
+        Map.of("junit.jupiter.conditions.deactivate", LabCondition.class.getName()));
     return listener.getSummary();
   }
 
