@@ -10,10 +10,12 @@ import heartbeat4j.daemon.config.HostName;
 import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.ControlRequest;
 import heartbeat4j.daemon.control.RuntimePaths;
+import heartbeat4j.live.Await;
 import heartbeat4j.tools.common.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -74,6 +76,12 @@ class HeartbeatTest {
   private long startDaemon() throws IOException {
     daemon = new ProcessBuilder("sh", "-c", "sleep 600; :", "heartbeat4j.cli.Heartbeat").start();
     Files.writeString(paths.pidFile(), "%10d\n".formatted(daemon.pid()));
+    // start() can return during the exec, when the command line is still empty.
+    Await.until(
+        "the process has its command line",
+        Duration.ofSeconds(60),
+        daemon::toString,
+        () -> Daemon.isAlive(daemon.pid(), "heartbeat4j.cli.Heartbeat"));
     return daemon.pid();
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.LinkDevices;
+import heartbeat4j.linux.process.ScriptRunnerTest;
 import heartbeat4j.linux.threads.ThreadShortage;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -322,6 +323,8 @@ class LinkSetTest {
     links.start();
     links.send(new byte[] {1});
     links.send(new byte[] {2});
+    // close() gives the sender only a second.
+    ScriptRunnerTest.await(() -> links.links().getFirst().packetCounts().dropped() >= 2);
     links.close();
 
     assertEquals(2, links.links().getFirst().packetCounts().dropped());

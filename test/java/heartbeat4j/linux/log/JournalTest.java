@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -285,18 +286,21 @@ class JournalTest {
 
   @Test
   void blockedSyslogIsReportedAndDoesNotDelayTheLogFile() throws Exception {
+    CountDownLatch blocked = new CountDownLatch(1);
+    Syslog blocking =
+        (severity, text) -> {
+          blocked.countDown();
+          BLOCKING_SYSLOG.log(severity, text);
+        };
     JournalSettings settings =
         new JournalSettings(
-            ALICE,
-            Optional.of(logfile()),
-            Optional.empty(),
-            Optional.of(BLOCKING_SYSLOG),
-            false,
-            0);
+            ALICE, Optional.of(logfile()), Optional.empty(), Optional.of(blocking), false, 0);
     try (Journal journal = new Journal(settings, () -> now)) {
       for (int i = 0; i <= AsyncSink.LINES_MAX * 2; i++) {
         journal.write(notice(Level.INFO, "line " + i));
         if (i % 1_000 == 0) {
+          // A writer that takes its first line after some drops causes a second warning.
+          assertTrue(blocked.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
           awaitInFile("info: line " + i);
         }
       }
