@@ -107,7 +107,7 @@ class AddressConflictIT {
     cluster.awaitOwner("p", cluster.secondary);
     cluster.assertAddressOn(cluster.secondary);
     String message = "; acquiring it anyway (ha.cf: address_conflict take)";
-    assertTrue(log(cluster.secondary).contains(message), cluster.lab::diagnostics);
+    cluster.secondary.awaitLog(message);
     cluster.lab.await(
         "the conflict is shown", () -> status(cluster.secondary).contains(" also answers for it"));
   }
@@ -145,14 +145,14 @@ class AddressConflictIT {
       cluster.lab.await(
           "the group has failed on both nodes",
           () -> status(cluster.secondary).contains(found + "not acquiring it"));
-      assertTrue(log(cluster.primary).contains(found + "not acquiring it"));
+      cluster.primary.awaitLog(found + "not acquiring it");
       Safety.check(() -> assertEquals(List.of(), cluster.owners("p")));
 
       reloadWithConflictTake(cluster);
       cluster.primary.command("hb_takeover", "local").mustSucceed();
 
       cluster.awaitOwner("p", cluster.primary);
-      assertTrue(log(cluster.primary).contains(found + "acquiring it anyway"));
+      cluster.primary.awaitLog(found + "acquiring it anyway");
       String shown = cluster.primary.run("ip", "-6", "addr").text();
       assertTrue(shown.contains(V6) && !shown.contains("dadfailed"), shown);
     }
@@ -172,6 +172,7 @@ class AddressConflictIT {
           killAndLeaveTheAddress(rows.primary);
 
           rows.await("p runs on secondary", () -> rows.secondary.serves("p"));
+          rows.secondary.awaitLog(ProductText.ADDRESS_STILL_ANSWERED.text());
           String log = log(rows.secondary);
           assertTrue(log.contains(WAITED), rows.lab::diagnostics);
           assertTrue(

@@ -149,8 +149,13 @@ class ReloadIT {
     writeResources(cluster, THREE_GROUPS.replace("primary", "secondary"));
 
     reload(cluster.secondary);
-    String status = cluster.secondary.command("ha", "status", "--verbose").text();
-    assertTrue(status.contains("haresources differs from that of primary"), status);
+    // The warning needs the primary's lines, which it sends only once it has seen the mismatch.
+    cluster.lab.await(
+        "the secondary reports that haresources differs",
+        () -> {
+          String status = cluster.secondary.command("ha", "status", "--verbose").text();
+          return status.contains("haresources differs from that of primary");
+        });
     assertTrue(cluster.primary.serves("p"));
     reload(cluster.primary);
 
