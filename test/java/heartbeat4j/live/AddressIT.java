@@ -34,6 +34,7 @@ class AddressIT {
     rows.awaitRscStatus("none", "all");
     rows.assertAddressOn(rows.secondary);
     rows.await("secondary has announced it", () -> hasAnnounced(rows));
+    awaitLoggedStart(rows, rows.secondary);
 
     rows.secondary.powerCut();
     rows.await("p and s run", () -> rows.runsOnce("p") && rows.runsOnce("s"));
@@ -41,6 +42,7 @@ class AddressIT {
     rows.awaitAll(rows.primary);
     rows.assertAddressOn(rows.primary);
     assertEquals(List.of("primary", "secondary", "primary"), probe.owners());
+    awaitLoggedStart(rows, rows.primary);
     assertServiceFollowsAddress(rows);
     CLog.assertClean(rows.lab);
     rows.record(31, "ok");
@@ -65,17 +67,30 @@ class AddressIT {
     }
   }
 
+  private static List<String> loggedRuns(LabHost host) {
+    return host.log("ha-log")
+        .lines()
+        .filter(l -> l.contains("Running /"))
+        .filter(l -> l.matches(".*(IPaddr|Svc p ).*(start|stop)"))
+        .map(l -> l.replaceFirst(".*resource.d/", ""))
+        .map(l -> l.replaceFirst("(IPaddr|Svc p).* (start|stop)$", "$1 $2"))
+        .collect(ArrayList::new, AddressIT::addUnlessRepeated, List::addAll);
+  }
+
+  /** The daemon writes its log in the background, and a power cut discards unwritten lines. */
+  private static void awaitLoggedStart(RowCluster rows, LabHost host) {
+    rows.await(
+        host.name() + " has logged the calls of both scripts",
+        () -> {
+          int count = loggedRuns(host).size();
+          return count > 0 && count % 2 == 0;
+        });
+  }
+
   /** In the daemon's log the service starts after its address and stops before it. */
   private static void assertServiceFollowsAddress(RowCluster rows) {
     for (LabHost host : rows.lab.hosts()) {
-      List<String> runs =
-          host.log("ha-log")
-              .lines()
-              .filter(l -> l.contains("Running /"))
-              .filter(l -> l.matches(".*(IPaddr|Svc p ).*(start|stop)"))
-              .map(l -> l.replaceFirst(".*resource.d/", ""))
-              .map(l -> l.replaceFirst("(IPaddr|Svc p).* (start|stop)$", "$1 $2"))
-              .collect(ArrayList::new, AddressIT::addUnlessRepeated, List::addAll);
+      List<String> runs = loggedRuns(host);
       assertTrue(runs.size() >= 2, rows.lab::diagnostics);
       for (int i = 0; i < runs.size(); i += 2) {
         List<String> two = runs.subList(i, Math.min(i + 2, runs.size()));

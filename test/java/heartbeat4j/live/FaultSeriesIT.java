@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +50,7 @@ class FaultSeriesIT {
       awaitOneOwnerEach(lab, watches, "both daemons are started");
       for (Step step : series.steps(List.of("primary", "secondary"))) {
         play(lab, watches, step);
-        client.awaitAnswerFrom(first.soleOwner(STABLE).orElseThrow());
+        client.awaitAnswerFrom(awaitSoleOwner(lab, first));
       }
     }
   }
@@ -104,6 +105,18 @@ class FaultSeriesIT {
         () ->
             watches.values().stream().allMatch(w -> w.soleOwner(STABLE).isPresent())
                 && lab.hosts().stream().allMatch(FaultSeriesIT::isSettled));
+  }
+
+  /** A delayed watch can miss a reply at any time, and then briefly reports no sole owner. */
+  private static String awaitSoleOwner(Lab lab, ArpWatch watch) {
+    AtomicReference<String> owner = new AtomicReference<>();
+    lab.await(
+        "the address has one owner",
+        () -> {
+          watch.soleOwner(STABLE).ifPresent(owner::set);
+          return owner.get() != null;
+        });
+    return owner.get();
   }
 
   private static boolean isSettled(LabHost host) {

@@ -73,12 +73,12 @@ class TakeoverCheckIT {
     standby.write("ha.d/resource.d/App", "rwxr-xr-x", Cluster.serviceScript());
     standby.command("ha", "reload").mustSucceed();
 
+    standby.awaitLog("Takeover is no longer at risk");
     cluster.lab.await(
         "the group is healthy", () -> standby.command("ha", "status", "App::s").exit() == 0);
     String status = standby.command("ha", "status", "--json").text();
     String atRisk = StatusProblem.Code.TAKEOVER_AT_RISK.id();
     assertFalse(status.contains("\"code\":\"" + atRisk + "\""), status);
     assertTrue(status.contains("\"code\":\"peer_problem\""), status);
-    standby.awaitLog("Takeover is no longer at risk");
   }
 }

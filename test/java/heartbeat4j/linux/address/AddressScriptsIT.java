@@ -184,8 +184,13 @@ class AddressScriptsIT extends ScriptNetwork {
 
   @Test
   void ipv6StatusWaitsForDuplicateAddressDetection() throws Exception {
-    ip("-n", namespace, "addr", "add", "2001:db8::10/64", "dev", "eth0");
-    assertTrue(listAddresses("-6").contains("tentative"), listAddresses("-6"));
+    // One process adds and lists the address, because detection may end after a second.
+    Path batch = directory.resolve("batch");
+    Files.writeString(batch, "addr add 2001:db8::10/64 dev eth0\naddr show\n");
+    List<String> command = List.of("ip", "-n", namespace, "-6", "-batch", batch.toString());
+    ScriptCall added = ScriptCall.run(directory, Map.of(), command);
+    assertEquals(0, added.exitCode(), added.output());
+    assertTrue(added.output().contains("tentative"), added.output());
 
     ScriptCall status = script("IPv6addr", "2001:db8", "10/64/eth0", "status");
 
