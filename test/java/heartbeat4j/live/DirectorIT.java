@@ -434,6 +434,7 @@ class DirectorIT {
       lab.await("bob has his", () -> bob.holds(SECOND_VIRTUAL));
       lab.await("web1 serves", () -> page(lab, VIRTUAL).equals("web1"));
       lab.await("web2 serves", () -> page(lab, SECOND_VIRTUAL).equals("web2"));
+      awaitView(lab, bob, "/etc/ha.d/b.cf: active here");
       String view = bob.command("ha", "director").text();
       assertTrue(view.contains("/etc/ha.d/b.cf: active here"), view);
       assertTrue(view.contains("/etc/ha.d/ldirectord.cf: standby here"), view);

@@ -124,6 +124,8 @@ class FencingIT {
 
       cluster.lab.await("p runs on secondary", () -> cluster.secondary.serves("p"));
       cluster.awaitAll(cluster.secondary);
+      cluster.lab.await(
+          "the result is announced", () -> results(cluster.secondary).contains("primary OK"));
       assertEquals("primary OK", results(cluster.secondary).getLast());
     }
   }

@@ -219,10 +219,10 @@ class MonitoringIT {
 
       reload(host, base);
       awaitCode(lab, host, moved, 0);
-      assertFalse(
-          host.command("ha", "status", "--json")
-              .text()
-              .contains(ProductText.METRICS_LISTENER.text()));
+      String row = ProductText.METRICS_LISTENER.text();
+      lab.await(
+          "the status omits the listener",
+          () -> !host.command("ha", "status", "--json").text().contains(row));
     }
   }
 

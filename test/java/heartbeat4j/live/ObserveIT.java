@@ -107,6 +107,9 @@ class ObserveIT {
     // Heartbeat 3 waits ten seconds at startup, which is the only expected difference.
     awaitLogged(lab, third, "Difference: primary took group " + Cluster.FLOATING);
     awaitLogged(lab, secondary, "Difference: primary took group " + Cluster.FLOATING);
+    lab.await(
+        "both observers have logged the start of the other group",
+        () -> !isSecondGroupOverdue(secondary) && !isSecondGroupOverdue(third));
     int atStart = differences(secondary).size();
     int atStartOfThird = differences(third).size();
     assertEquals(0, ha(third, "status").exit(), () -> ha(third, "status").text());
@@ -128,13 +131,21 @@ class ObserveIT {
 
     primary.run(Program.C.daemon(), "-k").mustSucceed();
     awaitLogged(lab, secondary, "after primary's shutdown notice; heartbeat4j: at once");
-    String status = ha(third, "status").text();
-    assertTrue(status.contains("run it on secondary"), status);
+    Await.until(
+        "the observer on third expects the groups on secondary",
+        () -> ha(third, "status").text(),
+        () -> ha(third, "status").text().contains("run it on secondary"));
 
     assertEquals(atStart, differences(secondary).size(), () -> observerLog(secondary));
     assertEquals(atStartOfThird, differences(third).size(), () -> observerLog(third));
     assertUndisturbed(secondary);
     assertEquals("0", udpSentBy(third));
+  }
+
+  /** A group that was reported as late causes a second difference when it starts. */
+  private static boolean isSecondGroupOverdue(LabHost observer) {
+    String log = observerLog(observer);
+    return log.contains("no node announces group Svc") && !log.contains("secondary took group Svc");
   }
 
   /** The datagrams that a host has sent since it was switched on. */

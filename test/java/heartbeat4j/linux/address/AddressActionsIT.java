@@ -215,6 +215,8 @@ class AddressActionsIT extends ScriptNetwork {
   /** The daemon delegates an address that is tentative or a duplicate to the script. */
   @Test
   void tentativeAddressIsDelegatedToTheScript() throws Exception {
+    // By default, the address is tentative for only one to two seconds.
+    ip("netns", "exec", namespace, "sysctl", "-w", "net.ipv6.conf.eth0.dad_transmits=60");
     ip("-n", namespace, "addr", "add", "2001:db8::10/64", "dev", "eth0");
 
     assertEquals(
