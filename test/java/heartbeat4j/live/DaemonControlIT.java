@@ -129,10 +129,11 @@ class DaemonControlIT {
           "rwxr-xr-x",
           """
                     #!/bin/sh
+                    [ -e %1$s/quick ] && seconds=0 || seconds=600
                     echo "$1 $$" >>%1$s/calls
                     case $1 in
                     status) echo stopped; exit 3 ;;
-                    start) [ -e %1$s/quick ] || sleep 600 ;;
+                    start) sleep $seconds ;;
                     esac
                     """
               .formatted(sandbox.directory));

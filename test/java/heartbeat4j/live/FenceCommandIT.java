@@ -87,9 +87,13 @@ class FenceCommandIT {
     host.write("ha.d/fence", "rwxr-xr-x", script);
     host.command("ha", "reload").mustSucceed();
     cluster.lab.await("the reload tests the device", () -> !reportsDeviceFailure(host));
-    String history = host.command("ha", "history").text();
-    assertTrue(history.contains("test of the fence device failed"), history);
-    assertTrue(history.contains("test of the fence device passed"), history);
+    cluster.lab.await(
+        "the history shows the failed and the passed test",
+        () -> {
+          String history = host.command("ha", "history").text();
+          return history.contains("test of the fence device failed")
+              && history.contains("test of the fence device passed");
+        });
   }
 
   private static boolean reportsDeviceFailure(LabHost host) {

@@ -16,7 +16,9 @@ class GroupsMoveIT {
           + MOVED
           + " Svc::q\n";
   private static final String CHECK =
-      "track_script check interval=1s fall=1 rise=1 groups=" + MOVED + " /etc/ha.d/check";
+      "track_script check interval=1s timeout=10s fall=1 rise=1 groups="
+          + MOVED
+          + " /etc/ha.d/check";
 
   private static Cluster cluster(String... lines) {
     Cluster cluster = Cluster.build(Pair.JJ, "on", 1, lines);

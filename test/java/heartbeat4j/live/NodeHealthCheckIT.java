@@ -84,6 +84,8 @@ class NodeHealthCheckIT {
       awaitCheck(cluster, "web", true, "");
       cluster.awaitRscStatus("local", "local");
       awaitNotified(cluster, cluster.secondary, call.formatted("BACKUP 99", "MASTER", "primary"));
+      // STOP would replace a notification that is still queued.
+      awaitNotified(cluster, cluster.primary, "all INSTANCE " + GROUP + " MASTER 100 from ");
       cluster.primary.command("heartbeat", "-k").mustSucceed();
       assertEquals(
           call.formatted("STOP 100", "MASTER", "secondary"),
