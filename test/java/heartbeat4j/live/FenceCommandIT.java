@@ -63,6 +63,9 @@ class FenceCommandIT {
         PowerSwitch power = PowerSwitch.of(cluster.lab)) {
       cluster.secondary.command("hb_takeover", "all").mustSucceed();
       cluster.awaitRscStatus("none", "all");
+      // The secondary goes first only once the primary has acknowledged its new groups.
+      HeartbeatArrival.await(cluster.lab, cluster.primary);
+      HeartbeatArrival.await(cluster.lab, cluster.secondary);
 
       cluster.primary.cut("eth0", "both");
       cluster.lab.await("primary is off", () -> cluster.primary.power().equals("off"));

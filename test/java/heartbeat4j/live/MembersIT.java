@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.ProductText;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Follows the manual's procedures for changing the members and an address, with real daemons. */
@@ -14,7 +13,6 @@ class MembersIT {
   private static final String PAIR = "node alpha beta\n";
   private static final String ADDRESS = "198.51.100.100";
   private static final String NEW_HOST_ADDRESS = "198.51.100.50";
-  private static final Pattern SILENCE = Pattern.compile("\"silentMillis\": ?(\\d+)");
 
   @Test
   void pairChangesAnAddressGainsAWitnessAndDropsItWhenItIsDead() {
@@ -71,33 +69,14 @@ class MembersIT {
 
     owner.run("ip", "addr", "add", NEW_HOST_ADDRESS + "/24", "dev", "eth0").mustSucceed();
     owner.run("ip", "addr", "del", owner.address() + "/24", "dev", "eth0").mustSucceed();
-    awaitHeartbeats(lab, owner, peer);
+    HeartbeatArrival.await(lab, owner, peer);
 
     for (LabHost host : List.of(owner, peer)) {
       edit(host, oldLine, "");
       reload(lab, host);
     }
-    awaitHeartbeats(lab, owner, peer);
+    HeartbeatArrival.await(lab, owner, peer);
     assertTrue(owner.holds(ADDRESS));
-  }
-
-  /** Waits until each host has received a heartbeat after this call began. */
-  private static void awaitHeartbeats(Lab lab, LabHost... pair) {
-    long start = System.nanoTime();
-    for (LabHost host : pair) {
-      lab.await(
-          host.name() + " receives a heartbeat",
-          () -> {
-            long waitedMillis = (System.nanoTime() - start) / 1_000_000;
-            return SILENCE
-                    .matcher(host.command("ha", "status", "--json").text())
-                    .results()
-                    .mapToLong(it -> Long.parseLong(it.group(1)))
-                    .max()
-                    .orElse(Long.MAX_VALUE)
-                < waitedMillis;
-          });
-    }
   }
 
   private static String ucast(String address) {
