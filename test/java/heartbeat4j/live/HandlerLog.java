@@ -34,10 +34,11 @@ final class HandlerLog {
           "rwxr-xr-x",
           """
                     #!/bin/bash
+                    # dd appends the record in one write, because handlers may run concurrently.
                     {
                         echo "%s$EPOCHREALTIME $*"
                         env
-                    } >>/var/log/%s
+                    } | dd bs=1M iflag=fullblock status=none >>/var/log/%s
                     shipped=/etc/ha.d/rc.d/shipped-%s
                     [ ! -x $shipped ] || exec $shipped "$@"
                     """
