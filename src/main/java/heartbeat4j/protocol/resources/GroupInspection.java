@@ -64,7 +64,7 @@ record GroupInspection(
   }
 
   boolean mayBeActive(Resource resource) {
-    return runState.mayBeRunning()
+    return runState.mayHoldResources()
         && (line.uses(resource)
             || runningTransitionScript()
                 .filter(it -> it.resource().isSameAs(resource))

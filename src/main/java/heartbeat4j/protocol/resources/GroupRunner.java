@@ -136,7 +136,7 @@ public final class GroupRunner {
 
   /** Whether the resource is a member of a group that may be running here. */
   boolean runs(Resource resource) {
-    return mayBeRunning() && GroupLine.contains(group(), resource);
+    return mayHoldResources() && GroupLine.contains(group(), resource);
   }
 
   /** It may run here, or the first status call has yet to show that it does not. */
