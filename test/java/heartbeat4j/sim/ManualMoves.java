@@ -6,6 +6,7 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.status.AdminStatus;
+import heartbeat4j.protocol.model.status.Status;
 import heartbeat4j.protocol.model.step.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,7 +174,7 @@ final class ManualMoves {
       if (hasProbed(host)) {
         copies.remove(copy);
       } else if (lines(host, copy.slot().resource()).isEmpty()
-          || (ending && mayEscapeProbe(host))
+          || (ending && (mayEscapeProbe(host) || hasBootedUnnoticed(host)))
           || (ending && !stoppedDependencies(host, copy.slot()).isEmpty())) {
         copies.remove(copy);
         if (!isManagedAgain(copy)) {
@@ -203,6 +204,14 @@ final class ManualMoves {
                 it instanceof EngineProgram ours ? ours.engine().peers().stream() : Stream.empty())
         .filter(it -> it.name().equals(host.name()))
         .anyMatch(it -> it.hasShutDownCleanly() || (!fences && !it.isAlive()));
+  }
+
+  /** Whether a node that can start resources has had no sign of the host since it was fenced. */
+  private boolean hasBootedUnnoticed(Machine host) {
+    return world.others(host).stream()
+        .filter(it -> world.verifier().reception().isSilentSinceFenced(it, host))
+        .flatMap(it -> it.status().stream())
+        .anyMatch(it -> it.quorum().map(Status.Quorate::present).orElse(true));
   }
 
   /** To the daemon, this is the same as a crash of the service. */

@@ -28,6 +28,7 @@ final class Reception {
 
   private final World world;
   private final Map<Integer, Long> lastSent = new HashMap<>();
+  private final Map<Integer, Long> fencedAt = new HashMap<>();
   private final Map<Integer, Path> paths = new HashMap<>();
   private final Map<Long, Long> sentAt = new HashMap<>();
 
@@ -86,6 +87,22 @@ final class Reception {
       path.receivedAt = world.clusterSetup().isMultiNode() ? NEVER : world.now();
       path.aliveAt = path.receivedAt;
     }
+  }
+
+  void onFenced(Machine machine) {
+    fencedAt.put(machine.index(), world.now());
+  }
+
+  /**
+   * Whether the victim was fenced, and no later heartbeat of it has reached the observer or a node
+   * that the observer receives. The observer then cannot know that the victim has booted again.
+   */
+  boolean isSilentSinceFenced(Machine observer, Machine victim) {
+    Long fenced = fencedAt.get(victim.index());
+    return fenced != null
+        && world.others(victim).stream()
+            .filter(it -> it.equals(observer) || silence(observer, it) < deadtime())
+            .allMatch(it -> sentAt.getOrDefault(path(it, victim).newest, NEVER) <= fenced);
   }
 
   /** The time since the last heartbeat arrived. */

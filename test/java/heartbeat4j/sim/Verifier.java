@@ -268,6 +268,10 @@ final class Verifier {
     return liveness.unmetCondition(present).or(roles::findMismatch);
   }
 
+  Reception reception() {
+    return reception;
+  }
+
   /** The time since a heartbeat of the peer last reached that machine's daemon. */
   long silence(Machine by, Machine peer) {
     return reception.silence(by, peer);

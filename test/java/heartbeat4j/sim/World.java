@@ -346,6 +346,7 @@ final class World {
   }
 
   void onFenced(Machine machine) {
+    verifier().reception().onFenced(machine);
     whenFenced.accept(machine);
   }
 
