@@ -1,7 +1,9 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.protocol.model.AdminSetting;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.step.AdminState;
+import heartbeat4j.protocol.safety.resourcechange.ConfigChecksums;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,6 +33,14 @@ final class AdminDisk {
 
   List<AdminSetting.SettingKey> activeSettings() {
     return state.settings().stream().filter(AdminSetting::on).map(AdminSetting::key).toList();
+  }
+
+  /** Whether the maintenance of a group covers the resource, in whichever line it is now. */
+  boolean isInMaintenance(ResourceSlot slot) {
+    String checksum = ConfigChecksums.checksum(ResourceIdentity.of(slot.resource()).name());
+    return state.settings().stream()
+        .filter(it -> it.on() && it.key().kind() == AdminSetting.Kind.MAINTENANCE)
+        .anyMatch(it -> it.resources().contains(checksum));
   }
 
   /** Whether the setting was switched on before {@code time} and is still on. */

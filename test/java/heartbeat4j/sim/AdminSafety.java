@@ -50,8 +50,12 @@ final class AdminSafety {
 
   /** An unknown status counts as a probe only once maintenance has been turned off. */
   void onStatusCall(Machine machine, GroupName group, ResourceSlot slot, boolean unknown) {
-    if (wasStartedByHand(machine, slot)
-        && !(unknown && wasInMaintenance(machine, group, world.now()))) {
+    if (!wasStartedByHand(machine, slot)) {
+      return;
+    }
+    boolean inMaintenance =
+        wasInMaintenance(machine, group, world.now()) || machine.admin().isInMaintenance(slot);
+    if (!(unknown && inMaintenance)) {
       probedSinceManualStart.add(key(machine, slot));
     }
   }
