@@ -188,10 +188,7 @@ public final class ResourceTable implements LocalResources {
   public void setTargetStates(Function<GroupName, TargetState> targets) {
     onHold.clear();
     Predicate<GroupRunner> mustWait =
-        regrouping
-            .peerConflictFilter()
-            .or(this::awaitsSharedAddressRemoval)
-            .or(sharedRestarts::holdsBack);
+        regrouping.peerConflictFilter().or(this::awaitsSharedAddressRemoval);
     for (GroupRunner runner : runners.values()) {
       GroupName name = runner.group().name();
       TargetState target = isConfigured(runner) ? targets.apply(name) : TargetState.UNWANTED;
@@ -200,12 +197,13 @@ public final class ResourceTable implements LocalResources {
       if (target == TargetState.UNMANAGED) {
         sharedRestarts.cancel(name);
       }
-      if ((target == TargetState.WANTED || target == TargetState.UNMANAGED)
-          && mustWait.test(runner)) {
+      boolean owned = target == TargetState.WANTED || target == TargetState.UNMANAGED;
+      if (target == TargetState.UNDECIDED || (owned && mustWait.test(runner))) {
         target = TargetState.UNDECIDED;
-      }
-      if (target == TargetState.UNDECIDED) {
         onHold.add(name);
+      } else if (owned && sharedRestarts.holdsBack(runner)) {
+        // A start that waits for an address probe continues, because the restart waits for it.
+        target = TargetState.UNDECIDED;
       }
       if (target != TargetState.UNWANTED && isolatedGroups.test(name)) {
         target = TargetState.ISOLATED;
