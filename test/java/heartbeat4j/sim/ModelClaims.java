@@ -251,6 +251,7 @@ final class ModelClaims {
   /** By the last heartbeat or the host, never by the reason that the daemon gives. */
   private boolean holdsPartOf(Group line) {
     return presentAndFormerNames(line).stream().anyMatch(it -> stance(it).mayBeRunning())
+        || host.wasFoundRunning(line)
         || host.active().stream().anyMatch(it -> contains(line, it.resource()));
   }
 

@@ -140,6 +140,11 @@ final class ModelConformance {
     }
 
     @Override
+    public boolean wasFoundRunning(Group line) {
+      return machine.scripts().wasFoundRunning(line);
+    }
+
+    @Override
     public boolean wasStartedByHand(ResourceSlot slot) {
       return world.verifier().admin().wasStartedByHand(machine, slot);
     }

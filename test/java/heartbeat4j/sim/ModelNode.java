@@ -42,6 +42,9 @@ final class ModelNode {
     /** Whether the last status call for a resource of the line gave no usable answer. */
     boolean hasUnknownStatus(Group line);
 
+    /** Whether the last script for a resource of the line found it running. */
+    boolean wasFoundRunning(Group line);
+
     /** Whether an operator has started the resource, and no script has changed it since. */
     boolean wasStartedByHand(ResourceSlot slot);
 

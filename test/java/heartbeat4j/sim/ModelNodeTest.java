@@ -69,6 +69,7 @@ class ModelNodeTest {
   private final Map<NodeName, Generation> generations = new TreeMap<>();
   private Moment now = new Moment(0);
   private boolean startedByHand;
+  private boolean foundRunning;
   private long sent;
   private long received;
   private GroupName name = WEB.name();
@@ -327,6 +328,20 @@ class ModelNodeTest {
     assertRejected("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
 
     active.add(new ResourceSlot(WEB, 0));
+    acquires(OwnershipReason.ALREADY_RUNNING);
+    assertEquals(List.of(ModelStep.ADOPTED_MERGED), checked);
+  }
+
+  @Test
+  void partThatHasStoppedSinceItsProbeCountsAsHeld() {
+    alice = begin(PAIR);
+    name = new GroupName("@alice");
+    receives(BOB, OWNING);
+    foundRunning = true;
+
+    assertRejected("rule 2: alice adopts", () -> acquires(OwnershipReason.ALREADY_RUNNING));
+
+    step(new Event.PolicyChanged(policy(PAIR, World.group("alice", "web", "mail"))));
     acquires(OwnershipReason.ALREADY_RUNNING);
     assertEquals(List.of(ModelStep.ADOPTED_MERGED), checked);
   }
@@ -723,6 +738,11 @@ class ModelNodeTest {
     @Override
     public boolean hasUnknownStatus(Group line) {
       return false;
+    }
+
+    @Override
+    public boolean wasFoundRunning(Group line) {
+      return foundRunning;
     }
 
     @Override

@@ -76,6 +76,7 @@ final class SimulatedScripts {
   private final Map<ResourceSlot, Sickness> sick = new TreeMap<>();
   private final Set<ResourceSlot> failedLastStart = new TreeSet<>();
   private final Set<ResourceSlot> unknownStatus = new TreeSet<>();
+  private final Set<String> foundRunning = new TreeSet<>();
   private final Map<String, Long> delays = new TreeMap<>();
 
   /** For each running script, what ends it early. */
@@ -103,6 +104,7 @@ final class SimulatedScripts {
   void powerCut() {
     killScripts();
     running.clear();
+    foundRunning.clear();
     sick.values().removeIf(it -> it != Sickness.ALWAYS);
   }
 
@@ -270,6 +272,11 @@ final class SimulatedScripts {
   /** Whether the last start script of one of its resources has failed here. */
   boolean hasFailedLastStart(GroupName group) {
     return slots(group).stream().anyMatch(failedLastStart::contains);
+  }
+
+  /** Whether the last script for a resource of the line was a status call that found it running. */
+  boolean wasFoundRunning(Group line) {
+    return line.resources().stream().anyMatch(it -> foundRunning.contains(it.key().what()));
   }
 
   /** Whether the last status call for a resource of the line has failed, hung or lied. */
@@ -548,9 +555,12 @@ final class SimulatedScripts {
   }
 
   private void recordStatusCall(Action.RunScript job, ResourceSlot slot, boolean failed) {
+    foundRunning.remove(slot.id());
     if (job.verb() == Verb.STATUS) {
       if (failed) {
         recordFailure(job);
+      } else if (runs(slot)) {
+        foundRunning.add(slot.id());
       }
       unknownStatus.remove(slot);
       if (failed || world.hasUnreliableStatus(job.group())) {
