@@ -5,6 +5,7 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceIdentity;
 import heartbeat4j.protocol.model.status.GroupCondition;
 import heartbeat4j.protocol.model.status.Status.GroupState;
 import java.util.List;
@@ -44,6 +45,10 @@ public final class LocalServices {
     if (!condition.isActive() && strayChecks.hasFoundAny(line.resources())) {
       return GroupCondition.STRAY;
     }
+    Optional<GroupRunner> user = condition.isActive() ? Optional.empty() : findReleasedUser(line);
+    if (user.isPresent()) {
+      return user.get().inspect().condition(now, wanted);
+    }
     if (condition == GroupCondition.READY && records.hasAnyStartFailed(wanted)) {
       return GroupCondition.FAILED;
     }
@@ -62,6 +67,25 @@ public final class LocalServices {
   private GroupInspection inspect(GroupName group) {
     GroupRunner own = runners.get(group);
     return (own.mayBeRunning() ? own : regrouping.formerRunnerOf(group).orElse(own)).inspect();
+  }
+
+  /**
+   * A released group that has yet to stop a resource which it shares with the line. Lines of
+   * different nodes do not count, because each node may run its own copy.
+   */
+  private Optional<GroupRunner> findReleasedUser(Group line) {
+    for (Resource resource : line.resources()) {
+      for (GroupName name : records.of(resource).users()) {
+        GroupRunner user = runners.get(name);
+        if (!user.isWanted()
+            && (user.state() == GroupState.STOPPING || user.state() == GroupState.BLOCKED)
+            && ResourceIdentity.of(resource).kind() != ResourceIdentity.Kind.STATELESS
+            && user.group().preferredNode().equals(line.preferredNode())) {
+          return Optional.of(user);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** The restarts by the group's monitors that have neither expired nor been cleared. */
