@@ -49,6 +49,7 @@ final class SimulatedFences {
   private Quality quality;
   private int failNext;
   private int hangNext;
+  private int pendingPowerOffs;
 
   SimulatedFences(World world, Quality quality, Random random) {
     this.world = world;
@@ -83,6 +84,11 @@ final class SimulatedFences {
             by ->
                 world.now() < retryAt.getOrDefault(by, 0L)
                     || underWay.keySet().stream().anyMatch(key -> requester(key) == by));
+  }
+
+  /** Whether the device has yet to act on a command, even if that attempt was cancelled since. */
+  boolean hasPendingPowerOff() {
+    return pendingPowerOffs > 0;
   }
 
   void heal() {
@@ -172,11 +178,13 @@ final class SimulatedFences {
   /** Once it has the command, the device acts, whatever happens to the requesting node. */
   private void sendPowerOff(String key, Machine victim, long delay) {
     if (underWay.containsKey(key)) {
+      pendingPowerOffs++;
       world.scheduler().schedule(delay, () -> switchOff(victim));
     }
   }
 
   private void switchOff(Machine victim) {
+    pendingPowerOffs--;
     world.trace(victim.name(), "IS FENCED");
     victim.powerCut();
     world.onFenced(victim);

@@ -604,7 +604,8 @@ final class Simulation {
    * longer.
    */
   private Optional<String> unsettledReason(List<Machine> present) {
-    if (world.fences().filter(it -> it.isInProgress(present)).isPresent()) {
+    if (world.fences().stream()
+        .anyMatch(it -> it.isInProgress(present) || it.hasPendingPowerOff())) {
       return Optional.of("a node is still being fenced");
     }
     Optional<String> unmet = world.verifier().unmetCondition(present);
