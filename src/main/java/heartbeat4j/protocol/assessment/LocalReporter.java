@@ -68,6 +68,10 @@ final class LocalReporter {
         scripts.add(toScriptEntry(now, groups.size(), line, script.get()));
       }
       GroupCondition state = services.groupCondition(now, line);
+      if (!state.isActive()
+          && !GroupAssessment.isDisabled(line.name(), condition.admin().currentRestrictions())) {
+        state = services.findUnfinishedSharedStop(line).orElse(state);
+      }
       groups.add(
           state == GroupCondition.READY
               ? takeoverReadinessFor(line.name(), readiness, penalty)

@@ -45,10 +45,6 @@ public final class LocalServices {
     if (!condition.isActive() && strayChecks.hasFoundAny(line.resources())) {
       return GroupCondition.STRAY;
     }
-    Optional<GroupRunner> user = condition.isActive() ? Optional.empty() : findReleasedUser(line);
-    if (user.isPresent()) {
-      return user.get().inspect().condition(now, wanted);
-    }
     if (condition == GroupCondition.READY && records.hasAnyStartFailed(wanted)) {
       return GroupCondition.FAILED;
     }
@@ -69,23 +65,29 @@ public final class LocalServices {
     return (own.mayBeRunning() ? own : regrouping.formerRunnerOf(group).orElse(own)).inspect();
   }
 
-  /**
-   * A released group that has yet to stop a resource which it shares with the line. Lines of
-   * different nodes do not count, because each node may run its own copy.
-   */
-  private Optional<GroupRunner> findReleasedUser(Group line) {
-    for (Resource resource : line.resources()) {
+  /** The condition of a released group that has yet to stop a resource of this line. */
+  public Optional<GroupCondition> findUnfinishedSharedStop(Group line) {
+    for (Resource resource : regrouping.enabledResources(line)) {
       for (GroupName name : records.of(resource).users()) {
         GroupRunner user = runners.get(name);
-        if (!user.isWanted()
-            && (user.state() == GroupState.STOPPING || user.state() == GroupState.BLOCKED)
-            && ResourceIdentity.of(resource).kind() != ResourceIdentity.Kind.STATELESS
-            && user.group().preferredNode().equals(line.preferredNode())) {
-          return Optional.of(user);
+        boolean blocked = user.state() == GroupState.BLOCKED;
+        if ((blocked || user.state() == GroupState.STOPPING)
+            && !user.isWanted()
+            && mustRunOnce(resource, line, user.group())) {
+          return Optional.of(blocked ? GroupCondition.BLOCKED : GroupCondition.STOPPING);
         }
       }
     }
     return Optional.empty();
+  }
+
+  /** A service or disk in lines of different nodes may run on each of them. */
+  private static boolean mustRunOnce(Resource shared, Group one, Group other) {
+    return switch (ResourceIdentity.of(shared).kind()) {
+      case ADDRESS -> true;
+      case SERVICE, STORAGE -> one.preferredNode().equals(other.preferredNode());
+      case STATELESS -> false;
+    };
   }
 
   /** The restarts by the group's monitors that have neither expired nor been cleared. */
