@@ -62,6 +62,7 @@ final class FenceCommandChaos {
       if (machine.isResponsive()) {
         world.trace(machine.name(), "OPERATOR confirms that %s is off".formatted(victim.name()));
         machine.submitCommand(new OperatorCommand.ConfirmFence(victim.name()));
+        world.verifier().reception().onFenced(victim);
       }
     }
     world.onFenced(victim);

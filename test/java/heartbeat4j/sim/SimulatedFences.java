@@ -187,6 +187,7 @@ final class SimulatedFences {
     pendingPowerOffs--;
     world.trace(victim.name(), "IS FENCED");
     victim.powerCut();
+    world.verifier().reception().onFenced(victim);
     world.onFenced(victim);
   }
 

@@ -104,12 +104,12 @@ final class SimulatedScripts {
   void powerCut() {
     killScripts();
     running.clear();
-    foundRunning.clear();
     sick.values().removeIf(it -> it != Sickness.ALWAYS);
   }
 
   /** Kills the scripts that the previous daemon left in progress; called at daemon start. */
   void killLeftovers() {
+    foundRunning.clear();
     killScripts();
   }
 
@@ -274,7 +274,7 @@ final class SimulatedScripts {
     return slots(group).stream().anyMatch(failedLastStart::contains);
   }
 
-  /** Whether the last script for a resource of the line was a status call that found it running. */
+  /** Whether this daemon's last script for a resource of the line was a probe that found it. */
   boolean wasFoundRunning(Group line) {
     return line.resources().stream().anyMatch(it -> foundRunning.contains(it.key().what()));
   }
@@ -559,7 +559,7 @@ final class SimulatedScripts {
     if (job.verb() == Verb.STATUS) {
       if (failed) {
         recordFailure(job);
-      } else if (runs(slot)) {
+      } else if (runs(slot) && job.purpose() == Action.RunScript.Purpose.TRANSITION) {
         foundRunning.add(slot.id());
       }
       unknownStatus.remove(slot);

@@ -346,7 +346,6 @@ final class World {
   }
 
   void onFenced(Machine machine) {
-    verifier().reception().onFenced(machine);
     whenFenced.accept(machine);
   }
 
