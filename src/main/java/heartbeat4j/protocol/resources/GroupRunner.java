@@ -201,8 +201,9 @@ public final class GroupRunner {
     }
   }
 
-  /** Retries a failed start immediately if the group is still wanted. */
+  /** Retries a failed start of the group, or of what a reload has added, if it is still wanted. */
   void retryFailedStart(String reason) {
+    line.retryStartAt(Moment.LONG_AGO);
     if (runState.is(GroupState.FAILED) && target() == TargetState.WANTED && !isScriptRunning()) {
       outbox.logDecision(INFO, "Retrying the start of group %s".formatted(group().name()), reason);
       runState.makeRetryDue();
@@ -358,7 +359,6 @@ public final class GroupRunner {
     if (runState.is(GroupState.STOPPED)) {
       runState.setReason(GroupRunState.STOPPED);
     }
-    line.retryStartAt(Moment.LONG_AGO);
     retryFailedStart("an operator cleared its failures");
   }
 
