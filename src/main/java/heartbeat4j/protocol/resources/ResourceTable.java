@@ -569,8 +569,12 @@ public final class ResourceTable implements LocalResources {
   /** Whether the groups of these resource sets have no work left that can be done now. */
   public boolean hasNoPendingWork(Holdings scope) {
     for (GroupRunner runner : runners.values()) {
-      boolean waits = regrouping.isStartBarred(runner.group().name()) && !runner.isScriptRunning();
-      if (isInResourceSets(runner, scope) && !runner.hasNoPendingWork() && !waits) {
+      GroupName name = runner.group().name();
+      boolean waits = regrouping.isStartBarred(name) && !runner.isScriptRunning();
+      // A group does not learn that it must stop until its resources have moved to their new lines.
+      boolean done =
+          (runner.hasNoPendingWork() || waits) && !regrouping.hasResourcesToMoveOut(name);
+      if (isInResourceSets(runner, scope) && !done) {
         return false;
       }
     }
