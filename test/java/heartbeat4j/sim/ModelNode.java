@@ -42,7 +42,7 @@ final class ModelNode {
     /** Whether the last status call for a resource of the line gave no usable answer. */
     boolean hasUnknownStatus(Group line);
 
-    /** Whether the last script for a resource of the line found it running. */
+    /** Whether the last script for a resource of the line found a manual copy running. */
     boolean wasFoundRunning(Group line);
 
     /** Whether an operator has started the resource, and no script has changed it since. */

@@ -274,7 +274,7 @@ final class SimulatedScripts {
     return slots(group).stream().anyMatch(failedLastStart::contains);
   }
 
-  /** Whether this daemon's last script for a resource of the line was a probe that found it. */
+  /** Whether this daemon's last script for a resource of the line found a manual copy running. */
   boolean wasFoundRunning(Group line) {
     return line.resources().stream().anyMatch(it -> foundRunning.contains(it.key().what()));
   }
@@ -559,7 +559,9 @@ final class SimulatedScripts {
     if (job.verb() == Verb.STATUS) {
       if (failed) {
         recordFailure(job);
-      } else if (runs(slot) && job.purpose() == Action.RunScript.Purpose.TRANSITION) {
+      } else if (runs(slot)
+          && job.purpose() == Action.RunScript.Purpose.TRANSITION
+          && world.verifier().admin().isUnknownToDaemon(machine, slot)) {
         foundRunning.add(slot.id());
       }
       unknownStatus.remove(slot);
