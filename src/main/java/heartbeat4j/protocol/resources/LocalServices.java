@@ -83,11 +83,8 @@ public final class LocalServices {
 
   /** A service or disk in lines of different nodes may run on each of them. */
   private static boolean mustRunOnce(Resource shared, Group one, Group other) {
-    return switch (ResourceIdentity.of(shared).kind()) {
-      case ADDRESS -> true;
-      case SERVICE, STORAGE -> one.preferredNode().equals(other.preferredNode());
-      case STATELESS -> false;
-    };
+    boolean samePreferredNode = one.preferredNode().equals(other.preferredNode());
+    return ResourceIdentity.of(shared).kind().isExclusive(samePreferredNode);
   }
 
   /** The restarts by the group's monitors that have neither expired nor been cleared. */

@@ -17,7 +17,20 @@ public record ResourceIdentity(Kind kind, String name) {
     /** May run once on each node. */
     SERVICE,
     /** Acts on every call, and holds nothing that another line could depend on. */
-    STATELESS
+    STATELESS;
+
+    /**
+     * Whether a resource may run on only one node at a time.
+     *
+     * @param samePreferredNode whether the lines that name it prefer the same node
+     */
+    public boolean isExclusive(boolean samePreferredNode) {
+      return switch (this) {
+        case ADDRESS -> true;
+        case STORAGE, SERVICE -> samePreferredNode;
+        case STATELESS -> false;
+      };
+    }
   }
 
   private static final List<String> ADDRESSES = List.of("IPaddr", "IPaddr2", "IPv6addr", "floatip");

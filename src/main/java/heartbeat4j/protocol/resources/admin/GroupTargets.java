@@ -117,12 +117,7 @@ final class GroupTargets {
       Set<Group> users = linesByResource().get(resourceChecksum(resource));
       boolean oneNode =
           users.stream().allMatch(it -> it.preferredNode().equals(line.preferredNode()));
-      boolean exclusive =
-          switch (ResourceIdentity.of(resource).kind()) {
-            case ADDRESS -> true;
-            case STORAGE, SERVICE -> oneNode;
-            case STATELESS -> false;
-          };
+      boolean exclusive = ResourceIdentity.of(resource).kind().isExclusive(oneNode);
       if (exclusive && (kind == Kind.MAINTENANCE || users.size() == 1)) {
         tracked.add(resourceChecksum(resource));
       }
