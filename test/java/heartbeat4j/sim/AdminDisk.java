@@ -10,10 +10,14 @@ import java.util.TreeMap;
 
 /** The administrative state on one machine's disk, and since when each setting has been on. */
 final class AdminDisk {
+  private static final AdminSetting.SettingKey CLUSTER_MAINTENANCE =
+      new AdminSetting.SettingKey(AdminSetting.Kind.MAINTENANCE, AdminSetting.CLUSTER);
+
   private final World world;
   private final Map<AdminSetting.SettingKey, Long> onSince = new TreeMap<>();
   private AdminState state = AdminState.NONE;
   private long savedAt;
+  private long clusterMaintenanceEndedAt = Long.MIN_VALUE;
 
   AdminDisk(World world) {
     this.world = world;
@@ -23,6 +27,9 @@ final class AdminDisk {
     state = changed;
     savedAt = world.wallSeconds();
     List<AdminSetting.SettingKey> on = activeSettings();
+    if (onSince.containsKey(CLUSTER_MAINTENANCE) && !on.contains(CLUSTER_MAINTENANCE)) {
+      clusterMaintenanceEndedAt = world.now();
+    }
     onSince.keySet().retainAll(on);
     on.forEach(key -> onSince.putIfAbsent(key, world.now()));
   }
@@ -33,6 +40,11 @@ final class AdminDisk {
 
   List<AdminSetting.SettingKey> activeSettings() {
     return state.settings().stream().filter(AdminSetting::on).map(AdminSetting::key).toList();
+  }
+
+  /** When cluster maintenance was last switched off here; {@link Long#MIN_VALUE} if never. */
+  long clusterMaintenanceEndedAt() {
+    return clusterMaintenanceEndedAt;
   }
 
   /** Whether the maintenance of a group covers the resource, in whichever line it is now. */

@@ -11,7 +11,8 @@ import java.util.function.ToLongBiFunction;
  * Checks when a node may fence a peer as dead. The peer must have been silent for deadtime, and the
  * fencing node must not have stalled within the last deadtime; fencing on request is exempt. If two
  * undisturbed nodes of a pair lose each other and a fence delay is configured, their attempts must
- * begin about that delay apart, unless an operator has started one of them.
+ * begin about that delay apart, unless an operator has started one of them. If their waits begin at
+ * different times, the required interval shrinks by that difference.
  */
 final class FenceSafety {
   /** Allows for clock drift. */
@@ -89,9 +90,10 @@ final class FenceSafety {
       return;
     }
     long apart = world.now() - other;
+    long waitOffset = Math.abs(waitStart(by, here) - waitStart(victim, there));
     long least =
         (long) (delay * DRIFT_FACTOR)
-            - Math.abs(here - there)
+            - Math.max(Math.abs(here - there), waitOffset)
             - world.timing().keepalive().toNanos();
     require(
         apart >= least,
@@ -100,6 +102,12 @@ final class FenceSafety {
         by.name(),
         Time.text(world.now()),
         Time.text(apart));
+  }
+
+  /** The wait begins after deadtime, or when cluster maintenance ends on that machine. */
+  private long waitStart(Machine machine, long silent) {
+    long deadAt = world.now() - silent + world.timing().deadtime().toNanos();
+    return Math.max(deadAt, machine.admin().clusterMaintenanceEndedAt());
   }
 
   /** Whether the daemon has had no restart, stall or finished fence attempt during the silence. */
