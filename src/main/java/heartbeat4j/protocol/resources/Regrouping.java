@@ -52,6 +52,9 @@ final class Regrouping {
   /** A resource that a reload has assigned to another line, and the group that still has it. */
   private record PendingMove(GroupName from, Resource resource) {}
 
+  /** A resource, the group that is to adopt it, and whether that group only has to stop it. */
+  private record Move(Resource resource, GroupName target, boolean stops) {}
+
   /** By the line to which the resources move. */
   private final Map<GroupName, List<PendingMove>> pendingMoves = new TreeMap<>();
 
@@ -238,17 +241,57 @@ final class Regrouping {
     }
   }
 
-  /**
-   * Moves resources to their new groups; returns false while one has to wait. A resource that has
-   * to stop goes where the nearest service or disk to its left goes, so that one group stops both.
-   */
+  /** Moves resources to their new groups; returns false while one has to wait. */
   private boolean moveResources(GroupRunner from) {
+    List<Resource> members = from.group().resources();
+    List<Move> moves = planMoves(from);
+    Set<GroupName> waiting = waitingTargets(from, moves);
+    receiving.addAll(waiting);
+    List<Move> ready = moves.stream().filter(it -> !waiting.contains(it.target())).toList();
+    for (Move move : ready) {
+      GroupRunner to = runners.get(move.target());
+      if (move.stops()) {
+        adopt(move.resource(), from, to, _ -> false);
+      } else {
+        adoptWithSharedDependencies(
+            members.subList(0, members.indexOf(move.resource()) + 1), from, to);
+      }
+    }
+    if (!ready.isEmpty()) {
+      from.removeMovedResources(ready.stream().map(Move::resource).toList());
+    }
+    return waiting.isEmpty();
+  }
+
+  /**
+   * The groups that cannot adopt their resources yet. A shared service or disk stays while any move
+   * waits, because the group that adopts its user must become one of its holders at that moment.
+   */
+  private Set<GroupName> waitingTargets(GroupRunner from, List<Move> moves) {
+    Predicate<Move> busy = it -> !from.isIdle() || !runners.get(it.target()).isIdle();
+    boolean anyBusy = moves.stream().anyMatch(busy);
+    Set<GroupName> waiting = new TreeSet<>();
+    for (Move move : moves) {
+      Resource resource = move.resource();
+      boolean shared =
+          from.line().isDependency(resource) && records.of(resource).lines().size() > 1;
+      if (busy.test(move) || (shared && anyBusy)) {
+        waiting.add(move.target());
+      }
+    }
+    return waiting;
+  }
+
+  /**
+   * The resources that leave the group, left to right. One that has to stop goes where the nearest
+   * service or disk to its left goes, so that one group stops both.
+   */
+  private List<Move> planMoves(GroupRunner from) {
     GroupName present = from.group().name();
     List<Resource> members = from.group().resources();
     int kept = keptLength(from);
     GroupName groupOfDependency = present;
-    boolean done = true;
-    List<Resource> moved = new ArrayList<>();
+    List<Move> moves = new ArrayList<>();
     for (int i = 0; i < members.size(); i++) {
       Resource resource = members.get(i);
       Optional<GroupName> destination = destinationOf(present, resource);
@@ -263,27 +306,11 @@ final class Regrouping {
       if (!stops && from.line().isDependency(resource)) {
         groupOfDependency = target;
       }
-      if (target.equals(present)) {
-        continue;
+      if (!target.equals(present)) {
+        moves.add(new Move(resource, target, stops));
       }
-      GroupRunner to = runners.get(target);
-      if (!from.isIdle() || !to.isIdle()) {
-        receiving.add(target);
-        done = false;
-        continue;
-      }
-      if (stops) {
-
-        adopt(resource, from, to, _ -> false);
-      } else {
-        adoptWithSharedDependencies(members.subList(0, i + 1), from, to);
-      }
-      moved.add(resource);
     }
-    if (!moved.isEmpty()) {
-      from.removeMovedResources(moved);
-    }
-    return done;
+    return moves;
   }
 
   /**
