@@ -11,6 +11,7 @@ import heartbeat4j.protocol.model.status.Status.GroupState;
 import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
 import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -114,11 +115,16 @@ final class Regrouping {
 
   /** The lines to which haresources assigns the resources of this former line. */
   Stream<GroupName> linesWithResourcesOf(Group former) {
-    return former.resources().stream().flatMap(it -> firstLineWith(it).stream());
+    return former.resources().stream().flatMap(it -> newLineOf(former, it).stream());
   }
 
-  private Optional<GroupName> firstLineWith(Resource resource) {
-    return records.of(resource).lines().stream().findFirst();
+  /** The first line that names the resource; one with the same preferred node if there is any. */
+  private Optional<GroupName> newLineOf(Group former, Resource resource) {
+    Collection<GroupName> candidates = records.of(resource).lines();
+    return candidates.stream()
+        .filter(it -> lines.get(it).preferredNode().equals(former.preferredNode()))
+        .findFirst()
+        .or(() -> candidates.stream().findFirst());
   }
 
   /** Whether no resource of the group may be started. */
@@ -397,7 +403,9 @@ final class Regrouping {
 
   /** The group whose line names the resource; the present group if it does. */
   private Optional<GroupName> destinationOf(GroupName present, Resource resource) {
-    return isInLine(present, resource) ? Optional.of(present) : firstLineWith(resource);
+    return isInLine(present, resource)
+        ? Optional.of(present)
+        : newLineOf(runners.get(present).group(), resource);
   }
 
   private void applyLineToRunner(GroupRunner runner, Group line) {
@@ -521,7 +529,7 @@ final class Regrouping {
 
   private void recordLeavingResource(GroupName from, Resource resource) {
     leavingResources.add(ResourceIdentity.of(resource).name());
-    firstLineWith(resource)
+    destinationOf(from, resource)
         .ifPresent(
             to ->
                 pendingMoves
