@@ -89,9 +89,10 @@ final class DocumentedWaits {
     long silence = world.verifier().silence(machine, world.other(machine));
     long deadtime = world.timing().deadtime().toNanos();
     long lastContact = world.now() - silence - deadtime;
+    long waited = world.verifier().apparentSilence(machine, world.other(machine));
     return silence > deadtime
         && world.machines().stream()
-            .anyMatch(it -> silence < 3 * restarts.announcedSilence(it, lastContact));
+            .anyMatch(it -> waited < 3 * restarts.announcedSilence(it, lastContact));
   }
 
   private static double healthFactor(Machine machine) {

@@ -16,6 +16,7 @@ final class Reception {
   /** One direction between two machines. */
   private static final class Path {
     long newest;
+    long newestArrivedAt = NEVER;
     long receivedAt = NEVER;
     long aliveAt = NEVER;
     long timedOutAt = NEVER;
@@ -56,6 +57,7 @@ final class Reception {
       return;
     }
     path.newest = heartbeat;
+    path.newestArrivedAt = world.now();
     if (hasTimedOutSince(by, from, world.now())) {
       path.timedOutAt = world.now();
     }
@@ -113,6 +115,11 @@ final class Reception {
   /** The same, except that a retransmitted heartbeat counts from when it was first sent. */
   long sinceAlive(Machine by, Machine of) {
     return world.now() - path(by, of).aliveAt;
+  }
+
+  /** As {@link #silence}, but counts a replayed heartbeat that is new to the receiver. */
+  long apparentSilence(Machine by, Machine of) {
+    return Math.min(silence(by, of), world.now() - path(by, of).newestArrivedAt);
   }
 
   /** At that time or later, a daemon had been without heartbeats from the other for deadtime. */
