@@ -177,7 +177,7 @@ final class ManualMoves {
           || (ending && (mayEscapeProbe(host) || hasBootedUnnoticed(host)))
           || (ending && !stoppedDependencies(host, copy.slot()).isEmpty())) {
         copies.remove(copy);
-        if (!isManagedAgain(copy)) {
+        if (!isManagedAgain(copy) && !hasLeftMaintenanceOnItsOwner(copy)) {
           world.trace(host.name(), "OPERATOR stops " + copy.slot().resource());
           stop(host, copy.slot());
         }
@@ -192,6 +192,17 @@ final class ManualMoves {
         .map(Group::name)
         .filter(group -> admin(host).filter(it -> !it.unmanaged().contains(group)).isPresent())
         .anyMatch(host.scripts()::runsAll);
+  }
+
+  /** The owner may have probed the copy already, and would not notice a manual stop. */
+  private static boolean hasLeftMaintenanceOnItsOwner(Copy copy) {
+    Machine host = copy.host();
+    List<GroupName> names = lines(host, copy.slot().resource()).stream().map(Group::name).toList();
+    return host.admin().activeSettings().stream().noneMatch(it -> it.kind() == Kind.MAINTENANCE)
+        && host.status().stream()
+            .flatMap(it -> it.groups().stream())
+            .filter(it -> it.claimed() && names.contains(it.name()))
+            .anyMatch(it -> host.scripts().runsAll(it.name()));
   }
 
   /** Whether maintenance may end although this host is neither probed nor fenced. */
