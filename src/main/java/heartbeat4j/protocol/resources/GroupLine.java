@@ -433,6 +433,7 @@ final class GroupLine {
     // the old group, so the resources that move here may have lost it.
     addressRemoved = true;
     assumeActive(resource);
+    records.inheritUnknownStatus(current.name(), resource);
     setMembers(members, order);
     markHeld();
   }

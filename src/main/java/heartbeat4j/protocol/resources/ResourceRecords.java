@@ -60,13 +60,17 @@ final class ResourceRecords {
     records.values().forEach(ResourceRecord::clearLines);
     for (Group line : lines) {
       for (Resource resource : line.resources()) {
-        ResourceRecord record = of(resource);
-        record.addLine(line.name(), limits);
-        if (record.wasLastRunInconclusive() && !record.users().isEmpty()) {
-          // The group that asked may have been renamed or removed.
-          unknownOf(line.name()).add(resource);
-        }
+        of(resource).addLine(line.name(), limits);
+        inheritUnknownStatus(line.name(), resource);
       }
+    }
+  }
+
+  /** Makes the group repeat an inconclusive status call, which a former group may have made. */
+  void inheritUnknownStatus(GroupName group, Resource resource) {
+    ResourceRecord record = of(resource);
+    if (record.wasLastRunInconclusive() && !record.users().isEmpty()) {
+      unknownOf(group).add(resource);
     }
   }
 
