@@ -89,7 +89,7 @@ final class DocumentedWaits {
     long silence = world.verifier().silence(machine, world.other(machine));
     long deadtime = world.timing().deadtime().toNanos();
     long lastContact = world.now() - silence - deadtime;
-    long waited = world.verifier().apparentSilence(machine, world.other(machine));
+    long waited = world.verifier().reception().apparentSilence(machine, world.other(machine));
     return silence > deadtime
         && world.machines().stream()
             .anyMatch(it -> waited < 3 * restarts.announcedSilence(it, lastContact));

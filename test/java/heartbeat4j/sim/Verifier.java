@@ -277,11 +277,6 @@ final class Verifier {
     return reception.silence(by, peer);
   }
 
-  /** See {@link Reception#apparentSilence}. */
-  long apparentSilence(Machine by, Machine peer) {
-    return reception.apparentSilence(by, peer);
-  }
-
   /** When a resource of the group was last started on the machine; 0 if never. */
   long startedAt(Machine machine, GroupName group) {
     return acquisitions.startedAt(Acquisitions.key(machine, group));
