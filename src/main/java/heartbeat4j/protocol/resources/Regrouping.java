@@ -229,6 +229,9 @@ final class Regrouping {
     moving.clear();
     receiving.clear();
     probePending = false;
+    runners.values().stream()
+        .filter(GroupRunner::mayHoldResources)
+        .forEach(it -> records.recordStartOrder(it.group()));
     for (GroupRunner from : List.copyOf(runners.values())) {
       probePending |= from.state() == GroupState.UNKNOWN && !isWhollyInLine(from);
       boolean blocked = from.state() == GroupState.BLOCKED;
@@ -289,14 +292,14 @@ final class Regrouping {
   }
 
   /**
-   * The resources that leave the group, left to right. One that has to stop goes where the nearest
-   * service or disk to its left goes, so that one group stops both.
+   * The resources that leave the group, left to right. One that has to stop goes where its {@link
+   * #nearestDependency} goes, so that one group stops both.
    */
   private List<Move> planMoves(GroupRunner from) {
     GroupName present = from.group().name();
     List<Resource> members = from.group().resources();
     int kept = keptLength(from);
-    GroupName groupOfDependency = present;
+    List<Move> dependencies = new ArrayList<>();
     List<Move> moves = new ArrayList<>();
     for (int i = 0; i < members.size(); i++) {
       Resource resource = members.get(i);
@@ -308,15 +311,33 @@ final class Regrouping {
               && from.line().isDependency(resource)
               && destination.filter(it -> holds(it, resource)).isPresent();
       boolean stops = i >= kept || destination.isEmpty() || released;
-      GroupName target = stops ? groupOfDependency : destination.get();
+      // The resources to the right of a stopping service or disk stay with it.
+      Resource first = members.get(Math.min(i, kept));
+      GroupName target =
+          stops
+              ? nearestDependency(first, dependencies).map(Move::target).orElse(present)
+              : destination.get();
+      Move move = new Move(resource, target, stops);
       if (!stops && from.line().isDependency(resource)) {
-        groupOfDependency = target;
+        dependencies.add(move);
       }
       if (!target.equals(present)) {
-        moves.add(new Move(resource, target, stops));
+        moves.add(move);
       }
     }
     return moves;
+  }
+
+  /**
+   * The last of these services and disks on which the resource was started. Those that a reload has
+   * put to its left since then count only if there is no such one.
+   */
+  private Optional<Move> nearestDependency(Resource resource, List<Move> toItsLeft) {
+    List<Move> nearestFirst = toItsLeft.reversed();
+    return nearestFirst.stream()
+        .filter(it -> records.of(resource).wasStartedOn(it.resource()))
+        .findFirst()
+        .or(() -> nearestFirst.stream().findFirst());
   }
 
   /**

@@ -4,6 +4,7 @@ import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.protocol.model.policy.ScriptLimits;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.StatusText;
@@ -42,6 +43,9 @@ final class ResourceRecord {
   /** The last conclusive result of a check or a successful start; unknown again after a stop. */
   private ResourceStatus health = ResourceStatus.UNKNOWN;
 
+  /** The resources to its left before the first regrouping since it was started. */
+  private Optional<List<Resource>> startedOn = Optional.empty();
+
   private String lastRun = "";
   private boolean lastRunInconclusive;
   private long newestFinishedJob;
@@ -75,6 +79,18 @@ final class ResourceRecord {
   /** Whether no line names the resource, and no group or job needs its record. */
   boolean isObsolete() {
     return lines.isEmpty() && users.isEmpty() && rejections.isEmpty() && job.isEmpty();
+  }
+
+  /** Has no effect if the resource is inactive, or if it was called since the last start. */
+  void recordResourcesToItsLeft(List<Resource> left) {
+    if (startedOn.isEmpty() && state != ResourceState.INACTIVE) {
+      startedOn = Optional.of(left);
+    }
+  }
+
+  /** Whether that resource was to the left of this one when it was started or found running. */
+  boolean wasStartedOn(Resource other) {
+    return startedOn.orElse(List.of()).stream().anyMatch(other::isSameAs);
   }
 
   // ---- state ----
@@ -128,6 +144,7 @@ final class ResourceRecord {
     rejections.remove(group);
     if (users.remove(group) && users.isEmpty()) {
       apply(Transition.RELEASE);
+      startedOn = Optional.empty();
     }
   }
 
@@ -144,6 +161,7 @@ final class ResourceRecord {
   // ---- script results ----
 
   void recordStart(GroupName group, ScriptResult result) {
+    startedOn = Optional.empty();
     if (result.succeeded()) {
       health = ResourceStatus.RUNNING;
       confirmRunning(group);
