@@ -89,7 +89,9 @@ final class AdminSafety {
     String target = target(machine, group);
     // Maintenance keeps addresses up, and postpones the other two settings.
     boolean postponed = isPinned(machine, slot.line());
-    boolean maintenance = wasInMaintenance(machine, group, decided);
+    // Maintenance cancels a waiting start, but a withdrawn address is restored without a status.
+    boolean isAddress = slot.resource().script().equals("IPaddr");
+    boolean maintenance = wasInMaintenance(machine, group, isAddress ? decided : world.now());
     boolean disabled = disk.wasActiveBefore(Kind.DISABLED, target, decided);
     boolean standby = disk.wasActiveBefore(Kind.STANDBY, machine.name().text(), decided);
     require(

@@ -752,6 +752,11 @@ public final class Node implements ClusterView {
   }
 
   @Override
+  public boolean isStartCancelledForMaintenance(GroupName group) {
+    return resources.isStartCancelledForMaintenance(group);
+  }
+
+  @Override
   public boolean isStartOnHold(GroupName group) {
     return resources.isStartOnHold(group);
   }

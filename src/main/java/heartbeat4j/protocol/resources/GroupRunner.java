@@ -349,6 +349,10 @@ public final class GroupRunner {
     scripts.recordRefusal();
   }
 
+  GroupStarts starts() {
+    return starts;
+  }
+
   ResourceMonitors monitors() {
     return resourceMonitors;
   }

@@ -55,6 +55,9 @@ final class GroupStarts {
   /** The whole line has run since the group was acquired; anything more came from a reload. */
   private boolean established = true;
 
+  /** Maintenance has begun since this start did. */
+  private boolean cancelled;
+
   GroupStarts(
       GroupLine line,
       GroupRunState runState,
@@ -76,6 +79,15 @@ final class GroupStarts {
 
   void setLineTruncated(boolean heldBack) {
     truncated = heldBack;
+  }
+
+  /** Ends the current start before its next start script. A running script is not interrupted. */
+  void cancelForMaintenance() {
+    cancelled = true;
+  }
+
+  boolean isCancelledForMaintenance() {
+    return cancelled && runState.is(GroupState.STARTING);
   }
 
   /** Has the whole line checked and started again, because one of its resources has gone. */
@@ -111,6 +123,7 @@ final class GroupStarts {
     markedLine = Optional.empty();
     firstUnproven = OptionalInt.empty();
     skipUnproven = true;
+    cancelled = false;
     line.setAddressesWithdrawn(false);
     monitors.setResources(line.current().resources());
     monitors.suspend();
@@ -211,6 +224,10 @@ final class GroupStarts {
     if (scripts.wasRefused() && tryStopIfReleased()) {
       return;
     }
+    if (scripts.wasRefused() && cancelled) {
+      holdBack();
+      return;
+    }
     Map<Integer, ScriptResult> results = scripts.lastBatchResults();
     results.keySet().forEach(index -> monitors.onResourceStarted(now, resourceAt(index)));
     Optional<Integer> failed =
@@ -270,7 +287,7 @@ final class GroupStarts {
   private void holdBack() {
     line.markUnstarted(added);
     runState.setAllResourcesStarted(!added.isEmpty());
-    boolean unmanaged = runState.target() == TargetState.UNMANAGED;
+    boolean unmanaged = cancelled || runState.target() == TargetState.UNMANAGED;
     // A status may be wrong, so it does not prove that a started resource stopped.
     if (wasRunning || line.current().resources().stream().anyMatch(line::uses)) {
       runState.transitionTo(

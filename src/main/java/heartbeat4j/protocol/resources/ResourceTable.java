@@ -236,6 +236,23 @@ public final class ResourceTable implements LocalResources {
     return isWanted(name) && !contestedRemovedGroups.contains(name);
   }
 
+  /** Cancels the starts of these groups, and those that began under one of their former names. */
+  public void cancelStartsForMaintenance(Predicate<GroupName> unmanaged) {
+    for (GroupName name : groupsInState(GroupState.STARTING)) {
+      GroupRunner runner = runners.get(name);
+      boolean movesIntoMaintenance =
+          regrouping.hasResourcesToMoveOut(name)
+              && regrouping.linesWithResourcesOf(runner.group()).anyMatch(unmanaged);
+      if (unmanaged.test(name) || movesIntoMaintenance) {
+        runner.starts().cancelForMaintenance();
+      }
+    }
+  }
+
+  public boolean isStartCancelledForMaintenance(GroupName name) {
+    return findRunner(name).filter(it -> it.starts().isCancelledForMaintenance()).isPresent();
+  }
+
   /** A failed or blocked group waits for no address: a new target state would make it retry. */
   private boolean awaitsSharedAddressRemoval(GroupRunner runner) {
     return !runner.waitsForRetry()

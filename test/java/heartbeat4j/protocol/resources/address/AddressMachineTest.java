@@ -427,6 +427,11 @@ class AddressMachineTest implements ClusterView {
   }
 
   @Override
+  public boolean isStartCancelledForMaintenance(GroupName group) {
+    return false;
+  }
+
+  @Override
   public boolean isStartOnHold(GroupName group) {
     return onHold;
   }

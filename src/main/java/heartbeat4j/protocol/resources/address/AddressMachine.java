@@ -57,6 +57,8 @@ public final class AddressMachine {
   /** Starts continue without an rc.d/status that takes longer. */
   private static final Duration STATUS_HOOK_MAX = Duration.ofSeconds(30);
 
+  private static final String RELEASED = "its group was released meanwhile";
+
   private static final ScriptResult RUNNING =
       new ScriptResult(0, /* timedOut= */ false, "running", "");
 
@@ -168,7 +170,7 @@ public final class AddressMachine {
           start.jobs.stream().filter(it -> it.job().equals(id)).findFirst();
       if (waiting.isPresent()) {
         start.jobs.remove(waiting.get());
-        cancelStart(waiting.get());
+        cancelStart(waiting.get(), RELEASED);
         return;
       }
     }
@@ -314,7 +316,11 @@ public final class AddressMachine {
   /** Returns false while the start has to wait. */
   private boolean tryResolveStart(Moment now, GroupName group, PendingStart start) {
     if (start.jobs.isEmpty() || !context.cluster.wantsGroup(group)) {
-      start.jobs.forEach(this::cancelStart);
+      start.jobs.forEach(job -> cancelStart(job, RELEASED));
+      return true;
+    }
+    if (context.cluster.isStartCancelledForMaintenance(group)) {
+      start.jobs.forEach(job -> cancelStart(job, "its group is in maintenance"));
       return true;
     }
     if (context.cluster.isStartOnHold(group) || deferUntilStatusHookEnds(now, group, start)) {
@@ -337,13 +343,13 @@ public final class AddressMachine {
     return true;
   }
 
-  private void cancelStart(RunScript job) {
+  private void cancelStart(RunScript job, String cause) {
     String outcome =
         context
             .parseVip(job.resource())
             .map("address %s was not acquired"::formatted)
             .orElse(job.resource() + " was not started");
-    String reason = outcome + ": its group was released meanwhile";
+    String reason = outcome + ": " + cause;
     context.log(INFO, reason);
     refuseStart(job, reason);
   }

@@ -12,6 +12,9 @@ public interface ClusterView {
   /** False once this node has given the group up. */
   boolean wantsGroup(GroupName group);
 
+  /** Maintenance began while the group was starting, so a start that still waits must not run. */
+  boolean isStartCancelledForMaintenance(GroupName group);
+
   /** The group may start nothing more for now, as while a live peer is still stopping it. */
   boolean isStartOnHold(GroupName group);
 

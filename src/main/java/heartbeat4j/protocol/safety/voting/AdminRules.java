@@ -93,9 +93,13 @@ public final class AdminRules {
     return restrictions.disabled().contains(group);
   }
 
+  boolean isUnmanaged(GroupName group) {
+    return restrictions.unmanaged().contains(group);
+  }
+
   /** Applies the restrictions to the target state that the ownership rules set for a group. */
   TargetState restrictTargetState(GroupName group, TargetState target) {
-    if (restrictions.unmanaged().contains(group)) {
+    if (isUnmanaged(group)) {
       return target == TargetState.WANTED ? TargetState.UNMANAGED : target;
     }
     return isDisabled(group) || mustStopForRequiredCheck(group) ? TargetState.UNWANTED : target;
@@ -107,8 +111,7 @@ public final class AdminRules {
   }
 
   public boolean mustStopForRequiredCheck(NodeName node, GroupName group) {
-    return electorate.penaltyOf(node).isBarredFrom(group)
-        && !restrictions.unmanaged().contains(group);
+    return electorate.penaltyOf(node).isBarredFrom(group) && !isUnmanaged(group);
   }
 
   /** No group would be started after fencing, so it waits until maintenance is switched off. */
@@ -130,7 +133,7 @@ public final class AdminRules {
 
   /** The restriction on the group, for status output; may be empty. */
   public String describeRestriction(GroupName group, ClaimState claim) {
-    if (restrictions.unmanaged().contains(group)) {
+    if (isUnmanaged(group)) {
       return "in maintenance";
     }
     if (isDisabled(group)) {

@@ -131,6 +131,7 @@ public final class Election {
     resources.confirmOwnership(this::ownsGroup);
     resources.updateContestedRemovedGroups(
         group -> candidacies.find(group).orElseThrow().isAlsoReportedByPeer(now));
+    resources.cancelStartsForMaintenance(voting.adminRules()::isUnmanaged);
     boolean startsBlocked = electorate.memberChange().blocksStarts();
     if (startsBlocked) {
       candidacies.ownedGroups().forEach(resources::recheckIfLeftRunning);
