@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
+import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.model.policy.WatchdogTiming;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,8 +157,27 @@ final class GuaranteeCheck {
       case QUORUM ->
           (ownerLost && (isHungOrDead(owner, slot) || isStillStopping(owner, slot)))
               || ((ownerLost || takerLost) && (hasJustThawed(taker) || bothReachTiebreaker()));
-      case PLAIN -> ownerLost || takerLost;
+      case PLAIN -> ownerLost || takerLost || isLeftOverFromPartition(taker, owner, slot);
     };
+  }
+
+  /**
+   * The owner's copy has outlasted a loss of heartbeats, its new daemon still counts as dead and
+   * has not reported the copy to the taker, and the taker already runs a part of the line.
+   */
+  private boolean isLeftOverFromPartition(Machine taker, Machine owner, ResourceSlot slot) {
+    return history.isOrphan(owner, slot)
+        && world.now() < owner.startupGraceEnd()
+        && seesAsStarting(taker, owner)
+        && reception.hasTimedOutSince(taker, owner, history.startedAt(owner, slot))
+        && taker.scripts().active().stream()
+            .anyMatch(it -> it.group().equals(slot.group()) && taker.scripts().runs(it));
+  }
+
+  private static boolean seesAsStarting(Machine observer, Machine peer) {
+    return observer.program().orElseThrow() instanceof EngineProgram ours
+        && ours.engine().peers().stream()
+            .anyMatch(it -> it.name().equals(peer.name()) && !it.state().equals(Peer.ACTIVE));
   }
 
   /**
