@@ -117,6 +117,43 @@ class ApplyTest {
     assertRefused(reason, alice, Mode.SKIP_OFFLINE, Mode.FORCE);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void sharedSettingIsRefusedAlthoughItIsAlreadyLoaded(boolean byRestart) {
+    createPair(true);
+    bob.powerOff();
+    alice.append("haresources", LINE);
+    apply(alice, Mode.SKIP_OFFLINE);
+    alice.append("ha.cf", "udpport 695");
+    if (byRestart) {
+      alice.powerOff();
+      alice.boot();
+    } else {
+      alice.reload();
+    }
+    alice.append("ha.cf", "script_timeout 10m");
+
+    assertRefused("udpport in ha.cf cannot change", alice, Mode.SKIP_OFFLINE, Mode.FORCE);
+    assertRefused("do not start heartbeat on the offline node bob", alice, Mode.SKIP_OFFLINE);
+    alice.replace("ha.cf", "udpport 695\n", "");
+    apply(alice, Mode.SKIP_OFFLINE);
+
+    assertLoaded(alice.onDisk(), alice);
+  }
+
+  @Test
+  void firstChangeWarnsThatLoadedSettingsCannotBeChecked() {
+    createPair(false);
+    bob.powerOff();
+    alice.append("ha.cf", "udpport 695");
+    alice.reload();
+    alice.append("ha.cf", "script_timeout 10m");
+
+    apply(alice, Mode.SKIP_OFFLINE);
+
+    assertTrue(output().contains("copy them there before heartbeat starts"), this::output);
+  }
+
   @Test
   void onlyANodeThatIsOffIsSkipped() {
     createPair(true);

@@ -2,6 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.Directive;
+import heartbeat4j.tools.agent.AppliedFiles;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.agent.NodeFiles;
 import heartbeat4j.tools.remote.NodeException;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -152,20 +154,50 @@ record OfflineMembers(
     if (isEmpty()) {
       return;
     }
-    List<String> objections = findUnsafeChanges();
+    // One node's files are compared, preferably the source's, because an outdated one catches up.
+    List<ClusterNode> sourceFirst =
+        nodes.stream().sorted(Comparator.comparing(it -> !coordinator.isSource(it))).toList();
+    Optional<ClusterNode> withRecord =
+        sourceFirst.stream().filter(it -> it.applied.isPresent()).findFirst();
+    List<String> objections =
+        withRecord
+            .map(this::findUnsafeChangesSinceRecord)
+            .orElseGet(() -> findUnsafeEdits(sourceFirst));
     if (!objections.isEmpty()) {
       throw new NodeException(
           String.join("\n", objections)
               + "\nnothing was changed; take that back, or wait until all members"
               + " are up; if a member is gone for good, use ha node remove");
     }
+    if (withRecord.isEmpty()) {
+      coordinator.print(
+          ("warning: no earlier change is on record, so only the edit was checked; if a reload or"
+                  + " restart has loaded other links, keys, timing or fencing without the offline"
+                  + " %s, copy them there before heartbeat starts")
+              .formatted(names()));
+    }
   }
 
-  /** Compares one node's files, preferably the source's, because an outdated one catches up. */
-  private List<String> findUnsafeChanges() {
+  /**
+   * Every change without a member has passed this check, so the last one on record has the shared
+   * settings of the last one in which that member took part. The loaded files may have others.
+   */
+  private List<String> findUnsafeChangesSinceRecord(ClusterNode node) {
+    AppliedFiles applied = node.applied.orElseThrow();
+    List<String> objections = new ArrayList<>(findUnsafeChanges(applied.files(), node.wanted));
+    if (!objections.isEmpty()
+        && !node.loaded.isEmpty()
+        && !findUnsafeChanges(applied.files(), node.loaded).isEmpty()) {
+      objections.add(
+          ("%s: a reload or restart has already loaded such a setting since %s; do not start"
+                  + " heartbeat on the offline %s without that setting")
+              .formatted(node.name, applied.change(), names()));
+    }
+    return objections;
+  }
+
+  private List<String> findUnsafeEdits(List<ClusterNode> sourceFirst) {
     ChangeRecorder history = new ChangeRecorder(coordinator, nodes);
-    List<ClusterNode> sourceFirst =
-        nodes.stream().sorted(Comparator.comparing(it -> !coordinator.isSource(it))).toList();
     for (ClusterNode node : sourceFirst) {
       Map<String, NodeFile> before = history.filesBefore(node);
       if (!before.isEmpty()) {
