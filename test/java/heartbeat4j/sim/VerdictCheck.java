@@ -33,6 +33,7 @@ final class VerdictCheck {
   private final World world;
   private final Reception reception;
   private final ActivityHistory history;
+  private final StrayStorageCheck strayStorage;
 
   /** Since when each line has not run exactly once. */
   private final Map<Group, Long> wrongSince = new LinkedHashMap<>();
@@ -49,6 +50,7 @@ final class VerdictCheck {
     this.world = world;
     this.reception = reception;
     this.history = history;
+    this.strayStorage = new StrayStorageCheck(world);
     world.scheduler().schedule(SAMPLE_INTERVAL, this::sample);
   }
 
@@ -82,6 +84,7 @@ final class VerdictCheck {
 
   private void sample() {
     resourcesChanged();
+    strayStorage.sample();
     if (!world.machines().stream().allMatch(this::isInStep)) {
       dividedAt = world.now();
     }

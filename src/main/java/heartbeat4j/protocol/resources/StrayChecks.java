@@ -29,10 +29,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Checks now and then that the monitored resources of stopped groups do not run on this node, like
- * Pacemaker's monitor for the stopped role. Other services are checked only for a while after a
- * daemon start or a reload. It only reports. One check runs at a time, and it is aborted as soon as
- * its group needs a script.
+ * Checks now and then that the storage and the monitored resources of stopped groups do not run on
+ * this node, like Pacemaker's monitor for the stopped role. Other services are checked only for a
+ * while after a daemon start or a reload. It only reports. One check runs at a time, and it is
+ * aborted as soon as a group that uses the resource needs a script.
  */
 final class StrayChecks {
   /** The shortest time between two checks of a resource that was found stopped. */
@@ -41,7 +41,7 @@ final class StrayChecks {
   /** A hanging script may be unkillable, so frequent calls would accumulate processes. */
   private static final Duration INTERVAL_AFTER_TIMEOUT = Duration.ofMinutes(10);
 
-  /** The interval of a service without a monitor. */
+  /** The interval of a resource without a monitor. */
   private static final Duration UNMONITORED_INTERVAL = Duration.ofSeconds(5);
 
   /**
@@ -53,19 +53,31 @@ final class StrayChecks {
   private static final class Target {
     final GroupName group;
     final Resource resource;
+
+    /** The groups whose start can make its status report "running". */
+    final Set<GroupName> users;
+
     final Optional<Monitor> monitor;
     final Duration timeout;
+    final boolean permanent;
 
-    /** Never while the group is not eligible for checks. */
+    /** Never while one of its users is not eligible for checks. */
     Moment due = Moment.NEVER;
 
     int checksWithoutCopy;
 
-    Target(GroupName group, Resource resource, Optional<Monitor> monitor, Duration timeout) {
+    Target(
+        GroupName group,
+        Resource resource,
+        Set<GroupName> users,
+        Optional<Monitor> monitor,
+        Duration timeout) {
       this.group = group;
       this.resource = resource;
+      this.users = users;
       this.monitor = monitor;
       this.timeout = timeout;
+      this.permanent = monitor.isPresent() || ResourceIdentity.isExclusiveStorage(resource);
     }
 
     Duration interval() {
@@ -73,7 +85,7 @@ final class StrayChecks {
     }
 
     boolean needsMoreChecks() {
-      return monitor.isPresent() || checksWithoutCopy < UNMONITORED_CHECKS;
+      return permanent || checksWithoutCopy < UNMONITORED_CHECKS;
     }
   }
 
@@ -107,29 +119,37 @@ final class StrayChecks {
   }
 
   private void addTargets(Policy policy) {
-    List<Group> lines = policy.groups();
-    Map<ResourceIdentity, Integer> uses = new LinkedHashMap<>();
-    for (Group line : lines) {
-      line.resources().forEach(it -> uses.merge(ResourceIdentity.of(it), 1, Integer::sum));
-    }
-    for (Group line : lines) {
+    Map<ResourceIdentity, Set<GroupName>> users = new LinkedHashMap<>();
+    for (Group line : policy.groups()) {
       for (Resource resource : line.resources()) {
-        ResourceIdentity identity = ResourceIdentity.of(resource);
-        if (uses.get(identity) == 1 && identity.kind() != ResourceIdentity.Kind.STATELESS) {
-          addTarget(policy, line, resource);
+        for (ResourceIdentity identity : ResourceIdentity.withMountPoint(resource)) {
+          users.computeIfAbsent(identity, _ -> new LinkedHashSet<>()).add(line.name());
+        }
+      }
+    }
+    for (Group line : policy.groups()) {
+      for (Resource resource : line.resources()) {
+        Set<GroupName> groups = new LinkedHashSet<>();
+        ResourceIdentity.withMountPoint(resource).forEach(it -> groups.addAll(users.get(it)));
+        ResourceIdentity.Kind kind = ResourceIdentity.of(resource).kind();
+        if (kind == ResourceIdentity.Kind.STORAGE
+            || (kind != ResourceIdentity.Kind.STATELESS && groups.size() == 1)) {
+          addTarget(policy, line, resource, groups);
         }
       }
     }
   }
 
-  private void addTarget(Policy policy, Group line, Resource resource) {
+  private void addTarget(Policy policy, Group line, Resource resource, Set<GroupName> users) {
     Optional<Monitor> monitor = Monitor.ruleFor(line.name(), resource, policy.health().monitors());
-    // A node that never runs the group may use the same service for something else.
-    if (monitor.isPresent()
-        || (ResourceIdentity.isService(resource)
-            && policy.allowedOwners(line).contains(policy.self()))) {
-      Duration timeout = monitor.map(Monitor::timeout).orElse(policy.limits().status());
-      targets.put(resource, new Target(line.name(), resource, monitor, timeout));
+    Duration timeout = monitor.map(Monitor::timeout).orElse(policy.limits().status());
+    Target target = new Target(line.name(), resource, users, monitor, timeout);
+    if (monitor.isPresent()) {
+      targets.put(resource, target);
+    } else if ((target.permanent || ResourceIdentity.isService(resource))
+        // A node that never runs the group may use the service or mount point for something else.
+        && policy.allowedOwners(line).contains(policy.self())) {
+      targets.putIfAbsent(resource, target);
     }
   }
 
@@ -149,7 +169,7 @@ final class StrayChecks {
   void launchDue(Moment now, Predicate<GroupName> eligible, Supplier<JobId> jobIds) {
     Optional<Target> next = Optional.empty();
     for (Target target : targets.values()) {
-      if (!target.needsMoreChecks() || !eligible.test(target.group)) {
+      if (!target.needsMoreChecks() || !target.users.stream().allMatch(eligible)) {
         target.due = Moment.NEVER;
         strays.remove(target.resource);
       } else if (target.due.equals(Moment.NEVER)) {
@@ -175,11 +195,7 @@ final class StrayChecks {
 
   /** Runs a call of a group, after any check that it would overlap with has been aborted. */
   void runAfterAbortingOverlap(Action.RunScript call) {
-    boolean overlaps =
-        running.isPresent()
-            && (running.get().group().equals(call.group())
-                || running.get().resource().isSameAs(call.resource()));
-    if (!overlaps) {
+    if (running.isEmpty() || !overlaps(running.get(), call)) {
       calls.accept(call);
       return;
     }
@@ -187,6 +203,13 @@ final class StrayChecks {
       outbox.add(new Action.AbortScript(running.get().job()));
     }
     deferred.add(call);
+  }
+
+  private boolean overlaps(Action.RunScript check, Action.RunScript call) {
+    Target target = targets.get(check.resource());
+    return check.group().equals(call.group())
+        || check.resource().isSameAs(call.resource())
+        || (target != null && target.users.contains(call.group()));
   }
 
   /**
@@ -238,7 +261,7 @@ final class StrayChecks {
           "%s no longer runs on this node".formatted(resource),
           "its status reports it stopped");
     }
-    if (!strays.contains(resource) && target.monitor.isEmpty()) {
+    if (!strays.contains(resource) && !target.permanent) {
       target.checksWithoutCopy++;
     }
     Duration interval = target.interval();

@@ -74,6 +74,26 @@ public record ResourceIdentity(Kind kind, String name) {
   }
 
   /**
+   * Whether the resource is storage whose status reports "running" only on its owner. Unlike {@code
+   * drbddisk}, the init script and the OCF agent {@code drbd} also report that for a secondary.
+   */
+  public static boolean isExclusiveStorage(Resource resource) {
+    return of(resource).kind == Kind.STORAGE && !agentOf(resource).equals("drbd");
+  }
+
+  /**
+   * The identity of the resource, and for a {@code Filesystem} also that of its mount point: its
+   * status reports "running" whichever device is mounted there.
+   */
+  public static List<ResourceIdentity> withMountPoint(Resource resource) {
+    if (!resource.script().equals("Filesystem") || resource.arguments().size() < 2) {
+      return List.of(of(resource));
+    }
+    String directory = resource.arguments().get(1).replaceFirst("/+$", "");
+    return List.of(of(resource), new ResourceIdentity(Kind.STORAGE, directory));
+  }
+
+  /**
    * Whether the resources to its right in a line must stop before it does. They need not for an
    * address or a stateless resource.
    */
