@@ -62,6 +62,7 @@ class ArchitectureTest {
       linux                           protocol.*
       linux.state                     protocol.* linux
       linux.process                   protocol.* linux linux.log
+      linux.storage                   linux
       linux.netlink                   protocol.* linux
       linux.packet                    protocol.* linux linux.netlink
       linux.address                   protocol.* linux linux.netlink linux.packet
@@ -107,9 +108,10 @@ class ArchitectureTest {
       daemon.config                   protocol.* protocol.wire.auth protocol.wire linux.* \
                                       linux.link linux.log config.diagnostics config.* balancer.* \
                                       daemon.engine daemon.control
+      daemon.storage                  protocol.* linux.* linux.log
       daemon.resource                 protocol.* linux.* linux.log config.* config.diagnostics \
                                       balancer.* daemon.control.* daemon.engine daemon.runtime \
-                                      daemon.vip daemon.config
+                                      daemon.vip daemon.config daemon.storage
       daemon                          protocol.* protocol.wire linux.* linux.link linux.log \
                                       config.* config.diagnostics balancer daemon.control.* \
                                       daemon.engine daemon.fencing daemon.health daemon.runtime \
@@ -177,6 +179,7 @@ class ArchitectureTest {
       daemon.history      java.io java.nio
       daemon.monitoring   java.io java.net java.nio io.prometheus org.apache.hc
       daemon.runtime      java.net java.nio
+      daemon.storage      java.io java.net java.nio
       daemon.vip          java.io java.net java.nio
       tools               java.io java.net java.nio com.google.gson picocli \
                           org.apache.commons.compress

@@ -13,6 +13,7 @@ import heartbeat4j.daemon.resource.DirectorManager;
 import heartbeat4j.daemon.resource.GroupMarkerFiles;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.daemon.runtime.SystemdNotifier;
+import heartbeat4j.daemon.storage.StorageGuard;
 import heartbeat4j.daemon.vip.KernelLeases;
 import heartbeat4j.daemon.vip.KnownInterfaces;
 import heartbeat4j.daemon.vip.VipManager;
@@ -62,6 +63,7 @@ final class DaemonComponents implements LinkListener {
   private final SystemdNotifier systemd;
   private final Counters counters = new Counters();
   private final ScriptRunner runner;
+  private final StorageGuard storage;
   private final HookRunner hooks;
   private final GroupMarkerFiles markers;
   private final GenerationFile generations;
@@ -95,6 +97,7 @@ final class DaemonComponents implements LinkListener {
 
     runner = new ScriptRunner(context.options().paths().state(), runDirectory.resolve("scripts"));
     runner.reapedOrphans().forEach(context::logOrphanedScript);
+    storage = new StorageGuard(runDirectory.resolve("mounts"));
     hooks =
         new HookRunner(
             etc.resolve("rc.d"), etc.resolve("harc"), runner, HOOK_TIMEOUT, this::logHookFailure);
@@ -153,6 +156,10 @@ final class DaemonComponents implements LinkListener {
 
   PingLinks createPingLinks(Configuration changed) {
     return new PingLinks(ConfigMapper.pingTargets(changed), context.eventLoop(), context::now);
+  }
+
+  StorageGuard storageGuard() {
+    return storage;
   }
 
   ScriptRunner scriptRunner() {
@@ -394,6 +401,7 @@ final class DaemonComponents implements LinkListener {
         new ArrayList<>(services.statusRows(pendingFences, engine));
     helpers.addAll(metrics.statusRow().stream().toList());
     helpers.addAll(diskCheck.statusRows());
+    helpers.addAll(storage.statusRows());
     DelayedScripts.describe()
         .map(
             it ->

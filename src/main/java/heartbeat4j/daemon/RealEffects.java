@@ -99,6 +99,7 @@ final class RealEffects implements Effects {
         new ResourceExecutor(
             context,
             components.scriptRunner(),
+            components.storageGuard(),
             components.vipManager(),
             components.leases(),
             components.director());

@@ -10,6 +10,7 @@ import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.daemon.resource.ResourceAdapters.Command;
 import heartbeat4j.daemon.runtime.DaemonContext;
 import heartbeat4j.daemon.runtime.SystemdNotifier;
+import heartbeat4j.daemon.storage.StorageGuard;
 import heartbeat4j.daemon.vip.AddressWorker;
 import heartbeat4j.daemon.vip.KernelLeases;
 import heartbeat4j.daemon.vip.VipManager;
@@ -21,6 +22,7 @@ import heartbeat4j.linux.netlink.Netlink;
 import heartbeat4j.linux.process.ScriptRunner;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.policy.Monitor;
+import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.ScriptLimits;
 import heartbeat4j.protocol.model.resource.JobId;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -52,6 +54,7 @@ public final class ResourceExecutor implements AutoCloseable {
 
   private final DaemonContext context;
   private final ScriptRunner runner;
+  private final StorageGuard storage;
   private final VipManager vips;
   private final KernelLeases leases;
   private final DirectorManager director;
@@ -69,11 +72,13 @@ public final class ResourceExecutor implements AutoCloseable {
   public ResourceExecutor(
       DaemonContext context,
       ScriptRunner runner,
+      StorageGuard storage,
       VipManager vips,
       KernelLeases leases,
       DirectorManager director) {
     this.context = context;
     this.runner = runner;
+    this.storage = storage;
     this.vips = vips;
     this.leases = leases;
     this.director = director;
@@ -146,6 +151,7 @@ public final class ResourceExecutor implements AutoCloseable {
   /** Kills a running script. Built-in calls are short and finish. */
   public void abort(JobId job) {
     if (!mayFallBack.remove(job)) {
+      storage.cancel(job);
       runner.abort(job);
       applicationChecks.abort(job);
     }
@@ -226,14 +232,25 @@ public final class ResourceExecutor implements AutoCloseable {
         vips.scriptEnvironment(
             address.filter(_ -> supportsLease(job.resource())), scriptEnvironment(job));
     Command command = adapters.wrapInitScript(call.command());
-    runner.run(
-        job.job(),
-        command.script(),
-        command.argumentsWithVerb(job.verb()),
-        () -> call.leased() ? leases.withLeaseVariables(environment) : environment,
-        job.limit(),
+    StorageGuard.Script script =
+        whenDone ->
+            runner.run(
+                job.job(),
+                command.script(),
+                command.argumentsWithVerb(job.verb()),
+                () -> call.leased() ? leases.withLeaseVariables(environment) : environment,
+                job.limit(),
+                result -> {
+                  failures.recordResult(context.now(), job, result);
+                  whenDone.accept(result);
+                });
+    if (StorageGuard.guards(job.resource())) {
+      Policy policy = context.configuration().policy();
+      storage.run(job, policy, environment, script, result -> reportResult(job, result));
+      return;
+    }
+    script.launch(
         result -> {
-          failures.recordResult(context.now(), job, result);
           if (address.isPresent() && job.verb() == Verb.START && result.succeeded()) {
             vips.onAddedByScript(
                 address.get(),
@@ -362,6 +379,7 @@ public final class ResourceExecutor implements AutoCloseable {
 
   @Override
   public void close() {
+    storage.close();
     worker.close();
     applicationChecks.close();
   }

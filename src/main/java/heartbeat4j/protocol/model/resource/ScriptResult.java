@@ -10,7 +10,7 @@ import java.util.List;
  * How a script run ended. In its two single lines, the runner {@linkplain ScriptText marks} the
  * text that the script has printed.
  *
- * @param exitCode 0 to 255; when it timed out, only {@link #wasNotRun} uses it
+ * @param exitCode 0 to 255; when it timed out, it only tells the kinds of timeout apart
  * @param timedOut it was killed, with its process group, at its time limit
  * @param output the last part of its standard output, for status; bounded by the runner
  * @param errorLine the last line of its standard error or why it could not be run; may be empty
@@ -30,6 +30,9 @@ public record ScriptResult(
   /** The shell's exit code for a command that does not exist. */
   public static final int NOT_FOUND = 127;
 
+  /** The number of EBUSY; a script that was killed at its timeout has another code. */
+  private static final int DEVICE_IN_USE = 16;
+
   public ScriptResult {
     check(exitCode >= 0 && exitCode <= 255, "exit code %d", exitCode);
     errorOutput = List.copyOf(errorOutput);
@@ -46,6 +49,14 @@ public record ScriptResult(
    */
   public static ScriptResult notRun(String reason) {
     return new ScriptResult(NOT_EXECUTED, true, "", reason);
+  }
+
+  /**
+   * The kernel has not released the device of a file system that is not mounted. As after any
+   * timeout, the resource may be active, whether or not the cluster has started it.
+   */
+  public static ScriptResult deviceInUse(String holder) {
+    return new ScriptResult(DEVICE_IN_USE, true, "", holder);
   }
 
   public boolean wasNotRun() {
@@ -73,7 +84,7 @@ public record ScriptResult(
 
   /** A clause such as "the start of db failed with exit code 1 (disk full)". */
   public String describeFailure(Verb verb, Resource resource) {
-    String timeout = wasNotRun() ? "was not run" : "timed out";
+    String timeout = describeTimeout("timed out");
     String outcome = timedOut ? timeout : "failed with exit code " + exitCode;
     String clause = "the %s of %s %s".formatted(verb.word(), resource, outcome);
     return errorLine.isEmpty() ? clause : clause + " (" + errorLine + ")";
@@ -81,8 +92,16 @@ public record ScriptResult(
 
   /** Describes the failure in the wording of Heartbeat's log. */
   public String describeForLog(Verb verb) {
-    String timeout = wasNotRun() ? " was not run" : " timed out and was killed";
+    String timeout = " " + describeTimeout("timed out and was killed");
     String outcome = timedOut ? verb.word() + timeout : "Return code " + exitCode;
     return errorLine.isEmpty() ? outcome : outcome + " (" + errorLine + ")";
+  }
+
+  private String describeTimeout(String ofScript) {
+    return switch (exitCode) {
+      case NOT_EXECUTED -> "was not run";
+      case DEVICE_IN_USE -> "found the device in use";
+      default -> ofScript;
+    };
   }
 }

@@ -35,5 +35,7 @@ public enum HelperStatus {
   /** The member settings or keys on disk differ from the loaded ones. */
   NOT_LOADED,
   /** A key rotation has begun. */
-  UNFINISHED
+  UNFINISHED,
+  /** The kernel has not released a block device. */
+  IN_USE
 }

@@ -118,6 +118,10 @@ public record StatusProblem(
         SubjectType.NODE,
         "%s cannot run scripts",
         "on %s, free processes, file descriptors, memory or space in /run"),
+    DEVICE_IN_USE(
+        SubjectType.NODE,
+        "the kernel of %s has not released a disk",
+        "on %s, end what holds the device; to see the holder, run\nha status"),
     MEMBERS_NOT_LOADED(
         SubjectType.NODE,
         "%s would start with other cluster settings than it has loaded",

@@ -1,0 +1,284 @@
+package heartbeat4j.daemon.storage;
+
+import heartbeat4j.daemon.storage.MountRecords.Entry;
+import heartbeat4j.linux.storage.BlockDevice;
+import heartbeat4j.linux.storage.DeviceHolders;
+import heartbeat4j.linux.storage.Mount;
+import heartbeat4j.protocol.model.resource.Resource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides during one call of a resource which devices it has to release, and whether it has.
+ *
+ * <p>A device that the resource was seen to mount must have no exclusive holder at all. One that
+ * its settings merely name must have no open file system; it is never opened, because on a standby
+ * it may be a DRBD secondary, or a path that multipath holds.
+ */
+final class MountInspector {
+  /** The host itself uses a device that is mounted at one of these directories. */
+  private static final List<String> SYSTEM_DIRECTORIES = List.of("/", "/boot", "/usr", "/var");
+
+  private static final Duration LOOKUP_LIMIT = MountSettingsReader.PROGRAM_TIMEOUT.multipliedBy(2);
+
+  /** The search for holders reads all of /proc, so a wait repeats it only this often. */
+  private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(3);
+
+  /** What all inspectors of a daemon share. */
+  record Shared(
+      MountRecords records,
+      DeviceProbes probes,
+      BoundedCalls<Optional<Target>> targets,
+      BoundedCalls<Optional<String>> fileNumbers) {}
+
+  /**
+   * A resource's settings, and what they mean on this host.
+   *
+   * @param device empty for an image file, and for a tag that was not resolved
+   */
+  record Target(MountSettings settings, Optional<BlockDevice> device) {}
+
+  /**
+   * The resource and its surroundings.
+   *
+   * @param mounts all mounts in haresources that this node may run
+   * @param mayScan whether the search for a tag may read all devices
+   */
+  record Subject(
+      Resource resource, List<Resource> mounts, MountSettingsReader reader, boolean mayScan) {}
+
+  private record Search(long atNanos, List<String> holders) {}
+
+  private final Shared shared;
+  private final MountRecords records;
+  private final Subject subject;
+  private final String key;
+  private final Map<Resource, Optional<Target>> targets = new HashMap<>();
+  private final Map<BlockDevice, Search> searches = new HashMap<>();
+
+  MountInspector(Shared shared, Subject subject) {
+    this.shared = shared;
+    this.records = shared.records;
+    this.subject = subject;
+    this.key = subject.resource.key().what();
+  }
+
+  /** Records the device that is mounted at the resource's directory, if the resource owns it. */
+  void recordMount() throws InterruptedException {
+    List<Mount> table = readTable();
+    Optional<MountSettings> settings = targetOf(subject.resource).map(Target::settings);
+    Optional<Mount> mount =
+        settings
+            .flatMap(
+                own ->
+                    table.reversed().stream()
+                        .filter(it -> it.directory().equals(own.directory()))
+                        .findFirst())
+            .filter(it -> !MountSettings.isClusterType(it.type()));
+    Optional<BlockDevice> device = mount.flatMap(BlockDevice::of);
+    if (device.isEmpty() || belongsToHost(device.get(), settings.orElseThrow(), table)) {
+      return;
+    }
+    String directory = mount.orElseThrow().directory();
+    Optional<String> numberOfFiles =
+        shared
+            .fileNumbers
+            .call(directory, LOOKUP_LIMIT, () -> DeviceHolders.numberOfFilesIn(directory))
+            .flatMap(it -> it);
+    records.add(new Entry(key, device.get(), directory, numberOfFiles.orElse("")));
+  }
+
+  /** Makes the following stop wait for a device that a start has found in use. */
+  void recordConfiguredDevice() throws InterruptedException {
+    Optional<BlockDevice> device = configuredDevice();
+    if (device.isPresent() && ownRecords().isEmpty()) {
+      records.add(new Entry(key, device.get(), "", device.get().number()));
+    }
+  }
+
+  Optional<BlockDevice> configuredDevice() throws InterruptedException {
+    return targetOf(subject.resource).flatMap(Target::device);
+  }
+
+  List<Entry> ownRecords() {
+    return records.matching(it -> it.resource().equals(key));
+  }
+
+  /** The recorded devices that are still mounted at their directories. */
+  List<Entry> currentMounts() {
+    List<Mount> table = readTable();
+    return ownRecords().stream()
+        .filter(it -> isMountedAt(it.device(), it.directory(), table))
+        .toList();
+  }
+
+  /** What keeps a resource in use that its script has reported as stopped. */
+  Optional<Hold> findHoldAfterStop() throws InterruptedException {
+    return findHold(/* starting= */ false);
+  }
+
+  /** What would make a mount continue with the caches of an earlier one. */
+  Optional<Hold> findHoldBeforeStart() throws InterruptedException {
+    return findHold(/* starting= */ true);
+  }
+
+  private Optional<Hold> findHold(boolean starting) throws InterruptedException {
+    records.removeAll(records.matching(it -> it.device().hasVanished()));
+    for (Entry entry : ownRecords()) {
+      Optional<Hold> hold = findHoldOnRecorded(entry, starting);
+      if (hold.isPresent()) {
+        return hold;
+      }
+    }
+    return subject.mounts.contains(subject.resource)
+        ? findHoldOnConfigured(starting)
+        : Optional.empty();
+  }
+
+  private Optional<Hold> findHoldOnRecorded(Entry entry, boolean starting)
+      throws InterruptedException {
+    BlockDevice device = entry.device();
+    List<Mount> table = readTable();
+    if (starting && isMountedAsConfigured(device, subject.resource, table)) {
+      return Optional.empty();
+    }
+    if (isMountedByAnotherResource(device, table)) {
+      records.removeAll(List.of(entry));
+      return Optional.empty();
+    }
+    List<Entry> known = records.matching(it -> it.device().number().equals(device.number()));
+    Optional<Boolean> claimed =
+        isOpen(device, table) ? Optional.of(true) : shared.probes.isClaimed(device);
+    if (claimed.isEmpty()) {
+      return Optional.of(Hold.stalled(device));
+    }
+    if (claimed.get()) {
+      return Optional.of(Hold.by(device, findHolders(device, entry.numberOfFiles())));
+    }
+    records.removeAll(known);
+    return Optional.empty();
+  }
+
+  private Optional<Hold> findHoldOnConfigured(boolean starting) throws InterruptedException {
+    Optional<Target> target = targetOf(subject.resource);
+    if (target.flatMap(Target::device).isEmpty()) {
+      return Optional.empty();
+    }
+    BlockDevice device = target.get().device().orElseThrow();
+    List<Mount> table = readTable();
+    if (!isOpen(device, table)
+        || (starting && isMountedAsConfigured(device, subject.resource, table))
+        || table.stream()
+            .anyMatch(it -> MountSettings.isClusterType(it.type()) && device.isSourceOf(it))
+        || belongsToHost(device, target.get().settings(), table)
+        || isMountedByAnotherResource(device, table)) {
+      return Optional.empty();
+    }
+    List<String> holders = findHolders(device, device.number());
+    // Nodes in containers share a kernel, so a holder that this one cannot see may be its peer.
+    return holders.isEmpty() && !starting && !DeviceHolders.areAllProcessesVisible()
+        ? Optional.empty()
+        : Optional.of(Hold.by(device, holders));
+  }
+
+  private static boolean isOpen(BlockDevice device, List<Mount> table) {
+    return device.hasOpenFileSystem() || table.stream().anyMatch(device::isSourceOf);
+  }
+
+  /**
+   * Whether the device holds the operating system, or the resource is a subvolume of a file system
+   * that was mounted before any resource had it.
+   */
+  private boolean belongsToHost(BlockDevice device, MountSettings settings, List<Mount> table)
+      throws InterruptedException {
+    boolean recorded =
+        !records.matching(it -> it.device().number().equals(device.number())).isEmpty();
+    for (Mount mount : table) {
+      if (!device.isSourceOf(mount) || mount.directory().equals(settings.directory())) {
+        continue;
+      }
+      if (SYSTEM_DIRECTORIES.contains(mount.directory())
+          || (settings.isSubvolume()
+              && !recorded
+              && !isMountedByAnotherResource(device, List.of(mount)))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Of several resources on one device, the last one to stop waits for its release. */
+  private boolean isMountedByAnotherResource(BlockDevice device, List<Mount> table)
+      throws InterruptedException {
+    if (table.stream().noneMatch(device::isSourceOf)) {
+      return false;
+    }
+    for (Entry other : records.matching(it -> !it.resource().equals(key))) {
+      if (isMountedAt(device, other.directory(), table)) {
+        return true;
+      }
+    }
+    for (Resource other : subject.mounts) {
+      if (!other.isSameAs(subject.resource) && isMountedAsConfigured(device, other, table)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isMountedAsConfigured(BlockDevice device, Resource resource, List<Mount> table)
+      throws InterruptedException {
+    return targetOf(resource)
+        .filter(it -> isMountedAt(device, it.settings().directory(), table))
+        .isPresent();
+  }
+
+  private static boolean isMountedAt(BlockDevice device, String directory, List<Mount> table) {
+    return table.stream().anyMatch(it -> it.directory().equals(directory) && device.isSourceOf(it));
+  }
+
+  private List<String> findHolders(BlockDevice device, String numberOfFiles)
+      throws InterruptedException {
+    Search last = searches.get(device);
+    if (last == null || System.nanoTime() - last.atNanos >= SEARCH_INTERVAL.toNanos()) {
+      List<String> holders = shared.probes.findHolders(device, numberOfFiles);
+      last = new Search(System.nanoTime(), holders);
+      searches.put(device, last);
+    }
+    return last.holders;
+  }
+
+  /** Empty if the resource needs no device to itself, or if its settings cannot be read in time. */
+  private Optional<Target> targetOf(Resource resource) throws InterruptedException {
+    if (!targets.containsKey(resource)) {
+      boolean mayScan = subject.mayScan && resource.equals(subject.resource);
+      MountSettingsReader reader = subject.reader;
+      targets.put(
+          resource,
+          shared
+              .targets
+              .call(
+                  mayScan + " " + resource.key().what(),
+                  LOOKUP_LIMIT,
+                  () ->
+                      reader
+                          .read(resource)
+                          .map(it -> new Target(it, reader.findDevice(it, mayScan))))
+              .flatMap(it -> it));
+    }
+    return targets.get(resource);
+  }
+
+  /** Without the table, sysfs and the exclusive open still show a device that is in use. */
+  private static List<Mount> readTable() {
+    try {
+      return Mount.readOwnTable();
+    } catch (IOException _) {
+      return List.of();
+    }
+  }
+}

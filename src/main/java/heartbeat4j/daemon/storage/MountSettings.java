@@ -1,0 +1,58 @@
+package heartbeat4j.daemon.storage;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What a resource is configured to mount, and where. Each character stands for one byte.
+ *
+ * @param source a path, a tag such as {@code UUID=...} or {@code -Ldata}, or a network share
+ */
+record MountSettings(String source, String directory, String type, String options) {
+  /** Several kernels may have these open at the same time. */
+  private static final List<String> CLUSTER_TYPES = List.of("gfs2", "ocfs2");
+
+  private static final Pattern TAG =
+      Pattern.compile("(?:((?:PART)?(?:UUID|LABEL)|ID)=|-([UL]) *|--(uuid|label)[ =])\"?(.+?)\"?");
+
+  /** Identifies a device by its contents, as in fstab. */
+  record Tag(String name, String value) {
+    /** The link that udev maintains for it. */
+    String link() {
+      return "/dev/disk/by-" + name.toLowerCase(Locale.ROOT) + "/" + value.replace(" ", "\\x20");
+    }
+  }
+
+  static boolean isClusterType(String type) {
+    return CLUSTER_TYPES.contains(type);
+  }
+
+  Optional<Tag> tag() {
+    Matcher parts = TAG.matcher(source);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    String name = parts.group(1);
+    if (name == null) {
+      name = "U".equals(parts.group(2)) || "uuid".equals(parts.group(3)) ? "UUID" : "LABEL";
+    }
+    return Optional.of(new Tag(name, parts.group(4)));
+  }
+
+  /** A bind mount only borrows a file system that something else has mounted. */
+  boolean needsExclusiveDevice() {
+    return !hasOption("r?bind") && !isClusterType(type);
+  }
+
+  boolean isSubvolume() {
+    return hasOption("subvol(id)?=.*");
+  }
+
+  private boolean hasOption(String pattern) {
+    return Arrays.stream(options.split(",")).anyMatch(it -> it.matches(pattern));
+  }
+}

@@ -1,0 +1,314 @@
+package heartbeat4j.daemon.storage;
+
+import heartbeat4j.linux.log.Log;
+import heartbeat4j.linux.storage.BlockDevice;
+import heartbeat4j.linux.storage.FreezeProbes;
+import heartbeat4j.linux.threads.Threads;
+import heartbeat4j.protocol.model.Durations;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.resource.JobId;
+import heartbeat4j.protocol.model.resource.Resource;
+import heartbeat4j.protocol.model.resource.ResourceStatus;
+import heartbeat4j.protocol.model.resource.ScriptResult;
+import heartbeat4j.protocol.model.resource.Verb;
+import heartbeat4j.protocol.model.status.StatusDocument;
+import heartbeat4j.protocol.model.step.Action;
+import heartbeat4j.protocol.model.step.Action.RunScript.Purpose;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Runs the scripts of file systems, and corrects their results by what the kernel says. An unmount
+ * also succeeds while the kernel keeps the file system open, such as for a container. A peer must
+ * not mount it then, and a later mount here would continue with stale caches.
+ *
+ * <p>Each call has a thread of its own, so the event loop never touches a device.
+ */
+public final class StorageGuard implements AutoCloseable {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /** A write that takes longer is reported as blocked. */
+  private static final Duration FREEZE_WAIT = Duration.ofSeconds(1);
+
+  /** How long a call waits for its thread; then it counts as not run, as a script does. */
+  private static final Duration THREAD_WAIT_MAX = Duration.ofSeconds(60);
+
+  private static final ScriptResult ABORTED = new ScriptResult(1, true, "", "aborted");
+
+  /** Launches the script of a call; it passes the result to the consumer on any thread. */
+  public interface Script {
+    void launch(Consumer<ScriptResult> whenDone);
+  }
+
+  private final MountInspector.Shared shared;
+  private final FreezeProbes freezes = new FreezeProbes();
+  private final HoldReports reports = new HoldReports(Log::write, System::nanoTime);
+  private final Map<JobId, Call> calls = new ConcurrentHashMap<>();
+
+  /**
+   * Continues with the records of the previous daemon.
+   *
+   * @param recordFile a file under /run
+   */
+  public StorageGuard(Path recordFile) {
+    this.shared =
+        new MountInspector.Shared(
+            new MountRecords(recordFile),
+            new DeviceProbes(),
+            new BoundedCalls<>(),
+            new BoundedCalls<>());
+  }
+
+  /** Whether the resource is a {@code Filesystem}, its OCF agent or a mount unit. */
+  public static boolean guards(Resource resource) {
+    return MountSettingsReader.isMount(resource);
+  }
+
+  /**
+   * Starts a call and returns immediately.
+   *
+   * @param environment that of resource scripts
+   * @param whenDone called exactly once, on another thread
+   */
+  public void run(
+      Action.RunScript job,
+      Policy policy,
+      Map<String, String> environment,
+      Script script,
+      Consumer<ScriptResult> whenDone) {
+    // On a node that never runs a group, its device name may belong to another disk.
+    List<Resource> mounts =
+        policy.groups().stream()
+            .filter(it -> policy.allowedOwners(it).contains(policy.self()))
+            .flatMap(it -> it.resources().stream())
+            .filter(StorageGuard::guards)
+            .toList();
+    var subject =
+        new MountInspector.Subject(
+            job.resource(),
+            mounts,
+            new MountSettingsReader(environment),
+            /* mayScan= */ job.purpose() == Purpose.TRANSITION);
+    Call call = new Call(job, new MountInspector(shared, subject), script, whenDone);
+    calls.put(job.job(), call);
+    call.startThread();
+  }
+
+  /** Ends the wait of a call. Its script does not begin after this, but may be running. */
+  public void cancel(JobId job) {
+    Optional.ofNullable(calls.get(job)).ifPresent(Call::cancel);
+  }
+
+  /** One row for each device that is in use although its resource should be stopped. */
+  public List<StatusDocument.Helper> statusRows() {
+    return reports.statusRows();
+  }
+
+  /** No script begins after this. */
+  @Override
+  public void close() {
+    calls.values().forEach(Call::cancel);
+  }
+
+  /** Looks for a hold once. */
+  private interface Check {
+    Optional<Hold> findHold() throws InterruptedException;
+  }
+
+  /** One start, stop or status call. */
+  private final class Call {
+    private final Action.RunScript job;
+    private final MountInspector inspector;
+    private final Script script;
+    private final Consumer<ScriptResult> whenDone;
+    private final long beganNanos = System.nanoTime();
+    private boolean cancelled;
+
+    Call(
+        Action.RunScript job,
+        MountInspector inspector,
+        Script script,
+        Consumer<ScriptResult> whenDone) {
+      this.job = job;
+      this.inspector = inspector;
+      this.script = script;
+      this.whenDone = whenDone;
+    }
+
+    void startThread() {
+      if (Threads.tryStart("storage " + job.job().number(), this::runToCompletion).isEmpty()) {
+        Threads.runAfter(POLL_INTERVAL, this::retryThread);
+      }
+    }
+
+    private void retryThread() {
+      if (isCancelled()) {
+        finish(ABORTED);
+      } else if (hasTaken(Durations.shorter(job.limit(), THREAD_WAIT_MAX))) {
+        finish(ScriptResult.notRun("cannot create a thread"));
+      } else {
+        startThread();
+      }
+    }
+
+    private void runToCompletion() {
+      ScriptResult result = ScriptResult.notRun("the check of its device has failed");
+      try {
+        result =
+            switch (job.verb()) {
+              case START -> start();
+              case STOP -> stop();
+              case STATUS -> status();
+            };
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      } finally {
+        finish(result);
+      }
+    }
+
+    private void finish(ScriptResult result) {
+      calls.remove(job.job());
+      whenDone.accept(result);
+    }
+
+    private ScriptResult start() throws InterruptedException {
+      Optional<BlockDevice> device = inspector.configuredDevice();
+      Optional<Hold> hold = await(() -> findHoldOrBeginMount(device), job.limit());
+      if (hold.isPresent()) {
+        inspector.recordConfiguredDevice();
+        return fail(hold.get());
+      }
+      reports.clear(job.resource());
+      try {
+        return runScript();
+      } finally {
+        device.ifPresent(shared.probes()::endMount);
+        // Also after a failure, which may have left it mounted.
+        inspector.recordMount();
+      }
+    }
+
+    private Optional<Hold> findHoldOrBeginMount(Optional<BlockDevice> device)
+        throws InterruptedException {
+      return inspector
+          .findHoldBeforeStart()
+          .or(() -> device.filter(it -> !shared.probes().tryBeginMount(it)).map(Hold::stalled));
+    }
+
+    private ScriptResult stop() throws InterruptedException {
+      // The retries of a failed stop must not multiply its timeout.
+      Duration limit = reports.hasOutlastedTimeout(job.resource()) ? Duration.ZERO : job.limit();
+      inspector.recordMount();
+      // Once it is unmounted, a frozen file system stays open, and has no path for the thaw.
+      Optional<Hold> hold = await(this::findFreeze, limit);
+      if (hold.isPresent()) {
+        return fail(hold.get());
+      }
+      ScriptResult result = runScript();
+      if (!result.succeeded()) {
+        return result;
+      }
+      hold = await(inspector::findHoldAfterStop, limit);
+      if (hold.isPresent()) {
+        return fail(hold.get());
+      }
+      reports.clear(job.resource());
+      return result;
+    }
+
+    private Optional<Hold> findFreeze() throws InterruptedException {
+      for (MountRecords.Entry mount : inspector.currentMounts()) {
+        if (freezes.blocksWrites(mount.directory(), FREEZE_WAIT)) {
+          return Optional.of(Hold.frozen(mount.device(), mount.directory()));
+        }
+      }
+      return Optional.empty();
+    }
+
+    private ScriptResult status() throws InterruptedException {
+      ScriptResult result = runScript();
+      ResourceStatus status = ResourceStatus.of(job.resource(), result);
+      if (status == ResourceStatus.RUNNING) {
+        onFoundRunning();
+      }
+      boolean stray = job.purpose() == Purpose.STRAY_CHECK;
+      // Another resource on the same device may be halfway through its mount or unmount.
+      if (status != ResourceStatus.STOPPED || (stray && isAnyMountChanging())) {
+        return result;
+      }
+      Optional<Hold> hold = inspector.findHoldAfterStop();
+      if (hold.isEmpty()) {
+        reports.clear(job.resource());
+        return result;
+      }
+      reports.report(job.resource(), hold.get());
+      // Only a stray check may take it for running: a start would be skipped.
+      return stray
+          ? new ScriptResult(0, false, "running", "")
+          : ScriptResult.deviceInUse(hold.get().describe());
+    }
+
+    private void onFoundRunning() throws InterruptedException {
+      if (job.purpose() != Purpose.MONITOR) {
+        inspector.recordMount();
+      }
+      if (inspector.ownRecords().stream().noneMatch(it -> freezes.isStillBlocked(it.directory()))) {
+        reports.clear(job.resource());
+      }
+    }
+
+    private boolean isAnyMountChanging() {
+      return calls.values().stream().anyMatch(it -> it.job.verb() != Verb.STATUS);
+    }
+
+    /** Returns the hold that remains when the call has taken that long, or is cancelled. */
+    private Optional<Hold> await(Check check, Duration limit) throws InterruptedException {
+      Optional<Hold> hold = check.findHold();
+      while (hold.isPresent() && !hasTaken(limit) && !isCancelled()) {
+        Thread.sleep(POLL_INTERVAL);
+        // The first check alone is not reported, because the kernel often needs a moment.
+        hold = check.findHold();
+        hold.ifPresent(it -> reports.report(job.resource(), it));
+      }
+      return hold;
+    }
+
+    private boolean hasTaken(Duration time) {
+      return System.nanoTime() - beganNanos >= time.toNanos();
+    }
+
+    private ScriptResult fail(Hold hold) {
+      if (isCancelled()) {
+        return ABORTED;
+      }
+      reports.reportTimeout(job.resource(), hold);
+      return ScriptResult.deviceInUse(hold.describe());
+    }
+
+    private ScriptResult runScript() {
+      CompletableFuture<ScriptResult> result = new CompletableFuture<>();
+      synchronized (this) {
+        if (cancelled) {
+          return ABORTED;
+        }
+        script.launch(result::complete);
+      }
+      return result.join();
+    }
+
+    synchronized void cancel() {
+      cancelled = true;
+    }
+
+    private synchronized boolean isCancelled() {
+      return cancelled;
+    }
+  }
+}
