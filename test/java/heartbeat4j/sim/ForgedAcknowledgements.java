@@ -58,7 +58,8 @@ final class ForgedAcknowledgements {
             status.reception(),
             status.admin(),
             status.members(),
-            status.services()),
+            status.services(),
+            status.change()),
         message.extra());
   }
 

@@ -66,7 +66,8 @@ final class ForgedVotes {
                 status.reception(),
                 status.admin(),
                 status.members(),
-                status.services()),
+                status.services(),
+                status.change()),
             message.extra())
         : message;
   }

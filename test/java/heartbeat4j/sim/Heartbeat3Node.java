@@ -313,7 +313,7 @@ final class Heartbeat3Node implements NodeProgram {
 
   private void dispatch(long number, Body body) {
     switch (body) {
-      case Body.Status(String state, OptionalLong dt, _, _, _, _, _, _, _, _, _, _, _) ->
+      case Body.Status(String state, OptionalLong dt, _, _, _, _, _, _, _, _, _, _, _, _) ->
           onHeartbeat(number, state, dt);
       case Body.RequestNodes _ ->
           sendTo(

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.daemon.control.ControlResult;
+import heartbeat4j.protocol.model.message.ChangeSummary;
 import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.step.LoadedChange;
+import heartbeat4j.protocol.safety.resourcechange.ChangeComparison;
 import heartbeat4j.tools.agent.NodeDirectory;
 import heartbeat4j.tools.agent.NodeFile;
 import heartbeat4j.tools.cluster.ConfigDistribution.Mode;
@@ -248,6 +251,79 @@ class ApplyTest {
     cluster.run("bob", it -> new KeyRotation(it).run());
 
     assertTrue(alice.loaded.get("haresources").contains(LINE));
+  }
+
+  @Test
+  void propagationDoesNotHideThatANodeIsOutdated() {
+    createPair(true);
+    alice.write("floatip.conf", "rw-------", "timeout=1\n");
+    alice.replace("haresources", "/lan7", "/lan7 floatip");
+    apply(alice, Mode.FORCE);
+    bob.powerOff();
+    alice.replace("floatip.conf", "1", "2");
+    apply(alice, Mode.SKIP_OFFLINE, Mode.FORCE);
+    bob.boot();
+
+    apply(alice, Mode.PROPAGATE);
+    apply(bob, Mode.FORCE);
+
+    assertEquals("timeout=2\n", alice.read("floatip.conf"));
+    assertEquals("timeout=2\n", bob.read("floatip.conf"));
+  }
+
+  @Test
+  void daemonsLoadTheRecordOfAnUndoAndOfARollback() {
+    createPair(true);
+    alice.append("haresources", LINE);
+    apply(alice);
+    String undone = bob.loadedChange.applied().orElseThrow().id();
+
+    apply(alice, Mode.UNDO);
+    LoadedChange.Applied undo = bob.loadedChange.applied().orElseThrow();
+    assertTrue(undo.earlier().contains(undone));
+    alice.append("haresources", LINE);
+    alice.refusals.add(new ControlResult.Refused("no", false));
+    failureOf(alice);
+
+    assertEquals(undo.id(), alice.loadedChange.applied().orElseThrow().id());
+    assertEquals(undo.id(), bob.loadedChange.applied().orElseThrow().id());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "conf/OCF/Dummy/data|state=/run/new|true|true",
+        "conf/OCF/Dummy/data|timeout=5|true|false",
+        "resource.d/OCF|exit 0|true|true",
+        "check|exit 0|true|false",
+        "ha.cf|script_timeout 10m|true|false",
+        "ha.cf|# a comment|false|false",
+        "haresources|alice 198.51.100.102/24/lan7|true|false",
+        "haresources|# a comment|false|false"
+      })
+  void daemonOfASkippedNodeCanTellWhatItHasMissed(
+      String file, String line, boolean outdated, boolean redefined) {
+    createPair(true);
+    alice.write("resource.d/OCF", "rwxr-xr-x", "#!/bin/sh\n");
+    alice.write("conf/OCF/Dummy/data", "rw-------", "state=/run/old\n");
+    alice.write("check", "rwxr-xr-x", "#!/bin/sh\n");
+    alice.append("ha.cf", "track_script ready " + alice.path("check"));
+    alice.replace("haresources", "/lan7", "/lan7 OCF::Dummy::data");
+    apply(alice, Mode.FORCE);
+    LoadedChange old = alice.loadedChange;
+    bob.powerOff();
+    alice.append(file, line);
+
+    apply(alice, Mode.SKIP_OFFLINE, Mode.FORCE);
+
+    LoadedChange.Applied applied = alice.loadedChange.applied().orElseThrow();
+    ChangeSummary summary =
+        new ChangeComparison(alice.loadedChange)
+            .summarize(applied.id(), applied.earlier(), applied.copied());
+    assertTrue(summary.supersedes(old.applied().orElseThrow().id()));
+    assertEquals(outdated, !new ChangeComparison(old).matches(summary));
+    assertEquals(redefined, !new ChangeComparison(old).findRedefinedGroups(summary).isEmpty());
   }
 
   private void assertKeyRotationRefused() {

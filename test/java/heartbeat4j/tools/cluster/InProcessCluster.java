@@ -3,11 +3,15 @@ package heartbeat4j.tools.cluster;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
+import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.AuthKeys;
+import heartbeat4j.daemon.config.ConfigReader;
+import heartbeat4j.daemon.config.LoadedChangeReader;
 import heartbeat4j.daemon.config.LoadedFiles;
 import heartbeat4j.daemon.control.ControlResult;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.protocol.model.status.GroupStatus;
+import heartbeat4j.protocol.model.step.LoadedChange;
 import heartbeat4j.tools.agent.DaemonView;
 import heartbeat4j.tools.agent.FileStore;
 import heartbeat4j.tools.agent.HostInspection;
@@ -216,6 +220,9 @@ final class InProcessCluster {
     /** Empty while the daemon is stopped. */
     Map<String, String> loaded = Map.of();
 
+    /** What its daemon has last read about the applied changes. */
+    LoadedChange loadedChange;
+
     /** The answers to the next reloads. */
     final Deque<ControlResult.Refused> refusals = new ArrayDeque<>();
 
@@ -344,6 +351,7 @@ final class InProcessCluster {
         loaded = onDisk();
         hasOldKey = false;
         new LoadedFiles(paths.configuration(), paths.state()).saveAfterReload();
+        loadChange();
         events.add("reload " + name);
       }
       return Optional.ofNullable(refusals.poll());
@@ -360,9 +368,19 @@ final class InProcessCluster {
       if (loaded.isEmpty()) {
         loaded = onDisk();
         new LoadedFiles(paths.configuration(), paths.state()).saveAtStart();
+        loadChange();
         events.add("start " + name);
       }
       return true;
+    }
+
+    private void loadChange() {
+      if (ConfigReader.read(paths.configuration(), Optional.empty())
+          instanceof ConfigResult.Accepted files) {
+        loadedChange =
+            LoadedChangeReader.read(
+                paths.configuration(), paths.state(), files.configuration().policy());
+      }
     }
 
     @Override

@@ -74,7 +74,8 @@ final class BodyReader {
         ReceptionFields.read(map),
         AdminFields.read(map),
         MemberFields.read(map),
-        ServiceFields.read(map));
+        ServiceFields.read(map),
+        ChangeFields.read(map));
   }
 
   private static OptionalInt readLease(FieldMap map) {

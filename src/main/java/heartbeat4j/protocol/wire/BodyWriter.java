@@ -137,6 +137,7 @@ final class BodyWriter {
     status.admin().ifPresent(report -> AdminFields.write(report, fields));
     status.members().ifPresent(report -> MemberFields.write(report, fields));
     status.services().ifPresent(report -> ServiceFields.write(report, fields));
+    status.change().ifPresent(report -> ChangeFields.write(report, fields));
   }
 
   private void writeResourceReport(Body.ResourceReport report) {

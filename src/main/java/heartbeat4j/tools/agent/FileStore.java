@@ -3,6 +3,7 @@ package heartbeat4j.tools.agent;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.daemon.config.NamedFiles;
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.linux.DurableFile;
 import heartbeat4j.tools.remote.NodeException;
@@ -43,7 +44,8 @@ public final class FileStore {
     Path path = ByteText.resolve(directory, name);
     try {
       if (isResourceScript(name) && Files.isSymbolicLink(path)) {
-        return new NodeFile(NodeFile.Kind.LINK, ByteText.of(linkTarget(path)), "", "", "");
+        return new NodeFile(
+            NodeFile.Kind.LINK, ByteText.of(NamedFiles.linkTarget(directory, path)), "", "", "");
       }
       PosixFileAttributes attributes = Files.readAttributes(path, PosixFileAttributes.class);
       if (!attributes.isRegularFile() || attributes.size() > BYTES_MAX) {
@@ -57,25 +59,11 @@ public final class FileStore {
           attributes.group().getName());
     } catch (NoSuchFileException _) {
       return NodeFile.MISSING;
+    } catch (NamedFiles.UnreadableFile e) {
+      throw failure("read", path, e.getCause());
     } catch (IOException e) {
       throw failure("read", path, e);
     }
-  }
-
-  /**
-   * The kernel resolves ".." in the real directory of the link. A target within the configuration
-   * directory keeps that directory's usual name, because the real one may differ between nodes.
-   */
-  private Path linkTarget(Path link) throws IOException {
-    Path target = Files.readSymbolicLink(link);
-    if (!target.normalize().startsWith("..")) {
-      return link.resolveSibling(target).normalize();
-    }
-    Path real = link.getParent().toRealPath().resolve(target).normalize();
-    Path realDirectory = directory.toRealPath();
-    return real.startsWith(realDirectory)
-        ? directory.resolve(realDirectory.relativize(real))
-        : real;
   }
 
   /** Such a link often leads to a package's init script, so it is copied and never followed. */

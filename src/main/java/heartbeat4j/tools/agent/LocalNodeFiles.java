@@ -4,6 +4,7 @@ import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.config.LoadedFiles;
+import heartbeat4j.daemon.config.NamedFiles;
 import heartbeat4j.daemon.control.ControlClient;
 import heartbeat4j.daemon.control.RuntimePaths;
 import heartbeat4j.linux.ByteText;
@@ -99,7 +100,23 @@ public final class LocalNodeFiles implements NodeFiles, Closeable {
 
   @Override
   public List<String> namedFiles() {
-    return groupsOnDisk().map(it -> NamedFiles.find(directory, it)).orElse(List.of());
+    try {
+      return groupsOnDisk()
+          .map(it -> NamedFiles.find(directory, it, LocalNodeFiles::isPackaged))
+          .orElse(List.of());
+    } catch (NamedFiles.UnreadableFile e) {
+      throw FileStore.failure("read", e.path(), e.getCause());
+    }
+  }
+
+  /** Where /bin is a link to /usr/bin, dpkg may know a file by either path. */
+  private static boolean isPackaged(Path path) {
+    String name = path.toString();
+    return path.startsWith(HostProgram.home())
+        || (!path.startsWith("/usr/local")
+            && (HostProgram.succeeds("dpkg-query", "-S", name)
+                || HostProgram.succeeds("dpkg-query", "-S", name.replaceFirst("^/usr", ""))
+                || HostProgram.succeeds("rpm", "-qf", name)));
   }
 
   private Optional<List<Group>> groupsOnDisk() {

@@ -51,6 +51,7 @@ final class ChangeRecorder {
             .orElseGet(() -> newChange(undo));
     nodes.stream()
         .filter(it -> it.keepsHistory && !it.lastChange().equals(Optional.of(change)))
+        .filter(it -> !staysOutdated(it))
         .sorted(Comparator.comparing(it -> !coordinator.isSource(it)))
         .forEach(
             it ->
@@ -61,6 +62,12 @@ final class ChangeRecorder {
                         filesAfter(it),
                         undo ? Map.of() : filesBefore(it),
                         replacedChecksums(it))));
+  }
+
+  /** {@code ha_propagate} copies too little to bring a node up to date. */
+  private boolean staysOutdated(ClusterNode node) {
+    return !node.wanted.containsKey(ConfigFiles.HARESOURCES)
+        && coordinator.source().filter(node::hasMissedChangeOf).isPresent();
   }
 
   private List<Integer> replacedChecksums(ClusterNode node) {

@@ -2,6 +2,7 @@ package heartbeat4j.tools.cluster;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.daemon.config.ParameterFiles;
 import heartbeat4j.linux.ByteText;
 import heartbeat4j.protocol.model.status.GroupStatus;
 import heartbeat4j.tools.agent.DaemonView;
@@ -12,17 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the harm that valid files can do when they replace those of the other nodes. */
 record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
-  /** A line of a parameter file that does not select the instance to stop. */
-  private static final Pattern HARMLESS_LINE =
-      Pattern.compile(
-          "(?i)|#.*|(?:export +)?(?:\\w*_)?(?:timeout|interval|delay|retries|debug"
-              + "|loglevel|password|passwd|token_file|release_on_stop) *=[^;]*");
-
   private static final Set<GroupStatus> INACTIVE =
       Set.of(GroupStatus.DISABLED, GroupStatus.STOPPED, GroupStatus.FAILED);
 
@@ -114,7 +108,8 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
   /** The active groups whose stop would read other parameters than their start did. */
   private List<String> orphanedGroups(ClusterNode peer, String name, String before) {
     if (ClusterNode.THREE_FILES.contains(name)
-        || parameters(before).equals(parameters(peer.wanted.get(name).text()))) {
+        || ParameterFiles.instanceLines(before)
+            .equals(ParameterFiles.instanceLines(peer.wanted.get(name).text()))) {
       return List.of();
     }
     List<String> groups = peer.files.groupsConfiguredBy(name);
@@ -127,13 +122,6 @@ record ChangeReview(Coordinator coordinator, List<ClusterNode> nodes) {
         .filter(it -> groups.contains(it.name()) && !INACTIVE.contains(it.state()))
         .filter(it -> !repairsPeer || it.nodes().contains(peer.name))
         .map(DaemonView.Placed::name)
-        .toList();
-  }
-
-  private static List<String> parameters(String text) {
-    return text.lines()
-        .map(String::strip)
-        .filter(HARMLESS_LINE.asMatchPredicate().negate())
         .toList();
   }
 

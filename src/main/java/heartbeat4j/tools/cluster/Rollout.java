@@ -108,11 +108,15 @@ final class Rollout {
     copyAndReload(joining, recorder::store);
   }
 
-  /** As {@link #run}, but recorded last, so that an interrupted undo can be repeated. */
+  /**
+   * As {@link #run}, but recorded last, so that an interrupted undo can be repeated. The daemons
+   * read the record with a second reload, and can then tell a skipped node that it is outdated.
+   */
   void runAsUndo() {
     recorder.prepare(true);
     copyAndReload(List.of(), () -> {});
     recorder.store();
+    requireNoneLost(reloadAll());
   }
 
   private void copyAndReload(List<ClusterNode> joining, Runnable afterCopying) {
@@ -134,10 +138,14 @@ final class Rollout {
               + rollBack()
               + (e.kind() == NodeException.Kind.UNREACHABLE ? "; " + RERUN : ""));
     }
+    requireNoneLost(lost);
+    nodes.forEach(it -> it.present.putAll(it.wanted));
+  }
+
+  private static void requireNoneLost(List<String> lost) {
     if (!lost.isEmpty()) {
       throw new NodeException(String.join("\n", lost) + "\nall nodes have the new files; " + RERUN);
     }
-    nodes.forEach(it -> it.present.putAll(it.wanted));
   }
 
   /** Also without a change, because the node then verifies that nobody has edited its files. */
@@ -210,6 +218,14 @@ final class Rollout {
   /** Returns the outcome, for the operator. */
   private String rollBack() {
     StringJoiner outcome = new StringJoiner("\n");
+    // Before the reloads, or a daemon would advertise a change that it no longer has.
+    for (ClusterNode node : nodes) {
+      try {
+        recorder.restore(node);
+      } catch (NodeException e) {
+        outcome.add("the change is still on record on " + e.getMessage());
+      }
+    }
     for (ClusterNode node :
         Stream.concat(started.stream(), installed.reversed().stream()).distinct().toList()) {
       try {
@@ -228,13 +244,6 @@ final class Rollout {
         }
       } catch (NodeException e) {
         outcome.add("rollback failed on " + e.getMessage());
-      }
-    }
-    for (ClusterNode node : nodes) {
-      try {
-        recorder.restore(node);
-      } catch (NodeException e) {
-        outcome.add("the change is still on record on " + e.getMessage());
       }
     }
     reloaded.stream()

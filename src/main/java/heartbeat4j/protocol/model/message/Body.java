@@ -31,6 +31,7 @@ public sealed interface Body {
    * @param reception which packets the sender accepts
    * @param admin the sender's administrative settings
    * @param members the sender's member list, and the state of a change of it
+   * @param change the last change that {@code ha apply} has made on the sender
    */
   record Status(
       String state,
@@ -45,7 +46,8 @@ public sealed interface Body {
       Optional<ReceptionReport> reception,
       Optional<AdminReport> admin,
       Optional<MemberReport> members,
-      Optional<ServiceReport> services)
+      Optional<ServiceReport> services,
+      Optional<ChangeReport> change)
       implements Body {
     /** A heartbeat without address, health, fencing or configuration data. */
     public Status(
@@ -64,6 +66,7 @@ public sealed interface Body {
           HealthReport.HEALTHY,
           FencingState.NONE,
           ConfigDigest.NONE,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
@@ -104,6 +107,10 @@ public sealed interface Body {
       return copy(it -> it.members = Optional.of(list));
     }
 
+    public Status withChange(Optional<ChangeReport> report) {
+      return copy(it -> it.change = report);
+    }
+
     public Status withServices(ServiceReport report) {
       return copy(it -> it.services = Optional.of(report));
     }
@@ -130,9 +137,9 @@ public sealed interface Body {
           .copy(it -> it.ownership = report);
     }
 
-    private Status copy(Consumer<Builder> change) {
+    private Status copy(Consumer<Builder> edit) {
       Builder builder = new Builder();
-      change.accept(builder);
+      edit.accept(builder);
       return builder.build();
     }
 
@@ -149,6 +156,7 @@ public sealed interface Body {
       Optional<AdminReport> admin = Status.this.admin;
       Optional<MemberReport> members = Status.this.members;
       Optional<ServiceReport> services = Status.this.services;
+      Optional<ChangeReport> change = Status.this.change;
 
       Status build() {
         return new Status(
@@ -164,7 +172,8 @@ public sealed interface Body {
             reception,
             admin,
             members,
-            services);
+            services,
+            change);
       }
     }
 
@@ -188,7 +197,8 @@ public sealed interface Body {
           && reception.equals(other.reception)
           && admin.equals(other.admin)
           && members.equals(other.members)
-          && services.equals(other.services);
+          && services.equals(other.services)
+          && change.equals(other.change);
     }
 
     /** Whether both report the same state, ignoring acknowledgements. */

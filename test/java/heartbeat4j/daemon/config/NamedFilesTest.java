@@ -1,4 +1,4 @@
-package heartbeat4j.tools.agent;
+package heartbeat4j.daemon.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -25,6 +25,7 @@ class NamedFilesTest {
                 """
             .replace("DIR", directory.toString()));
 
-    assertEquals(List.of("check-db", "check-web"), NamedFiles.find(directory, List.of()));
+    assertEquals(
+        List.of("check-db", "check-web"), NamedFiles.find(directory, List.of(), _ -> false));
   }
 }
