@@ -8,6 +8,7 @@ import heartbeat4j.protocol.model.Holdings;
 import heartbeat4j.protocol.model.LinkName;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
+import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
@@ -418,7 +419,30 @@ final class Machine {
     input(engine -> engine.withdrawRestart(moment(), lastRestart));
   }
 
-  /** Replaces this machine's haresources; a running daemon reloads it. */
+  /**
+   * As {@code ha reload} after its wait: the daemon may refuse, and the file is then restored.
+   *
+   * @param requestedAt the beginning of that wait
+   * @return the reason for a refusal
+   */
+  Optional<String> requestReload(List<Group> changed, Moment requestedAt) {
+    List<Group> previous = groups;
+    groups = List.copyOf(changed);
+    Policy policy = world.engineConfig(index).policy();
+    groups = previous;
+    Optional<String> refusal =
+        daemon
+            .flatMap(SimulatedProcess::engine)
+            .flatMap(engine -> engine.findReloadObstacle(policy, requestedAt));
+    refusal.ifPresentOrElse(
+        it -> world.trace(name, "reload refused: " + it), () -> reload(changed));
+    return refusal;
+  }
+
+  /**
+   * Replaces this machine's haresources; a running daemon reloads it. It cannot refuse, because
+   * safety must not depend on that.
+   */
   void reload(List<Group> changed) {
     groups = List.copyOf(changed);
     stopOrder.onFileWritten(groups);

@@ -18,10 +18,16 @@ import heartbeat4j.linux.log.Log;
 import heartbeat4j.linux.threads.Threads;
 import heartbeat4j.linux.threads.WorkerPool;
 import heartbeat4j.protocol.model.CommandResult;
+import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.Notice;
+import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.node.InterruptingReload;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -29,10 +35,13 @@ import java.util.stream.Stream;
 /**
  * Reloads the configuration while the daemon runs. An invalid configuration changes nothing. A
  * valid one takes effect immediately, except for settings that need a restart, which are logged.
+ * One that interrupts a running resource first waits for starts to be possible, or is refused.
  */
 final class ConfigReloader {
   private static final String NO_THREADS =
       "the host is short of tasks or memory; reload again later";
+
+  private static final Duration OBSTACLE_POLL_INTERVAL = Duration.ofMillis(100);
 
   /** A link has a monitor, a sender and a receiver. */
   private static final int THREADS_PER_LINK = 3;
@@ -63,7 +72,8 @@ final class ConfigReloader {
 
   /** Runs on a thread of its own, which also keeps the copy of the files off the event loop. */
   private void readAndApply(BooleanSupplier mayBegin, Consumer<ControlAnswer> reply) {
-    ConfigOnDisk disk = ConfigOnDisk.read(context);
+    Moment requestedAt = context.now();
+    ConfigOnDisk disk = readAfterObstacles(requestedAt);
     if (!disk.usableConfiguration().map(this::hasThreadsForLinks).orElse(true)) {
       context.eventLoop().post(_ -> reply.accept(refuse(NO_THREADS)));
       return;
@@ -75,7 +85,7 @@ final class ConfigReloader {
             engine -> {
               answer.complete(
                   mayBegin.getAsBoolean()
-                      ? applyOrRefuse(engine, disk)
+                      ? applyOrRefuse(engine, disk, requestedAt)
                       : new ControlAnswer.Refused("cancelled"));
               reply.accept(answer.join());
             });
@@ -85,6 +95,32 @@ final class ConfigReloader {
     }
   }
 
+  /** The files are read again after a wait, because the operator may have reverted them. */
+  private ConfigOnDisk readAfterObstacles(Moment requestedAt) {
+    ConfigOnDisk disk = ConfigOnDisk.read(context);
+    Optional<Policy> changed = disk.usableConfiguration().map(it -> engineConfigOf(it).policy());
+    if (changed.isEmpty() || !hasObstacle(changed.get(), requestedAt)) {
+      return disk;
+    }
+    Moment deadline = requestedAt.plus(InterruptingReload.WAIT);
+    do {
+      LockSupport.parkNanos(OBSTACLE_POLL_INTERVAL.toNanos());
+    } while (!context.now().hasReached(deadline) && hasObstacle(changed.get(), requestedAt));
+    return ConfigOnDisk.read(context);
+  }
+
+  private boolean hasObstacle(Policy changed, Moment requestedAt) {
+    CompletableFuture<Boolean> found = new CompletableFuture<>();
+    context
+        .eventLoop()
+        .post(it -> found.complete(it.findReloadObstacle(changed, requestedAt).isPresent()));
+    return found.join();
+  }
+
+  private EngineConfig engineConfigOf(Configuration changed) {
+    return ConfigMapper.engineConfig(changed, uuid, context.options().manageResources());
+  }
+
   /** Without threads for the links that replace the current ones, heartbeats would stop. */
   private boolean hasThreadsForLinks(Configuration changed) {
     return changed.media().equals(context.configuration().media())
@@ -92,14 +128,14 @@ final class ConfigReloader {
             && Threads.areAvailable(THREADS_PER_LINK * changed.media().size()));
   }
 
-  private ControlAnswer applyOrRefuse(Engine engine, ConfigOnDisk disk) {
+  private ControlAnswer applyOrRefuse(Engine engine, ConfigOnDisk disk, Moment requestedAt) {
     List<Problem> problems = disk.files().problems();
     ConfigProblemLog.log(
         problems,
         engine.peers().stream().anyMatch(it -> Heartbeat3Notes.areRelevantTo(it.version())));
     ControlAnswer answer =
         disk.usableConfiguration()
-            .map(changed -> applyConfiguration(engine, changed))
+            .map(changed -> applyConfiguration(engine, changed, requestedAt))
             .orElseGet(() -> refuse(disk.error().orElseThrow().toString()));
     components.configFileMonitor().recordReload(disk, answer);
     // Otherwise the peers would still warn after the command has completed a change.
@@ -131,14 +167,16 @@ final class ConfigReloader {
     return new ControlAnswer.Refused(reason, temporary);
   }
 
-  private ControlAnswer applyConfiguration(Engine engine, Configuration changed) {
+  private ControlAnswer applyConfiguration(
+      Engine engine, Configuration changed, Moment requestedAt) {
     Configuration old = context.configuration();
     StartupSettings startup = StartupSettings.of(old);
-    EngineConfig engineConfig =
-        ConfigMapper.engineConfig(changed, uuid, context.options().manageResources());
+    EngineConfig engineConfig = engineConfigOf(changed);
     CommandResult prepared =
         CommandResult.runUnless(
-            startup.reloadRefusal(changed, components.auxiliaryServices().watchdog().isOpen()),
+            startup
+                .reloadRefusal(changed, components.auxiliaryServices().watchdog().isOpen())
+                .or(() -> engine.findReloadObstacle(engineConfig.policy(), requestedAt)),
             () -> engine.prepareNodeListChange(context.now(), engineConfig.policy()));
     if (prepared instanceof CommandResult.Refused(String reason, boolean temporary)) {
       return refuse(reason, temporary);

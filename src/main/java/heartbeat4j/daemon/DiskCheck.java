@@ -144,10 +144,11 @@ final class DiskCheck implements AutoCloseable {
             .orElse(List.of());
   }
 
-  /** Valid files are refused only for a change of the members or of a startup setting. */
+  /** Valid files are refused only for a change of the members, the groups or a startup setting. */
   private boolean isAlwaysReloadable(Configuration changed) {
     Configuration running = context.configuration();
     return changed.nodes().equals(running.nodes())
+        && changed.groups().equals(running.groups())
         && StartupSettings.of(running).reloadRefusal(changed, true).isEmpty();
   }
 

@@ -334,6 +334,11 @@ public final class Engine implements EventLoop.Driven {
     step(now, new Event.ClientQueried(node, client, asker));
   }
 
+  /** Why a {@link #reload} would stop a resource for a start that is not possible now. */
+  public Optional<String> findReloadObstacle(Policy changed, Moment requestedAt) {
+    return node.findReloadObstacle(changed, requestedAt);
+  }
+
   /** Must precede a {@link #reload} with other nodes. */
   public CommandResult prepareNodeListChange(Moment now, Policy changed) {
     if (changed.nodes().equals(config.policy().nodes())) {

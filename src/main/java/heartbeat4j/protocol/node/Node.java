@@ -639,6 +639,12 @@ public final class Node implements ClusterView {
         joined, membership.peerSnapshotsForRejoin(), condition.selfFence().storedTakeoverWait());
   }
 
+  /** See {@link InterruptingReload}. */
+  public Optional<String> findReloadObstacle(Policy changed, Moment requestedAt) {
+    return new InterruptingReload(policy, peers(), ownership, resources)
+        .findObstacle(changed, requestedAt);
+  }
+
   /** Why this generation cannot pass its groups on to one with other nodes right now. */
   public Optional<CommandResult> nodeListChangeRefusal(Policy changed) {
     return NodeListReload.refusal(policy, changed, ownership, resources, condition.selfFence());

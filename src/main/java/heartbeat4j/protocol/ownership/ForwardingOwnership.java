@@ -39,6 +39,11 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
   }
 
   @Override
+  public Optional<String> findStartObstacleAfterReload() {
+    return delegate().findStartObstacleAfterReload();
+  }
+
+  @Override
   public boolean isMember(Peer peer) {
     return delegate().isMember(peer);
   }

@@ -6,6 +6,8 @@ import heartbeat4j.protocol.model.step.Wait;
 import heartbeat4j.protocol.safety.voting.Candidacy;
 import heartbeat4j.protocol.safety.voting.Electorate;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
+import heartbeat4j.protocol.safety.voting.Phase;
+import heartbeat4j.protocol.safety.voting.Voting;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -52,6 +54,28 @@ final class GroupWaits {
         Moment.NEVER,
         "Resources are not started",
         node + " may run them under a different haresources, and has not answered");
+  }
+
+  /** See {@link OwnershipView#findStartObstacleAfterReload}. */
+  static Optional<String> findStartObstacleAfterReload(Moment now, Phase phase, Voting voting) {
+    Electorate electorate = voting.electorate();
+    if (electorate.memberChange().blocksStarts()) {
+      return Optional.of("a change of the members or of the fencing settings is incomplete");
+    }
+    if (!phase.joined()) {
+      return Optional.of("this daemon is still waiting for the other nodes");
+    }
+    if (!electorate.hasQuorum(now)) {
+      return Optional.of("this node has no quorum");
+    }
+    return voting.reportRelay().findPeerAwaitedAfterReload(now).map(GroupWaits::describeAwaited);
+  }
+
+  private static String describeAwaited(PeerOwnershipState member) {
+    return member.awaitsFence()
+        ? "%1$s has not been fenced (if it is off, run: ha fence-confirm %1$s)"
+            .formatted(member.name())
+        : member.name() + " does not exchange heartbeats with this node in both directions";
   }
 
   private Optional<Wait> waitOf(Candidacy candidacy) {

@@ -23,6 +23,9 @@ public interface OwnershipView extends PhaseView {
   /** Whether that member has acknowledged a heartbeat that was sent at or after the moment. */
   boolean hasAcknowledgedSince(NodeName member, Moment moment);
 
+  /** Why no new resource could start here after a change of haresources now, as a clause. */
+  Optional<String> findStartObstacleAfterReload();
+
   /** The peer, in a two-node cluster. */
   Optional<OnlyPeer> onlyPeer();
 

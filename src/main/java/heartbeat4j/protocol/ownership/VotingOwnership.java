@@ -170,6 +170,11 @@ public final class VotingOwnership implements OwnershipProtocol {
   }
 
   @Override
+  public Optional<String> findStartObstacleAfterReload() {
+    return GroupWaits.findStartObstacleAfterReload(now, phase(), voting);
+  }
+
+  @Override
   public boolean isMember(Peer peer) {
     return electorate.findPeer(peer.name()).isPresent();
   }

@@ -657,9 +657,24 @@ public final class ResourceTable implements LocalResources {
     return findRunner(name).filter(GroupRunner::isWanted).isPresent();
   }
 
-  /** Its whole line has run here since it was acquired, so a start only repairs it. */
+  /**
+   * Its whole line has run here since it was acquired, and no reload has yet to interrupt it, so a
+   * start only repairs it.
+   */
   public boolean hasStartedAllSinceAcquired(GroupName name) {
-    return findRunner(name).filter(GroupRunner::hasStartedAllSinceAcquired).isPresent();
+    return findRunner(name)
+        .filter(GroupRunner::hasStartedAllSinceAcquired)
+        .filter(it -> !regrouping.isInProgress() || !interruptions(policy.groups()).isPendingIn(it))
+        .isPresent();
+  }
+
+  /** A running resource that a reload of these lines would stop, and restart or replace. */
+  public Optional<Resource> findResourceInterruptedBy(List<Group> lines) {
+    return interruptions(lines).findFirstOfReload();
+  }
+
+  private Interruptions interruptions(List<Group> lines) {
+    return new Interruptions(runners.values(), regrouping, policy, lines);
   }
 
   /** Whether the group is kept but may start nothing for now, because a peer may run it. */

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:the new configuration is in effect",
-      " 1:invalid configuration (the old one stays in effect), or heartbeat is not running",
+      " 1:invalid or refused configuration (the old one stays), or heartbeat is not running",
       " 2:invalid arguments",
       "12:the daemon did not respond within 5 s, or did not finish within 30 s"
     })

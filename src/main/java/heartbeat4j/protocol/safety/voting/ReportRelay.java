@@ -139,6 +139,24 @@ public final class ReportRelay {
     return unverifiedSince.isPresent() ? findUnverifiedPeer(now) : Optional.empty();
   }
 
+  /** A peer for which rule H6 would hold back starts if this node changed its haresources now. */
+  public Optional<PeerOwnershipState> findPeerAwaitedAfterReload(Moment now) {
+    return electorate.peers().stream()
+        .filter(it -> it.hasUnknownResources(now) || (!isInContact(it) && wouldBeAwaited(now, it)))
+        .findFirst();
+  }
+
+  private boolean wouldBeAwaited(Moment now, PeerOwnershipState member) {
+    boolean reachedElsewhere = electorate.isReachableElsewhere(member);
+    boolean mayHold =
+        member.report().mayHoldUnderOtherConfig(Holder.UNDEFINED)
+            && (reachedElsewhere || !member.isGone(now));
+    if (mayHold || electorate.majority().isRequired()) {
+      return mayHold || member.awaitsFence();
+    }
+    return !reachedElsewhere && mustAnswer(now, member);
+  }
+
   private Optional<NodeName> findUnverifiedPeer(Moment now) {
     return electorate.peers().stream()
         .filter(
@@ -203,11 +221,15 @@ public final class ReportRelay {
     if (isInContact(member)) {
       return !hasAnswered(member) && !member.usesLegacyProtocol();
     }
-    return !member.isGone(now)
-        && (member.peer().isDead()
-            || (electorate.reliesOnFencing() && !member.usesLegacyProtocol()))
+    return mustAnswer(now, member)
         && !electorate.anyPeerMatches(
             each -> hasAnswered(each) && each.report().lastReceptionOf(member.name()).isPresent());
+  }
+
+  private boolean mustAnswer(Moment now, PeerOwnershipState member) {
+    return !member.isGone(now)
+        && (member.peer().isDead()
+            || (electorate.reliesOnFencing() && !member.usesLegacyProtocol()));
   }
 
   private static List<Holder> holdersListedBy(PeerOwnershipState sender) {
