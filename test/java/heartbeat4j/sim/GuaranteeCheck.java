@@ -41,7 +41,7 @@ final class GuaranteeCheck {
     final Machine owner;
     final ResourceSlot slot;
 
-    /** Differs from {@link #slot} if one disk is mounted with other arguments. */
+    /** Differs from {@link #slot} if one disk is mounted under another name or with other options. */
     final ResourceSlot ownerSlot;
 
     /** Time since its cause ended in which neither host worked on a stop. */

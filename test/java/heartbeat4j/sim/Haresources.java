@@ -7,6 +7,7 @@ import heartbeat4j.protocol.model.resource.Resource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 
 /** Generates haresources files, and an operator's edits to them. */
@@ -59,11 +60,25 @@ final class Haresources {
    * The file after one edit. A line is named after its first resource, so most edits rename one.
    */
   List<Group> edit(List<Group> file) {
-    return switch (random.nextInt(6)) {
+    return switch (random.nextInt(8)) {
       case 0 -> editInside(file);
       case 1 -> editInside(editAtEnds(file));
+      case 2 -> renameDisk(file);
+      case 3 -> renameDisk(editAtEnds(file));
       default -> editAtEnds(file);
     };
+  }
+
+  /** Gives the shared disk one of its names in all lines; no file has two of them. */
+  private List<Group> renameDisk(List<Group> file) {
+    Resource renamed =
+        PhysicalDisk.SHARED_MOUNTS.get(random.nextInt(PhysicalDisk.SHARED_MOUNTS.size()));
+    return file.stream()
+        .flatMap(it -> it.resources().stream())
+        .filter(it -> PhysicalDisk.mountedBy(it).equals(Optional.of(PhysicalDisk.SHARED)))
+        .findFirst()
+        .map(old -> file.stream().map(it -> replace(it, old, renamed)).toList())
+        .orElse(file);
   }
 
   /** Changes, inserts, removes, reorders or reassigns a resource after the leading addresses. */

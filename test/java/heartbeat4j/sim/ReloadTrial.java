@@ -19,13 +19,11 @@ import java.util.stream.IntStream;
 
 /**
  * A short run in which two nodes switch between a few versions of haresources while the link
- * between them fails. Each version has the disk in another line, or not at all. The run is played
+ * between them fails. Each version has the disk in another line, or not at all, and in half of the runs under any of its names. The run is played
  * as a {@link Scenario}, so its transcript is a scenario file.
  */
 final class ReloadTrial {
   static final long SEEDS_FROM = 2_000_000_000_000_000_000L;
-
-  private static final String DISK = "Filesystem::/dev/sdb::/data";
 
   /** Enough lines for heartbeats to use the compact ownership report. */
   private static final int EXTRA_LINES = 8;
@@ -53,6 +51,7 @@ final class ReloadTrial {
   private final List<String> edited;
 
   private final Map<Version, List<Group>> files = new EnumMap<>(Version.class);
+  private final List<String> diskNames = new ArrayList<>();
 
   private ReloadTrial(long seed, Sabotage sabotage) {
     random = new Random(seed * 0x9E3779B97F4A7C15L + 61);
@@ -100,16 +99,20 @@ final class ReloadTrial {
     Group web = World.group(owner, "web");
     Group mail = World.group(other, "mail");
     int extraLines = oneIn(12) ? EXTRA_LINES : 0;
+    boolean renames = oneIn(2);
     for (Version version : Version.values()) {
+      String disk =
+          (renames ? any(PhysicalDisk.SHARED_MOUNTS) : PhysicalDisk.SHARED_MOUNTS.getFirst()).text();
+      diskNames.add(disk);
       List<Group> file =
           new ArrayList<>(
               switch (version) {
                 case NONE -> List.of(web, mail);
-                case WEB -> List.of(World.group(owner, "web", DISK), mail);
-                case MAIL -> List.of(web, World.group(other, "mail", DISK));
-                case RENAMED -> List.of(World.group(owner, "www", "web", DISK), mail);
-                case SPLIT -> List.of(web, mail, World.group(any(edited), DISK));
-                case MERGED -> List.of(World.group(other, "mail", "web", DISK));
+                case WEB -> List.of(World.group(owner, "web", disk), mail);
+                case MAIL -> List.of(web, World.group(other, "mail", disk));
+                case RENAMED -> List.of(World.group(owner, "www", "web", disk), mail);
+                case SPLIT -> List.of(web, mail, World.group(any(edited), disk));
+                case MERGED -> List.of(World.group(other, "mail", "web", disk));
               });
       IntStream.range(0, extraLines).forEach(i -> file.add(World.group(owner, "service" + i)));
       files.put(version, file);
@@ -258,7 +261,7 @@ final class ReloadTrial {
       }
       case 3 -> command("move %s %s on %s", any(machine(node).groups()).name(), any(owners), node);
       default -> {
-        String resource = any(List.of("web", "mail", DISK));
+        String resource = any(List.of("web", "mail", any(diskNames)));
         command("slow %s on %s %s 8", resource, node, oneIn(2) ? "start" : "stop");
       }
     }

@@ -24,15 +24,10 @@ record ResourceSlot(Group line, int index) implements Comparable<ResourceSlot> {
     return resource().key().what();
   }
 
-  /** Whether both are file systems on one device, whatever their mount points and options. */
+  /** Whether both mount one physical disk, under whichever names. */
   boolean hasSameDevice(ResourceSlot other) {
-    return device().isPresent() && device().equals(other.device());
-  }
-
-  private Optional<String> device() {
-    return resource().arguments().stream()
-        .findFirst()
-        .filter(_ -> resource().script().equals("Filesystem"));
+    Optional<PhysicalDisk> disk = PhysicalDisk.mountedBy(resource());
+    return disk.isPresent() && disk.equals(PhysicalDisk.mountedBy(other.resource()));
   }
 
   /** An address that the kernel removes when its lease expires. */
