@@ -21,7 +21,17 @@ record ForgedResourceLists(World world, Forger forger) {
       return message;
     }
     Optional<Held> empty =
-        status.files().held().map(it -> new Held(new TreeSet<>(), new TreeSet<>(), it.lines()));
+        status
+            .files()
+            .held()
+            .map(
+                it ->
+                    new Held(
+                        new TreeSet<>(),
+                        new TreeSet<>(),
+                        it.lines(),
+                        it.groups(),
+                        ConfigDigest.Dependencies.NONE));
     ConfigDigest files = new ConfigDigest(status.files().sums(), empty);
     return new Message(message.header(), status.withConfigDigest(files), message.extra());
   }

@@ -41,7 +41,9 @@ final class GuaranteeCheck {
     final Machine owner;
     final ResourceSlot slot;
 
-    /** Differs from {@link #slot} if one disk is mounted under another name or with other options. */
+    /**
+     * Differs from {@link #slot} if one disk is mounted under another name or with other options.
+     */
     final ResourceSlot ownerSlot;
 
     /** Time since its cause ended in which neither host worked on a stop. */

@@ -19,8 +19,9 @@ import java.util.stream.IntStream;
 
 /**
  * A short run in which two nodes switch between a few versions of haresources while the link
- * between them fails. Each version has the disk in another line, or not at all, and in half of the runs under any of its names. The run is played
- * as a {@link Scenario}, so its transcript is a scenario file.
+ * between them fails. Each version has the disk in another line, or not at all, and in half of the
+ * runs under any of its names. The run is played as a {@link Scenario}, so its transcript is a
+ * scenario file.
  */
 final class ReloadTrial {
   static final long SEEDS_FROM = 2_000_000_000_000_000_000L;
@@ -102,7 +103,8 @@ final class ReloadTrial {
     boolean renames = oneIn(2);
     for (Version version : Version.values()) {
       String disk =
-          (renames ? any(PhysicalDisk.SHARED_MOUNTS) : PhysicalDisk.SHARED_MOUNTS.getFirst()).text();
+          (renames ? any(PhysicalDisk.SHARED_MOUNTS) : PhysicalDisk.SHARED_MOUNTS.getFirst())
+              .text();
       diskNames.add(disk);
       List<Group> file =
           new ArrayList<>(

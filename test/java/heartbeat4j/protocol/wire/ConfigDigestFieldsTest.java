@@ -35,7 +35,11 @@ class ConfigDigestFieldsTest {
         new ConfigDigest.Held(
             new TreeSet<>(List.of("abcdef", "ABCDEF")),
             new TreeSet<>(),
-            new TreeSet<>(List.of("123456")));
+            new TreeSet<>(List.of("123456")),
+            new TreeSet<>(List.of("654321")),
+            new ConfigDigest.Dependencies(
+                new TreeMap<>(Map.of("abcdef", "uvwxyz")),
+                new TreeSet<>(List.of("abcdef", "uvwxyz"))));
     ConfigDigest digest = new ConfigDigest(SUMS, Optional.of(held));
     assertEquals(digest, roundTrip(digest));
     assertEquals(ConfigDigest.NONE, roundTrip(ConfigDigest.NONE));
@@ -47,10 +51,39 @@ class ConfigDigestFieldsTest {
         IntStream.rangeClosed(0, ConfigDigest.Held.SUMS_MAX)
             .mapToObj(i -> "n" + i)
             .collect(Collectors.toCollection(TreeSet::new));
-    ConfigDigest digest =
-        new ConfigDigest(
-            SUMS, Optional.of(new ConfigDigest.Held(many, new TreeSet<>(), new TreeSet<>())));
-    assertEquals("[*]", roundTrip(digest).held().orElseThrow().runs().toString());
+    TreeMap<String, String> roles = new TreeMap<>();
+    many.forEach(it -> roles.put(it, it));
+    ConfigDigest.Held sent =
+        new ConfigDigest.Held(
+            many,
+            new TreeSet<>(),
+            new TreeSet<>(),
+            new TreeSet<>(),
+            new ConfigDigest.Dependencies(roles, many));
+
+    ConfigDigest.Held read =
+        roundTrip(new ConfigDigest(SUMS, Optional.of(sent))).held().orElseThrow();
+
+    assertEquals("[*]", read.runs().toString());
+    assertEquals("{*=*}", read.dependencies().roles().toString());
+    assertEquals(ConfigDigest.Held.SUMS_MAX, read.dependencies().known().size());
+  }
+
+  @Test
+  void earlierReleaseMayHaveAnyGroupAndListsNoDependency() {
+    FieldMap map =
+        new FieldMap(
+            List.of(
+                Field.text("h4j_files", "haresources=abc"),
+                Field.text("h4j_runs", "abcdef"),
+                Field.text("h4j_wants", ""),
+                Field.text("h4j_lines", "123456")));
+
+    ConfigDigest.Held held = ConfigDigestFields.read(map).held().orElseThrow();
+
+    assertEquals(Optional.empty(), map.firstError());
+    assertTrue(ConfigDigest.Held.mayContain(held.groups(), "654321"));
+    assertEquals(ConfigDigest.Dependencies.NONE, held.dependencies());
   }
 
   @ParameterizedTest

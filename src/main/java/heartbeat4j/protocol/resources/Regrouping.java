@@ -47,8 +47,8 @@ final class Regrouping {
   /** By line, the resource that has to stop in another group before the line starts anything. */
   private final Map<GroupName, Resource> predecessors = new TreeMap<>();
 
-  /** By script, a stopping resource that no line names. A new one may replace it. */
-  private final Map<String, Resource> replaced = new TreeMap<>();
+  /** The stopping resources that no line names. A new one may replace them. */
+  private final List<Resource> replaced = new ArrayList<>();
 
   /** A resource that a reload has assigned to another line, and the group that still has it. */
   private record PendingMove(GroupName from, Resource resource) {}
@@ -501,15 +501,19 @@ final class Regrouping {
       return Optional.of(resource + " must first be stopped in its previous group");
     }
     boolean waits = heldBack.containsKey(group) && consistency.mayBeRunningOnPeer(group);
+    boolean repair =
+        holds(group, resource)
+            && !runners.get(group).anyUnstartedResourceMatches(resource::isSameAs);
     return exclusion
-        .startObstacle(resource)
+        .startObstacle(resource, repair)
         .or(() -> waits ? Optional.of("another node must stop it first") : Optional.empty())
         .map(reason -> "%s is not started: %s".formatted(resource, reason));
   }
 
   /** A service or disk starts after the one that it may replace has stopped. */
   private Optional<String> pendingStop(GroupName group, Resource resource) {
-    return Optional.ofNullable(predecessors.getOrDefault(group, replaced.get(resource.script())))
+    return Optional.ofNullable(predecessors.get(group))
+        .or(() -> replaced.stream().filter(it -> exclusion.mayReplace(resource, it)).findFirst())
         .filter(_ -> ResourceIdentity.isDependency(resource))
         .map(it -> "%s is not started: %s must stop first".formatted(resource, it));
   }
@@ -543,7 +547,7 @@ final class Regrouping {
           .filter(it -> !it.equals(name))
           .ifPresent(it -> predecessors.put(it, stopping.getFirst()));
       if (destination.isEmpty() && runner.stopsPromptly()) {
-        replaced.put(resource.script(), resource);
+        replaced.add(resource);
       }
     }
   }

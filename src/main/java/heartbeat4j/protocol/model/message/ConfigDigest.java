@@ -3,6 +3,7 @@ package heartbeat4j.protocol.model.message;
 import static heartbeat4j.protocol.model.Invariants.check;
 
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -35,8 +36,15 @@ public record ConfigDigest(SortedMap<String, String> sums, Optional<Held> held) 
    * @param runs resources that may be running on the sender
    * @param wants resources that the sender intends to start
    * @param lines the sender's haresources lines
+   * @param groups the names of its groups; {@link #MANY} from releases before 4.4.0
+   * @param dependencies {@link Dependencies#NONE} from releases before 4.4.0
    */
-  public record Held(SortedSet<String> runs, SortedSet<String> wants, SortedSet<String> lines) {
+  public record Held(
+      SortedSet<String> runs,
+      SortedSet<String> wants,
+      SortedSet<String> lines,
+      SortedSet<String> groups,
+      Dependencies dependencies) {
     /** The limit per set; a larger set is replaced by {@link #MANY}. */
     public static final int SUMS_MAX = 500;
 
@@ -47,6 +55,7 @@ public record ConfigDigest(SortedMap<String, String> sums, Optional<Held> held) 
       runs = wildcardIfOversized(runs);
       wants = wildcardIfOversized(wants);
       lines = wildcardIfOversized(lines);
+      groups = wildcardIfOversized(groups);
     }
 
     private static SortedSet<String> wildcardIfOversized(SortedSet<String> all) {
@@ -61,6 +70,28 @@ public record ConfigDigest(SortedMap<String, String> sums, Optional<Held> held) 
 
     public static boolean mayContain(SortedSet<String> sums, String sum) {
       return sums.contains(sum) || sums.contains(MANY);
+    }
+  }
+
+  /**
+   * The sender's services and disks, as checksums, by which a receiver finds those that may be its
+   * own under another name.
+   *
+   * @param roles the role of each one that may be running or is wanted; {@link Held#MANY} stands
+   *     for more than {@link Held#SUMS_MAX}
+   * @param known the resources and roles that were in one haresources with each of those; entries
+   *     beyond {@link Held#SUMS_MAX} are dropped, which can only delay a start
+   */
+  public record Dependencies(SortedMap<String, String> roles, SortedSet<String> known) {
+    public static final Dependencies NONE = new Dependencies(new TreeMap<>(), new TreeSet<>());
+
+    public Dependencies {
+      roles =
+          Collections.unmodifiableSortedMap(
+              new TreeMap<>(roles.size() > Held.SUMS_MAX ? Map.of(Held.MANY, Held.MANY) : roles));
+      known =
+          Collections.unmodifiableSortedSet(
+              new TreeSet<>(known.stream().limit(Held.SUMS_MAX).toList()));
     }
   }
 }

@@ -32,6 +32,16 @@ public record Group(GroupName name, List<NodeName> order, List<Resource> resourc
     return order.getFirst();
   }
 
+  /** The name in a pair's votes. Both nodes derive it even if their interface names differ. */
+  public GroupName nameInPair() {
+    Resource namingResource =
+        resources.stream()
+            .filter(it -> AddressArgument.of(it).isPresent())
+            .findFirst()
+            .orElse(resources.getFirst());
+    return new GroupName(namingResource.key().what());
+  }
+
   /** As a line of haresources. */
   public String toHaresourcesLine() {
     String texts = resources.stream().map(Resource::text).collect(Collectors.joining(" "));

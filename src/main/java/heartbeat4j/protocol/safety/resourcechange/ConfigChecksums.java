@@ -114,6 +114,11 @@ public final class ConfigChecksums {
         nodes + " " + name + " " + group.resources().stream().map(Resource::key).toList());
   }
 
+  /** Of the name by which votes refer to the group when it moves alone. */
+  static String nameChecksum(Policy policy, Group group) {
+    return checksum((policy.nodes().size() > 2 ? group.name() : group.nameInPair()).text());
+  }
+
   public static String checksum(String text) {
     byte[] bytes = new byte[2 * text.length()];
     for (int i = 0; i < text.length(); i++) {

@@ -57,6 +57,7 @@ public final class ConfigConsistency {
 
   private final Map<NodeName, Generation> generationsAtReload = new TreeMap<>();
   private final Map<GroupName, String> lineChecksums = new LinkedHashMap<>();
+  private final Map<GroupName, String> nameChecksums = new LinkedHashMap<>();
   private final Map<String, List<String>> checksumCache = new LinkedHashMap<>();
   private List<Peer> members = List.of();
   private Policy policy;
@@ -81,8 +82,10 @@ public final class ConfigConsistency {
     members = peers.stream().filter(peer -> changed.nodes().contains(peer.name())).toList();
     ownFiles = new ConfigDigest(ConfigChecksums.of(changed), Optional.empty());
     lineChecksums.clear();
+    nameChecksums.clear();
     for (Group line : changed.groups()) {
       lineChecksums.put(line.name(), ConfigChecksums.lineChecksum(changed, line));
+      nameChecksums.put(line.name(), ConfigChecksums.nameChecksum(changed, line));
     }
   }
 
@@ -124,6 +127,11 @@ public final class ConfigConsistency {
   /** The checksum of each line of this node's haresources. */
   public Map<GroupName, String> lineChecksums() {
     return lineChecksums;
+  }
+
+  /** The checksum of each group's name in the votes. */
+  Collection<String> nameChecksums() {
+    return nameChecksums.values();
   }
 
   /**
@@ -187,6 +195,16 @@ public final class ConfigConsistency {
     return !hasIdenticalFiles(peer)
         && !filesOf(peer).sums().isEmpty()
         && !haresourcesChecksum().equals(filesOf(peer).sums().get(ConfigDigest.GROUPS));
+  }
+
+  /** Whether the peer has reported that its haresources has no group of that name. */
+  public boolean lacksGroup(Peer peer, GroupName group) {
+    return hasDifferentHaresources(peer)
+        && nameChecksums.containsKey(group)
+        && filesOf(peer)
+            .held()
+            .filter(held -> !Held.mayContain(held.groups(), nameChecksums.get(group)))
+            .isPresent();
   }
 
   /** Whether the peer's haresources differs and it has not yet listed its resources. */

@@ -12,18 +12,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Mutual exclusion for single resources while haresources changes. Votes are cast for group names,
  * which protect a resource only if every node has it in the same group. The nodes therefore also
  * list the resources that they run and want, and a start waits until the peers have acknowledged
- * that list. The rules H1 to H8 are those of the protocol page; H6 is in {@code ReportRelay}.
+ * that list. The rules H1 to H9 are those of the protocol page; H6 is in {@code ReportRelay}.
  */
 public final class ResourceExclusion {
   private final ConfigConsistency consistency;
+  private final Replacements replacements;
 
   /** For each listed resource, the heartbeat since which it has been listed without a gap. */
   private final Map<String, Long> listedSince = new LinkedHashMap<>();
+
+  /** The same for the resources that are listed as running. */
+  private final Map<String, Long> runningSince = new LinkedHashMap<>();
 
   /** The resources that reloads have reassigned from the peer of a pair to this node. */
   private final Set<String> formerlyForeign = new TreeSet<>();
@@ -35,6 +40,7 @@ public final class ResourceExclusion {
 
   public ResourceExclusion(ConfigConsistency consistency) {
     this.consistency = consistency;
+    this.replacements = new Replacements(consistency.policy().groups());
   }
 
   public ConfigConsistency consistency() {
@@ -49,6 +55,7 @@ public final class ResourceExclusion {
     }
     sequenceAtReload = lastSequence;
     consistency.setPolicy(changed);
+    replacements.setLines(changed.groups());
   }
 
   private SortedSet<String> resourceSet(Policy policy, boolean local) {
@@ -63,8 +70,11 @@ public final class ResourceExclusion {
 
   /** Rule H1: lists every resource that the votes for its group may not protect. */
   public ConfigDigest buildHeartbeatDigest(LocalResources resources) {
-    if (resources.isRegrouping()
-        || consistency.anyLivePeerMatches(consistency::hasDifferentHaresources)) {
+    if (resources.isRegrouping()) {
+      return buildDigestWithResources(resources);
+    }
+    replacements.forgetRemovedResources();
+    if (consistency.anyLivePeerMatches(consistency::hasDifferentHaresources)) {
       return buildDigestWithResources(resources);
     }
     List<Resource> inherited = resources.inheritedResources();
@@ -78,7 +88,13 @@ public final class ResourceExclusion {
 
   private ConfigDigest buildDigest(List<Resource> running, List<Resource> wanted) {
     SortedSet<String> lines = new TreeSet<>(consistency.lineChecksums().values());
-    Held held = new Held(checksumsOf(running), checksumsOf(wanted), lines);
+    Held held =
+        new Held(
+            checksumsOf(running),
+            checksumsOf(wanted),
+            lines,
+            new TreeSet<>(consistency.nameChecksums()),
+            replacements.describe(running, wanted));
     return new ConfigDigest(consistency.ownFiles().sums(), Optional.of(held));
   }
 
@@ -93,21 +109,34 @@ public final class ResourceExclusion {
     lastSequence = sequence;
     SortedSet<String> listed = new TreeSet<>();
     files.held().ifPresent(held -> listed.addAll(held.runs()));
+    recordListing(runningSince, listed, sequence);
     files.held().ifPresent(held -> listed.addAll(held.wants()));
-    listedSince.keySet().retainAll(listed);
-    listed.forEach(checksum -> listedSince.putIfAbsent(checksum, sequence));
+    recordListing(listedSince, listed, sequence);
+  }
+
+  private static void recordListing(Map<String, Long> since, Set<String> listed, long sequence) {
+    since.keySet().retainAll(listed);
+    listed.forEach(checksum -> since.putIfAbsent(checksum, sequence));
   }
 
   // ---- starts ----
 
-  /** Why the resource must not be started here now, as a clause. */
-  public Optional<String> startObstacle(Resource resource) {
+  /**
+   * Why the resource must not be started here now, as a clause.
+   *
+   * @param repair the resource has run here since its group was acquired, so it replaces nothing
+   */
+  public Optional<String> startObstacle(Resource resource, boolean repair) {
     for (Peer peer : consistency.livePeers()) {
+      Optional<Obstacle> obstacle = Optional.empty();
       for (String checksum : consistency.checksumsOf(resource)) {
-        Optional<Obstacle> obstacle = findObstacle(peer, checksum);
-        if (obstacle.isPresent()) {
-          return obstacle.map(it -> it.format.formatted(peer.name()));
-        }
+        obstacle = obstacle.or(() -> findObstacle(peer, checksum));
+      }
+      if (obstacle.isEmpty() && !repair) {
+        obstacle = Obstacle.MAY_REPLACE.when(mayReplaceResourceOf(peer, resource));
+      }
+      if (obstacle.isPresent()) {
+        return obstacle.map(it -> it.format.formatted(peer.name()));
       }
     }
     return Optional.empty();
@@ -132,9 +161,39 @@ public final class ResourceExclusion {
         || last.acknowledged() < listedSince.getOrDefault(checksum, Long.MAX_VALUE)) {
       return Optional.of(Obstacle.START_UNACKNOWLEDGED);
     }
-    boolean peerHasPriority = peer.name().compareTo(consistency.policy().self()) < 0;
-    return Obstacle.CLAIMED.when(
-        last.mayRun(checksum) || (peerHasPriority && last.mayWant(checksum)));
+    return Obstacle.CLAIMED.when(claimsOf(peer, checksum).test(checksum));
+  }
+
+  /**
+   * Selects the peer's resources that take precedence over the local one with this checksum: those
+   * that the peer may run and, if it has the lower name, those that it wants. A peer that knows the
+   * local one to be running starts nothing in its place, so its wishes no longer count.
+   */
+  private Predicate<String> claimsOf(Peer peer, String checksum) {
+    ConfigConsistency.PeerFiles last = consistency.lastHeartbeatOf(peer);
+    boolean wishesCount =
+        peer.name().compareTo(consistency.policy().self()) < 0
+            && last.acknowledged() < runningSince.getOrDefault(checksum, Long.MAX_VALUE);
+    return other -> last.mayRun(other) || (wishesCount && last.mayWant(other));
+  }
+
+  private boolean mayReplaceResourceOf(Peer peer, Resource resource) {
+    return consistency
+        .filesOf(peer)
+        .held()
+        .filter(_ -> !consistency.hasOneWayLink(peer))
+        .filter(
+            held ->
+                replacements.mayReplaceAny(
+                    resource,
+                    held.dependencies(),
+                    claimsOf(peer, consistency.checksumsOf(resource).getLast())))
+        .isPresent();
+  }
+
+  /** Rule H9 on this node: whether the resource has to wait for the stop of a removed one. */
+  public boolean mayReplace(Resource resource, Resource removed) {
+    return replacements.mayReplace(resource, removed);
   }
 
   /**
@@ -163,7 +222,10 @@ public final class ResourceExclusion {
     CLAIMED("%s claims it under a different haresources"),
 
     /** Rule H7: the peer lists nothing, and may still have the former file. */
-    FORMERLY_FOREIGN("it belonged to %s before the reload; restart heartbeat there");
+    FORMERLY_FOREIGN("it belonged to %s before the reload; restart heartbeat there"),
+
+    /** Rule H9: the peer has a service or disk that may be the same one under another name. */
+    MAY_REPLACE("it may replace a service or disk that %s must stop first");
 
     private final String format;
 

@@ -3,10 +3,8 @@ package heartbeat4j.protocol.safety.voting;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.policy.GroupMoves;
 import heartbeat4j.protocol.model.policy.Policy;
-import heartbeat4j.protocol.model.resource.AddressArgument;
 import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
-import heartbeat4j.protocol.model.resource.Resource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -112,12 +110,7 @@ public record Bundle(
     if (policy.movesWholeResourceSets()) {
       return new GroupName(NODE_SET_PREFIX + group.preferredNode());
     }
-    Resource namingResource =
-        group.resources().stream()
-            .filter(it -> AddressArgument.of(it).isPresent())
-            .findFirst()
-            .orElse(group.resources().getFirst());
-    return new GroupName(namingResource.key().what());
+    return group.nameInPair();
   }
 
   private static List<NodeName> ownerOrderInPair(Policy policy, NodeName preferred) {
