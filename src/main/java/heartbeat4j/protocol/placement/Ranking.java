@@ -24,10 +24,21 @@ public record Ranking(Electorate electorate, Eligibility eligibility) {
           new Placement.Candidate(
               node,
               owns,
-              eligibility.ineligibilityReason(now, node, claim),
+              reasonNotToMoveTo(now, node, claim),
               electorate.healthPenaltyOf(node, claim)));
     }
     return new Placement(candidates);
+  }
+
+  /**
+   * A peer that lacks the group cannot accept a handover. It still gets its turn at an unowned
+   * group, because it may be about to load the same haresources.
+   */
+  private Optional<String> reasonNotToMoveTo(Moment now, NodeName node, ClaimState claim) {
+    Optional<String> reason = eligibility.ineligibilityReason(now, node, claim);
+    return reason.isEmpty() && electorate.lacksBundle(node, claim)
+        ? Optional.of("does not have the group in its haresources")
+        : reason;
   }
 
   /** See {@link Placement#chooseOwner}. */

@@ -73,10 +73,8 @@ public final class RequestSchedule {
         everHeld
             ? ranking.countBetterEligibleNodes(now, claim)
             : ranking.countBetterNodesAtColdStart(now, claim);
-    // Only an eligible peer with a higher priority is sure not to wait for this node in turn.
-    if (nodesAhead > 0
-        && electorate.mayPeerHaveOtherGroups()
-        && ranking.countBetterEligibleNodes(now, claim) > 0) {
+    // A peer with other lines may not know an empty resource set, and could never take it back.
+    if (nodesAhead > 0 && claim.bundle().isEmpty() && electorate.mayPeerHaveOtherGroups()) {
       return Moment.NEVER;
     }
     return unownedSince.plus(Durations.multiply(electorate.voteTimeout(), nodesAhead));

@@ -1,5 +1,6 @@
 package heartbeat4j.protocol.safety.voting;
 
+import heartbeat4j.protocol.membership.Peer;
 import heartbeat4j.protocol.membership.Transmitter;
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Generation;
@@ -122,6 +123,19 @@ public final class Electorate {
     return consistency.hasDifferentHaresources(target.peer())
         && !claim.activeResources().isEmpty()
         && consistency.resourcesAlsoActiveOn(target.peer(), claim.activeResources()).isEmpty();
+  }
+
+  /**
+   * Whether the node is a peer that has none of the bundle's groups in its haresources, and does
+   * not run their active resources under other names either.
+   */
+  public boolean lacksBundle(NodeName node, ClaimState claim) {
+    if (policy.movesWholeResourceSets() || claim.bundle().isEmpty() || node.equals(self())) {
+      return false;
+    }
+    Peer target = peer(node).peer();
+    return claim.bundle().allGroupsMatch(group -> consistency.lacksGroup(target, group))
+        && consistency.resourcesAlsoActiveOn(target, claim.activeResources()).isEmpty();
   }
 
   public boolean isWillingToOwnGroups() {
