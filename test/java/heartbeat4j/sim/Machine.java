@@ -448,6 +448,7 @@ final class Machine {
     stopOrder.onFileWritten(groups);
     world.setGroups(groups);
     input(engine -> engine.reload(moment(), world.engineConfig(index)));
+    input(engine -> world.changes().load(this, engine));
   }
 
   /** This machine's own ha.cf, if it does not use that of the whole simulated cluster. */

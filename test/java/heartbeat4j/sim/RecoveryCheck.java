@@ -89,7 +89,8 @@ final class RecoveryCheck {
 
   private boolean canRun(Group group, List<Machine> up) {
     return (!world.clusterSetup().requiresMajority() || 2 * up.size() > world.machines().size())
-        && world.eligibleOwners(group).stream().anyMatch(up::contains);
+        && world.eligibleOwners(group).stream()
+            .anyMatch(it -> up.contains(it) && world.changes().hasNewestDefinition(it, group));
   }
 
   private void count(Group group, long nanos) {

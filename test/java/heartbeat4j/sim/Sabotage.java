@@ -3,6 +3,8 @@ package heartbeat4j.sim;
 /** A safety rule broken on purpose, to prove that the simulator detects it. */
 enum Sabotage {
   NONE,
+  /** The daemons learn nothing about applied changes and the files beyond haresources. */
+  MISSED_CHANGES_ARE_IGNORED,
   /** A restarted daemon reuses its previous generation. */
   GENERATION_STANDS_STILL,
   /** The daemon's clock does not run while its machine is suspended. */

@@ -47,6 +47,7 @@ class SabotageTest {
       names = {
         "NONE",
         "MEMBER_LIST_IS_FORGOTTEN",
+        "MISSED_CHANGES_ARE_IGNORED",
         "WITNESS_IS_NOT_FENCED",
         "LEASE_IS_NOT_AWAITED",
         "RESTART_KEEPS_WITHOUT_ASKING",

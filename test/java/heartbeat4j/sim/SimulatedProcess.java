@@ -26,6 +26,7 @@ import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.FenceResult;
 import heartbeat4j.protocol.model.step.MemberState;
+import heartbeat4j.protocol.model.step.NewerChange;
 import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.model.step.StateChange;
 import heartbeat4j.protocol.model.step.TakeoverWaits;
@@ -155,6 +156,7 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
     for (Group left : machine.marks().values()) {
       engine().ifPresent(it -> it.onAddressEvent(now(), machine.leases().adopt(left)));
     }
+    engine().ifPresent(it -> world.changes().load(machine, it));
     program.timePassed(machine.moment());
     engine().ifPresent(it -> it.setBuiltInAddresses(machine.moment(), BUILT_IN));
     scheduleWake();
@@ -407,6 +409,16 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   @Override
   public AdminState storedAdminState() {
     return machine.admin().read();
+  }
+
+  @Override
+  public void storeNewerChange(Optional<NewerChange> change) {
+    world.changes().store(machine, change);
+  }
+
+  @Override
+  public Optional<NewerChange> storedNewerChange() {
+    return world.changes().stored(machine);
   }
 
   @Override

@@ -39,6 +39,7 @@ final class Verifier {
   private final OutsideWorld outside;
   private final AdminSafety admin;
   private final RequiredCheckSafety requiredChecks;
+  private final OutdatedNodeCheck outdatedNodes;
   private final ModelConformance model;
   private final VerdictCheck verdicts;
   private Consumer<Operation> observer = _ -> {};
@@ -51,6 +52,7 @@ final class Verifier {
     this.outside = new OutsideWorld(world);
     this.admin = new AdminSafety(world);
     this.requiredChecks = new RequiredCheckSafety(world);
+    this.outdatedNodes = new OutdatedNodeCheck(world);
     this.model = new ModelConformance(world);
     this.history = new ActivityHistory(world);
     this.verdicts = new VerdictCheck(world, reception, history);
@@ -90,6 +92,10 @@ final class Verifier {
 
   RequiredCheckSafety requiredChecks() {
     return requiredChecks;
+  }
+
+  OutdatedNodeCheck outdatedNodes() {
+    return outdatedNodes;
   }
 
   ModelConformance model() {
@@ -136,6 +142,7 @@ final class Verifier {
   /** A heartbeat reached a daemon. */
   void onHeartbeatReceived(Machine by, int from, long heartbeat) {
     reception.onHeartbeatReceived(by, world.machines().get(from), heartbeat);
+    outdatedNodes.onHeartbeatReceived(by, world.machines().get(from));
   }
 
   void onDaemonStarted(Machine machine) {
@@ -172,6 +179,7 @@ final class Verifier {
     requiredChecks.onScriptLaunched(machine, group, slot, verb);
     if (verb == Verb.START) {
       guarantee.onStartLaunched(machine, slot);
+      outdatedNodes.onStartLaunched(machine, slot);
       moveRate.onStartLaunched(machine, slot, world.now());
       machine.stopOrder().onStartLaunched(slot);
     } else if (verb == Verb.STOP) {

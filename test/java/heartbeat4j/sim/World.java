@@ -64,6 +64,7 @@ final class World {
   private List<Group> groups;
   private final SimulatedNetwork network;
   private final Verifier verifier;
+  private final AppliedChanges changes = new AppliedChanges(this);
   private final Faults faults;
   private final Sabotage sabotage;
   private PlacementFactory placement = PlacementFactory.STANDARD;
@@ -455,6 +456,10 @@ final class World {
 
   SimulatedNetwork network() {
     return network;
+  }
+
+  AppliedChanges changes() {
+    return changes;
   }
 
   Verifier verifier() {

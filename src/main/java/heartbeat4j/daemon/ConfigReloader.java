@@ -7,6 +7,7 @@ import heartbeat4j.config.model.Heartbeat3Notes;
 import heartbeat4j.config.model.StartupSettings;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.config.ConfigProblemLog;
+import heartbeat4j.daemon.config.LoadedChangeReader;
 import heartbeat4j.daemon.config.LoadedFiles;
 import heartbeat4j.daemon.control.ControlAnswer;
 import heartbeat4j.daemon.control.RuntimePaths;
@@ -22,6 +23,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.Notice;
 import heartbeat4j.protocol.model.policy.Policy;
+import heartbeat4j.protocol.model.step.LoadedChange;
 import heartbeat4j.protocol.node.InterruptingReload;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +80,10 @@ final class ConfigReloader {
       context.eventLoop().post(_ -> reply.accept(refuse(NO_THREADS)));
       return;
     }
+    RuntimePaths paths = context.options().paths();
+    Optional<LoadedChange> change =
+        disk.usableConfiguration()
+            .map(it -> LoadedChangeReader.read(paths.configuration(), paths.state(), it.policy()));
     CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
     context
         .eventLoop()
@@ -87,10 +93,12 @@ final class ConfigReloader {
                   mayBegin.getAsBoolean()
                       ? applyOrRefuse(engine, disk, requestedAt)
                       : new ControlAnswer.Refused("cancelled"));
+              if (answer.join() instanceof ControlAnswer.Ok) {
+                engine.setLoadedChange(context.now(), change.orElseThrow());
+              }
               reply.accept(answer.join());
             });
     if (answer.join() instanceof ControlAnswer.Ok) {
-      RuntimePaths paths = context.options().paths();
       new LoadedFiles(paths.configuration(), paths.state()).saveAfterReload();
     }
   }

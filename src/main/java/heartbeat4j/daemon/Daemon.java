@@ -11,6 +11,7 @@ import heartbeat4j.config.model.Configuration;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.config.ConfigProblemLog;
 import heartbeat4j.daemon.config.ConfigReader;
+import heartbeat4j.daemon.config.LoadedChangeReader;
 import heartbeat4j.daemon.config.LoadedFiles;
 import heartbeat4j.daemon.control.ControlServer;
 import heartbeat4j.daemon.control.RuntimePaths;
@@ -33,6 +34,7 @@ import heartbeat4j.protocol.model.Generation;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeUuid;
 import heartbeat4j.protocol.model.resource.Group;
+import heartbeat4j.protocol.model.step.LoadedChange;
 import heartbeat4j.protocol.resources.address.AddressEvent;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,6 +119,9 @@ public final class Daemon {
     requireAllThreads();
     // Only now, so that a refused start leaves no copy.
     new LoadedFiles(options.paths().configuration(), options.paths().state()).saveAtStart();
+    LoadedChange change =
+        LoadedChangeReader.read(
+            options.paths().configuration(), options.paths().state(), configuration.policy());
     // All slow steps come before the engine first reads the clock.
     enableRealtime(context);
     components.auxiliaryServices().watchdog().open();
@@ -140,6 +145,7 @@ public final class Daemon {
             leftRunning,
             effects);
     adopted.forEach(event -> engine.onAddressEvent(context.now(), event));
+    engine.setLoadedChange(context.now(), change);
     return runEventLoop(context, components, engine, configuration);
   }
 

@@ -17,6 +17,7 @@ import heartbeat4j.linux.process.HookRunner;
 import heartbeat4j.linux.state.AdminStateFile;
 import heartbeat4j.linux.state.GenerationFile;
 import heartbeat4j.linux.state.MembersFile;
+import heartbeat4j.linux.state.NewerChangeFile;
 import heartbeat4j.linux.state.PeerGenerationsFile;
 import heartbeat4j.linux.state.RestartStateFile;
 import heartbeat4j.linux.state.TakeoverWaitFile;
@@ -40,6 +41,7 @@ import heartbeat4j.protocol.model.step.AdminState;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.MemberState;
+import heartbeat4j.protocol.model.step.NewerChange;
 import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.model.step.StateChange;
 import heartbeat4j.protocol.model.step.TakeoverWaits;
@@ -75,6 +77,7 @@ final class RealEffects implements Effects {
   private final ResourceExecutor resources;
   private final PeerGenerationsFile peerGenerations;
   private final AdminStateFile adminState;
+  private final NewerChangeFile newerChange;
   private final MembersFile members;
   private final Message.Text version = PeerVersion.toMessageField(Version.text());
   private long lastRequest;
@@ -92,6 +95,7 @@ final class RealEffects implements Effects {
     Executor writer = Threads.serial("state-files").prestarted();
     Consumer<String> errors = reason -> context.log(Notice.Level.ERROR, reason);
     this.peerGenerations = new PeerGenerationsFile(state, writer, errors);
+    this.newerChange = new NewerChangeFile(state, writer, errors);
     this.adminState = new AdminStateFile(state, writer, errors);
     this.members = new MembersFile(state, writer, errors);
     this.clients = new ClientApiAdapter(context, components::buildStatus);
@@ -216,6 +220,16 @@ final class RealEffects implements Effects {
   }
 
   @Override
+  public void storeNewerChange(Optional<NewerChange> change) {
+    newerChange.storeAsync(change);
+  }
+
+  @Override
+  public Optional<NewerChange> storedNewerChange() {
+    return newerChange.lastStored();
+  }
+
+  @Override
   public void storeTakeoverWait(TakeoverWaits waits) {
     if (takeoverWaitFile().write(waits) instanceof Outcome.Failed(String reason)) {
       context.log(Notice.Level.ERROR, reason);
@@ -289,6 +303,7 @@ final class RealEffects implements Effects {
     Moment now = context.now();
     members.retryFailedWrite(now);
     adminState.retryFailedWrite(now);
+    newerChange.retryFailedWrite(now);
     peerGenerations.retryFailedWrite(now);
   }
 

@@ -16,6 +16,7 @@ import heartbeat4j.protocol.model.step.AdminState;
 import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.MemberState;
+import heartbeat4j.protocol.model.step.NewerChange;
 import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.model.step.StateChange;
 import heartbeat4j.protocol.model.step.TakeoverWaits;
@@ -103,6 +104,14 @@ public interface Effects {
   /** The state last stored, with the elapsed time subtracted from its timed settings. */
   default AdminState storedAdminState() {
     return AdminState.NONE;
+  }
+
+  /** See {@link Action.StoreNewerChange}. */
+  default void storeNewerChange(Optional<NewerChange> change) {}
+
+  /** The change last stored by this daemon or a previous one. */
+  default Optional<NewerChange> storedNewerChange() {
+    return Optional.empty();
   }
 
   /** See {@link Action.StoreTakeoverWait}. */

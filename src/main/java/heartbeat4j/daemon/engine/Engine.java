@@ -27,6 +27,7 @@ import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.FenceResult;
 import heartbeat4j.protocol.model.step.HostEvidence;
+import heartbeat4j.protocol.model.step.LoadedChange;
 import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.node.Node;
 import heartbeat4j.protocol.ownership.ClusterSnapshot;
@@ -65,6 +66,7 @@ public final class Engine implements EventLoop.Driven {
   private Node node;
   private List<Check> interfaceChecks = List.of();
   private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
+  private Optional<LoadedChange> loadedChange = Optional.empty();
   private Message lastUnstamped;
   private Message lastStamped;
   private boolean ended;
@@ -110,6 +112,7 @@ public final class Engine implements EventLoop.Driven {
     node.onDaemonStarted(now, effects.wallSeconds());
     node.restorePersistentState(
         now, effects.storedPeerGenerations(), effects.storedAdminState(), effects.storedMembers());
+    node.restoreNewerChange(effects.storedNewerChange());
     effects
         .takeRestartState()
         .filter(it -> !now.hasReached(it.until()))
@@ -268,6 +271,12 @@ public final class Engine implements EventLoop.Driven {
   public void setInterfaceChecks(Moment now, List<Check> checks) {
     interfaceChecks = checks;
     step(now, new Event.AddressInterfaces(checks));
+  }
+
+  /** Reports the files that the daemon has read; call first, and after each {@link #reload}. */
+  public void setLoadedChange(Moment now, LoadedChange change) {
+    loadedChange = Optional.of(change);
+    step(now, new Event.ChangeLoaded(change));
   }
 
   /** Sets which address scripts the built-in implementation replaces. */
@@ -722,11 +731,13 @@ public final class Engine implements EventLoop.Driven {
     node.continueFrom(previous);
     node.restorePersistentState(
         now, effects.storedPeerGenerations(), effects.storedAdminState(), effects.storedMembers());
+    node.restoreNewerChange(effects.storedNewerChange());
     addresses.reconfigure(node, config.policy(), config.addresses());
     return previous;
   }
 
   private void startNode(Moment now) {
+    loadedChange.ifPresent(it -> setLoadedChange(now, it));
     setInterfaceChecks(now, interfaceChecks);
     setBuiltInAddresses(now, builtIn);
     onTimePassed(now);

@@ -7,11 +7,13 @@ import heartbeat4j.protocol.model.message.AddressReport;
 import heartbeat4j.protocol.model.message.Body;
 import heartbeat4j.protocol.model.message.ConfigDigest;
 import heartbeat4j.protocol.model.message.FencingState;
+import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.message.HealthReport;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.ownership.HeartbeatSource;
 import heartbeat4j.protocol.ownership.LocalCondition;
 import heartbeat4j.protocol.resources.Checks;
+import heartbeat4j.protocol.resources.MissedChanges;
 import heartbeat4j.protocol.resources.ResourceTable;
 import heartbeat4j.protocol.resources.StopFailures;
 import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
@@ -51,9 +53,11 @@ final class HeartbeatBuilder {
     int health = condition.health().score();
     Duration deadtime = condition.health().deadtimeWithWarmUp(policy.timing().deadtime());
     Checks checks = condition.checks();
+    MissedChanges changes = condition.missedChanges();
+    HealthPenalty penalty = changes.outdatedNodes().restrict(policy.self(), checks.penalty());
     HealthReport baseReport =
         new HealthReport(
-            health, Holdings.NONE, Optional.empty(), checks.penalty(), checks.isAnyUndecided(now));
+            health, Holdings.NONE, Optional.empty(), penalty, checks.isAnyUndecided(now));
     Body.Status heartbeat =
         restart.withExtendedTimeouts(
             ownership
@@ -68,7 +72,8 @@ final class HeartbeatBuilder {
                         stopFailures.requestsOwnFencing(),
                         ownership.fences().peerFencingStates(),
                         condition.selfFence().state()))
-                .withConfigDigest(configDigest()));
+                .withConfigDigest(configDigest())
+                .withChange(changes.buildReport()));
     heartbeat
         .deadtimeMillis()
         .ifPresent(

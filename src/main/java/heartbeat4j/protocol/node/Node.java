@@ -41,7 +41,9 @@ import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.FenceId;
 import heartbeat4j.protocol.model.step.FenceResult;
 import heartbeat4j.protocol.model.step.HostEvidence;
+import heartbeat4j.protocol.model.step.LoadedChange;
 import heartbeat4j.protocol.model.step.MemberState;
+import heartbeat4j.protocol.model.step.NewerChange;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.model.step.RequestId;
 import heartbeat4j.protocol.model.step.StateChange;
@@ -246,6 +248,11 @@ public final class Node implements ClusterView {
     condition.admin().restore(now, admin);
   }
 
+  /** Restores what earlier generations have learnt about a change; call before the first step. */
+  public void restoreNewerChange(Optional<NewerChange> stored) {
+    condition.missedChanges().restore(stored);
+  }
+
   /**
    * Continues a planned restart; call after {@link #restorePersistentState} and before the first
    * step.
@@ -343,6 +350,8 @@ public final class Node implements ClusterView {
       case Event.ClientQueried(NodeName node, String client, String asker) ->
           membership.sendTo(node, new Body.ClientQuery(client, asker));
       case Event.PolicyChanged(Policy changed) -> changePolicy(now, changed);
+      case Event.ChangeLoaded(LoadedChange change) ->
+          condition.missedChanges().onFilesLoaded(change);
       case Event.NodeListChanging _ -> {}
       case Event.ShutdownRequested(String reason) -> ownership.beginShutdown(reason);
     }
@@ -479,6 +488,7 @@ public final class Node implements ClusterView {
         if (ownership.isMember(peer)) {
           ownership.onPeerGenerationChanged(peer, change);
           ipfail.onPeerGenerationChanged(change);
+          condition.missedChanges().onMessage(now, peer, message);
           peer.adminReport().ifPresent(report -> condition.admin().mergePeerSettings(now, report));
         }
         if (toUs) {

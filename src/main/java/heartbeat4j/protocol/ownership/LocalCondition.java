@@ -11,6 +11,7 @@ import heartbeat4j.protocol.model.step.Event;
 import heartbeat4j.protocol.model.step.Outbox;
 import heartbeat4j.protocol.resources.Checks;
 import heartbeat4j.protocol.resources.FailbackSchedule;
+import heartbeat4j.protocol.resources.MissedChanges;
 import heartbeat4j.protocol.resources.ResourceTable;
 import heartbeat4j.protocol.resources.admin.Administration;
 import heartbeat4j.protocol.safety.fencing.SelfFence;
@@ -19,7 +20,7 @@ import java.util.List;
 
 /**
  * The local state that ownership decisions depend on: health, watchdog, admin settings and any
- * change of the members.
+ * change of the members or of the files.
  */
 public record LocalCondition(
     LocalHealth health,
@@ -28,7 +29,8 @@ public record LocalCondition(
     FailbackSchedule failbackSchedule,
     SelfFence selfFence,
     Administration admin,
-    MemberChange memberChange) {
+    MemberChange memberChange,
+    MissedChanges missedChanges) {
   public static LocalCondition of(
       Moment now,
       Policy policy,
@@ -44,7 +46,8 @@ public record LocalCondition(
         new FailbackSchedule(policy.health()),
         new SelfFence(now, policy, resources, outbox),
         new Administration(policy, peers, resources, outbox),
-        new MemberChange(now, policy, transmitter, outbox));
+        new MemberChange(now, policy, transmitter, outbox),
+        new MissedChanges(policy, peers, resources, outbox));
   }
 
   /** Whether the event reports a check result or a setting that this node already has. */
@@ -63,5 +66,6 @@ public record LocalCondition(
     selfFence.setPolicy(changed);
     admin.setPolicy(now, changed);
     memberChange.setPolicy(changed);
+    missedChanges.setPolicy(changed);
   }
 }

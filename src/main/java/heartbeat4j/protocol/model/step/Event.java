@@ -74,6 +74,9 @@ public sealed interface Event {
     }
   }
 
+  /** Sent first in each generation, and after each reload. */
+  record ChangeLoaded(LoadedChange change) implements Event {}
+
   /** Sent on each change; until the first one, all addresses are handled by their scripts. */
   record AddressesBuiltIn(BuiltInAddresses addresses) implements Event {}
 
