@@ -58,7 +58,11 @@ final class LocalReporter {
   }
 
   ServiceReport buildReport(Moment now, Policy policy, ReportLayout layout) {
-    HealthPenalty penalty = condition.checks().penaltyWithoutColocation();
+    HealthPenalty penalty =
+        condition
+            .missedChanges()
+            .outdatedNodes()
+            .restrict(policy.self(), condition.checks().penaltyWithoutColocation());
     GroupCondition readiness = takeoverReadiness(now, policy);
     List<GroupCondition> groups = new ArrayList<>();
     List<ServiceReport.Script> scripts = new ArrayList<>();

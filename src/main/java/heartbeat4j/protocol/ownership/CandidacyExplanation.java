@@ -83,6 +83,7 @@ record CandidacyExplanation(
             .map(PeerOwnershipState::name)
             .filter(candidacy.claim()::mayBeOwnedBy)
             .filter(it -> electorate.failsRequiredCheck(it, candidacy.claim()))
+            .filter(it -> !electorate.isOutdatedFor(it, candidacy.claim()))
             .map(NodeName::text)
             .collect(Collectors.joining(", "));
     return names.isEmpty() ? "" : "a required health check is failing on " + names;

@@ -5,6 +5,7 @@ import heartbeat4j.protocol.model.message.HealthPenalty;
 import heartbeat4j.protocol.model.policy.Timing;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.step.Event;
+import heartbeat4j.protocol.resources.OutdatedNodes;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 import heartbeat4j.protocol.safety.voting.Phase;
 import java.util.Collection;
@@ -31,6 +32,7 @@ final class DirtyGroups {
       boolean blocksStarts,
       boolean evictsGroups,
       HealthPenalty ownPenalty,
+      OutdatedNodes outdated,
       List<PeerOwnershipState.Summary> members) {}
 
   private final Set<GroupName> marked = new LinkedHashSet<>();
@@ -43,6 +45,7 @@ final class DirtyGroups {
           /* blocksStarts= */ false,
           /* evictsGroups= */ false,
           HealthPenalty.NONE,
+          OutdatedNodes.NONE,
           List.of());
 
   /** Set by an event that may affect any group; cleared by the next evaluation. */

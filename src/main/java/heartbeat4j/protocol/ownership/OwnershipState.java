@@ -71,6 +71,7 @@ public final class OwnershipState {
       }
     }
     obstacles.addAll(context.mismatches().describe());
+    policy.nodes().forEach(it -> electorate.outdatedNodes().describe(it).ifPresent(obstacles::add));
     List<Claim> claims = new ArrayList<>();
     for (Candidacy candidacy : candidacies.all()) {
       claims.add(captureClaim(now, candidacy, obstacles));
@@ -233,7 +234,8 @@ public final class OwnershipState {
   }
 
   private Optional<String> requiredCheckReason(NodeName node, GroupName group) {
-    return Optional.of(Eligibility.FAILS_REQUIRED_CHECK)
+    boolean outdated = electorate.outdatedNodes().bars(node, group);
+    return Optional.of(outdated ? Eligibility.IS_OUTDATED : Eligibility.FAILS_REQUIRED_CHECK)
         .filter(_ -> table.voting().adminRules().mustStopForRequiredCheck(node, group));
   }
 

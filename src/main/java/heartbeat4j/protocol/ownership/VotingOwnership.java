@@ -389,6 +389,8 @@ public final class VotingOwnership implements OwnershipProtocol {
     syncBundles();
     joinIfReady(communicationUp);
     electorate.updateLocalView(isWillingToOwnGroups(), checks.penalty());
+    electorate.setOutdatedNodes(
+        context.condition().missedChanges().evaluate(now, candidacies::ownedGroups));
     evaluateTiebreak();
     applyAdminSettings();
     if (phase() instanceof Phase.Init
@@ -490,6 +492,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         electorate.memberChange().blocksStarts(),
         electorate.memberChange().mustReleaseAllGroups(),
         electorate.ownPenalty(),
+        electorate.outdatedNodes(),
         electorate.peers().stream().map(member -> member.summaryForChangeDetection(now)).toList());
   }
 

@@ -1,6 +1,7 @@
 package heartbeat4j.protocol.placement;
 
 import heartbeat4j.protocol.membership.LocalHealth;
+import heartbeat4j.protocol.model.Formats;
 import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.HealthPenalty;
@@ -54,6 +55,12 @@ public final class HealthComparison {
 
   /** A clause that lists this node's health problems for the bundle; may be empty. */
   public String describeLocalProblems(ClaimState claim) {
+    return Formats.joinClauses(
+        electorate.isOutdatedFor(electorate.self(), claim) ? "this node is outdated" : "",
+        describeFailingChecks(claim));
+  }
+
+  private String describeFailingChecks(ClaimState claim) {
     if (electorate.ownPenalty().isNone()) {
       return "";
     }

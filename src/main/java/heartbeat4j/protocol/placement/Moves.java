@@ -22,6 +22,7 @@ import heartbeat4j.protocol.safety.voting.Bundle;
 import heartbeat4j.protocol.safety.voting.Candidacy;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.Eligibility;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 import heartbeat4j.protocol.safety.voting.Phase;
 import heartbeat4j.protocol.safety.voting.Voting;
@@ -131,10 +132,11 @@ public final class Moves {
   private Optional<String> requiredCheckRefusal(List<ClaimState> moved, NodeName to) {
     String text =
         "%1$s cannot take %2$s: a required health check is failing; run ha status on %1$s";
+    String outdated = "%s cannot take %s: it " + Eligibility.IS_OUTDATED;
     return moved.stream()
         .filter(it -> electorate.failsRequiredCheck(to, it))
         .findFirst()
-        .map(it -> text.formatted(to, it.bundle()));
+        .map(it -> (electorate.isOutdatedFor(to, it) ? outdated : text).formatted(to, it.bundle()));
   }
 
   /**

@@ -12,6 +12,7 @@ import heartbeat4j.protocol.resources.GroupRunner;
 import heartbeat4j.protocol.safety.voting.Candidacy;
 import heartbeat4j.protocol.safety.voting.ClaimState;
 import heartbeat4j.protocol.safety.voting.Electorate;
+import heartbeat4j.protocol.safety.voting.Eligibility;
 import heartbeat4j.protocol.safety.voting.PeerOwnershipState;
 import java.time.Duration;
 import java.util.Optional;
@@ -222,6 +223,7 @@ public final class Preemption {
             ? health
                 .optionalMoveObstacle(now, to)
                 .or(() -> health.pingObstacle(to, MoveReason.FAILBACK))
+                .or(() -> outdatedTargetReason(to))
                 .or(() -> findReasonTargetCannotStart(now, to))
                 .or(() -> findReasonStartWouldBeDelayed(now))
                 .or(
@@ -238,6 +240,12 @@ public final class Preemption {
             manualPlacement.isExpired()
                 ? "its placement on this node has expired"
                 : "auto_failback: preferred node %s is available again".formatted(to)));
+  }
+
+  private Optional<String> outdatedTargetReason(NodeName to) {
+    return electorate.outdatedNodes().contains(to)
+        ? Optional.of(to + " " + Eligibility.IS_OUTDATED)
+        : Optional.empty();
   }
 
   /** Why the target might not be elected or not start the group, which would stay stopped. */

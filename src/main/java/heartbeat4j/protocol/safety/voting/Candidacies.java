@@ -107,7 +107,7 @@ public final class Candidacies {
   }
 
   /** The groups of the bundles that this node owns. */
-  List<GroupName> ownedGroups() {
+  public List<GroupName> ownedGroups() {
     return all().stream()
         .filter(it -> it.stance() == Stance.OWNING)
         .flatMap(it -> it.bundle().groupNames().stream())

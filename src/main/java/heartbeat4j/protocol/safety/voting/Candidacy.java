@@ -315,8 +315,11 @@ public final class Candidacy {
     } else if (electorate.memberChange().mustReleaseAllGroups()) {
       releaseWithoutHandover(now, OwnershipReason.CONFIGURATION, "ha.cf makes this node a witness");
     } else if (voting.eligibility().isBarred(now, electorate.self(), claim)) {
-      release(
-          now, chooseHandover(now), OwnershipReason.HEALTH, "a required health check is failing");
+      String reason =
+          electorate.isOutdatedFor(electorate.self(), claim)
+              ? "this node is outdated"
+              : "a required health check is failing";
+      release(now, chooseHandover(now), OwnershipReason.HEALTH, reason);
     } else if (electorate.isWillingToOwnGroups()) {
       releaseWithoutHandover(now, OwnershipReason.CONFIGURATION, "haresources has changed");
     } else {

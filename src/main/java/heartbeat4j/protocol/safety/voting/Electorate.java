@@ -13,6 +13,7 @@ import heartbeat4j.protocol.model.message.OwnershipReport.Stance;
 import heartbeat4j.protocol.model.policy.Policy;
 import heartbeat4j.protocol.model.policy.VoteLease;
 import heartbeat4j.protocol.model.resource.GroupName;
+import heartbeat4j.protocol.resources.OutdatedNodes;
 import heartbeat4j.protocol.safety.memberchange.MemberChange;
 import heartbeat4j.protocol.safety.resourcechange.ConfigConsistency;
 import java.time.Duration;
@@ -38,6 +39,11 @@ public final class Electorate {
   private final VoteLease voteLease;
   private final Majority majority;
   private Policy policy;
+  private OutdatedNodes outdated = OutdatedNodes.NONE;
+
+  /** The penalty of each outdated node, with the groups that it may not take. */
+  private final Map<NodeName, HealthPenalty> outdatedPenalties = new LinkedHashMap<>();
+
   private LocalView local =
       new LocalView(
           /* willing= */ false,
@@ -80,6 +86,24 @@ public final class Electorate {
             penalty,
             consistency.isIdenticalOnAllPeers(),
             consistency.isHaresourcesAgreed());
+  }
+
+  /** Call in each step, after {@link #updateLocalView}. */
+  public void setOutdatedNodes(OutdatedNodes nodes) {
+    outdated = nodes;
+    outdatedPenalties.clear();
+    for (NodeName node : nodes.nodes().keySet()) {
+      outdatedPenalties.put(node, nodes.restrict(node, penaltyOf(node)));
+    }
+  }
+
+  public OutdatedNodes outdatedNodes() {
+    return outdated;
+  }
+
+  /** Whether the node has missed a change of one of the bundle's groups. */
+  public boolean isOutdatedFor(NodeName node, ClaimState claim) {
+    return outdated.contains(node) && claim.bundle().anyGroupMatches(it -> outdated.bars(node, it));
   }
 
   public Policy policy() {
@@ -359,16 +383,20 @@ public final class Electorate {
 
   public boolean hasAnyHealthPenalty() {
     return !local.penalty().isNone()
+        || !outdatedPenalties.isEmpty()
         || anyPeerMatches(it -> !it.peer().healthReport().penalty().isNone());
   }
 
   HealthPenalty penaltyOf(NodeName node) {
+    if (outdatedPenalties.containsKey(node)) {
+      return outdatedPenalties.get(node);
+    }
     return node.equals(self())
         ? local.penalty()
         : peersByName.get(node).peer().healthReport().penalty();
   }
 
-  /** Whether a required check of one of the bundle's groups fails on the node. */
+  /** Whether a required check of the bundle fails on the node, or {@link #isOutdatedFor} holds. */
   public boolean failsRequiredCheck(NodeName node, ClaimState claim) {
     HealthPenalty penalty = penaltyOf(node);
     return !penalty.isNone() && claim.bundle().anyGroupMatches(penalty::isBarredFrom);

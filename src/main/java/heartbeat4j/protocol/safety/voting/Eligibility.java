@@ -12,6 +12,9 @@ public record Eligibility(Electorate electorate, AdminRules admin, WatchdogGuard
   /** Follows the name of a node. */
   public static final String FAILS_REQUIRED_CHECK = "fails a required health check";
 
+  /** Follows the name of a node. */
+  public static final String IS_OUTDATED = "is outdated; run ha apply";
+
   /** Whether the node is allowed and able to take the group now. */
   public boolean isEligible(Moment now, NodeName node, ClaimState claim) {
     return claim.mayBeOwnedBy(node) && ineligibilityReason(now, node, claim).isEmpty();
@@ -75,7 +78,7 @@ public record Eligibility(Electorate electorate, AdminRules admin, WatchdogGuard
       return Optional.of("waits for a change of the cluster settings");
     }
     return isBarred(now, node, claim)
-        ? Optional.of(FAILS_REQUIRED_CHECK)
+        ? Optional.of(electorate.isOutdatedFor(node, claim) ? IS_OUTDATED : FAILS_REQUIRED_CHECK)
         : admin.exclusionReason(node, claim);
   }
 
