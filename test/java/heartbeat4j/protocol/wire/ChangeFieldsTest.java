@@ -40,8 +40,8 @@ class ChangeFieldsTest {
     FieldMap map =
         new FieldMap(
             List.of(
-                Field.text("h4j_change", "id"),
-                Field.text("h4j_applied", "id . lines settings . file"),
+                Field.text("h4j_applied", "id"),
+                Field.text("h4j_summary", "id . lines settings . file"),
                 Field.text("h4j_outdated", "")));
 
     assertEquals(

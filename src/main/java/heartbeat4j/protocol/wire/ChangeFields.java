@@ -12,8 +12,8 @@ import java.util.function.Function;
  * The heartbeat fields that carry a {@link ChangeReport}. A field that cannot be read is ignored.
  *
  * <pre>
- * h4j_change    ID             the last change that ha apply has made there
- * h4j_applied   SUMMARY        see ChangeSummary.toText; left out if all members have that change
+ * h4j_applied   ID             the last change that ha apply has made there
+ * h4j_summary   SUMMARY        see ChangeSummary.toText; left out if all members have that change
  * h4j_outdated  NODE SUM ...   a node with a missed change, and the groups that may still run
  * </pre>
  */
@@ -26,8 +26,8 @@ final class ChangeFields {
   private ChangeFields() {}
 
   static void write(ChangeReport report, List<Field> fields) {
-    fields.add(Field.text("h4j_change", report.id()));
-    report.summary().ifPresent(it -> fields.add(Field.text("h4j_applied", it.toText())));
+    fields.add(Field.text("h4j_applied", report.id()));
+    report.summary().ifPresent(it -> fields.add(Field.text("h4j_summary", it.toText())));
     report
         .outdated()
         .map(it -> (it.newer() + " " + String.join(" ", it.runnable())).strip())
@@ -36,10 +36,10 @@ final class ChangeFields {
 
   static Optional<ChangeReport> read(FieldMap map) {
     Optional<ChangeSummary> summary =
-        map.optionalText("h4j_applied").flatMap(it -> map.parseCached(SUMMARY_PARSER, it));
+        map.optionalText("h4j_summary").flatMap(it -> map.parseCached(SUMMARY_PARSER, it));
     Optional<ChangeReport.Outdated> outdated =
         map.optionalText("h4j_outdated").flatMap(it -> map.parseCached(OUTDATED_PARSER, it));
-    return map.optionalText("h4j_change").map(id -> new ChangeReport(id, summary, outdated));
+    return map.optionalText("h4j_applied").map(id -> new ChangeReport(id, summary, outdated));
   }
 
   private static Optional<ChangeReport.Outdated> parseOutdated(String text) {
