@@ -58,11 +58,7 @@ final class LocalReporter {
   }
 
   ServiceReport buildReport(Moment now, Policy policy, ReportLayout layout) {
-    HealthPenalty penalty =
-        condition
-            .missedChanges()
-            .outdatedNodes()
-            .restrict(policy.self(), condition.checks().penaltyWithoutColocation());
+    HealthPenalty penalty = condition.checks().penaltyWithoutColocation();
     GroupCondition readiness = takeoverReadiness(now, policy);
     List<GroupCondition> groups = new ArrayList<>();
     List<ServiceReport.Script> scripts = new ArrayList<>();
@@ -76,9 +72,11 @@ final class LocalReporter {
           && !GroupAssessment.isDisabled(line.name(), condition.admin().currentRestrictions())) {
         state = services.findUnfinishedSharedStop(line).orElse(state);
       }
+      boolean outdated = condition.missedChanges().outdatedNodes().bars(policy.self(), line.name());
       groups.add(
           state == GroupCondition.READY
-              ? takeoverReadinessFor(line.name(), readiness, penalty)
+              ? takeoverReadinessFor(
+                  line.name(), outdated ? GroupCondition.INELIGIBLE : readiness, penalty)
               : state);
     }
     scripts.sort(Comparator.comparingLong(it -> -it.ageSeconds()));
