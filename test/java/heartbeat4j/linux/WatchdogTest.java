@@ -33,7 +33,8 @@ class WatchdogTest {
 
     assertEquals(new Outcome.Done(), watchdog.feed());
     assertEquals(new Outcome.Done(), watchdog.feed());
-    assertEquals(new Outcome.Done(), watchdog.disarm());
+    assertEquals(new Outcome.Done(), watchdog.disarmOnClose());
+    assertEquals(new Outcome.Done(), watchdog.close());
 
     assertEquals("\0\0V", Files.readString(device));
   }

@@ -29,7 +29,9 @@ final class MockWatchdog implements AutoCloseable {
   private int timeoutSeconds = 60;
   private int lastByte = -1;
   private boolean running;
+  private boolean disarmed;
   private long fedAt;
+  private int feeds;
 
   private MockWatchdog(LabHost host, Consumer<LabHost> reset) {
     this.host = host;
@@ -79,8 +81,10 @@ final class MockWatchdog implements AutoCloseable {
     }
     if (next >= 0 || lastByte >= 0) {
       running = next >= 0 || (running && lastByte != 'V');
+      disarmed = next < 0 && lastByte == 'V';
       fedAt = System.nanoTime();
     }
+    feeds += next == 0 ? 1 : 0;
     lastByte = next;
   }
 
@@ -104,6 +108,25 @@ final class MockWatchdog implements AutoCloseable {
   /** Stops the timer. Needed only when the host is switched on again at once. */
   synchronized void powerCut() {
     running = false;
+  }
+
+  /** Stops the timer until the next write, as when a BMC restarts. */
+  void loseTimer() {
+    powerCut();
+  }
+
+  void awaitFeeds(Lab lab, int count) {
+    int before = feedCount();
+    lab.await("the watchdog is fed", () -> feedCount() >= before + count);
+  }
+
+  private synchronized int feedCount() {
+    return feeds;
+  }
+
+  /** Whether the device was closed after the magic character. */
+  synchronized boolean isDisarmed() {
+    return disarmed;
   }
 
   synchronized boolean isRunning() {

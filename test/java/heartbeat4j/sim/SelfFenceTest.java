@@ -75,6 +75,11 @@ class SelfFenceTest {
         // Killed just before the device expires, which feeds it.
         "isolate alice; run 3s; pause alice; run 5.5s; crash alice",
         "isolate alice; pause alice; run 6s; resume alice",
+        // The last feed takes effect just before the device expires, and the kill comes as late.
+        "isolate alice; run 2s; watchdog alice late 6; run 2s; pause alice; run 12s; crash alice",
+        // A long timeout is set late, after a reload has revoked it.
+        "run 0.5s; watchdog alice late 6; watchdog alice deadtime 40; run 3s;"
+            + " watchdog alice deadtime 8; run 2.5s; pause alice",
         "shutdown alice; run 30s; isolate alice",
         "restart alice 8",
         "restart alice 8; run 7s; isolate alice; start alice",
@@ -144,6 +149,9 @@ class SelfFenceTest {
         "isolate alice",
         "shutdown alice",
         "watchdog alice broken",
+        "watchdog alice refuse 6",
+        "watchdog alice lost; watchdog alice late 45",
+        "watchdog alice lost; watchdog alice late 999",
         "isolate alice; pause alice; run 6s; resume alice"
       })
   void ownerThatStopsInTimeIsNotReset(String fault) {
@@ -164,7 +172,13 @@ class SelfFenceTest {
         "watchdog alice deadtime 40; run 9s; watchdog alice deadtime 5",
         "watchdog alice off; run 9s; watchdog alice on",
         "watchdog alice timeout 8; restart alice 8",
-        "watchdog bob broken; kill carol"
+        "watchdog bob broken; kill carol",
+        "watchdog alice refuse 1",
+        "watchdog alice refuse 4",
+        "watchdog alice late 6",
+        "watchdog alice lost; watchdog alice late 7",
+        "watchdog alice late 3; restart alice 8; run 7s; start alice",
+        "watchdog alice lost; watchdog alice late 999; run 2s; watchdog alice off"
       })
   void ownerWithAMajorityKeepsRunning(String event) {
     String transcript = play(START + event + "; run 90s");
@@ -200,11 +214,30 @@ class SelfFenceTest {
     assertRunsOn("bob", transcript);
   }
 
-  @Test
-  void daemonRebootsAnOwnerWhoseWatchdogHasFailed() {
-    String transcript = play(START + STUCK + "isolate alice; watchdog alice broken; run 40s");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "watchdog alice broken",
+        "watchdog alice lost; watchdog alice late 45",
+        "run 2s; watchdog alice lost; watchdog alice refuse 99",
+        // This feed starts a new timer, which would expire after the takeover.
+        "run 2s; watchdog alice lost; watchdog alice late 15",
+        "watchdog alice pipe; run 2s; watchdog alice late 45"
+      })
+  void daemonRebootsAnOwnerWhoseWatchdogHasFailed(String fault) {
+    String transcript = play(START + STUCK + "isolate alice; " + fault + "; run 40s");
 
     assertOrder(transcript, "alice: " + REBOOT_EVENT, TAKEOVER);
+  }
+
+  @Test
+  void standbyAcquiresNothingWhileItsFeedIsBlocked() {
+    String blocked = "watchdog bob lost; watchdog bob late 30; run 2s; ";
+
+    String transcript = play(START + blocked + "shutdown alice; run 20s; status; run 30s");
+
+    assertOrder(transcript, "> status", TAKEOVER);
+    assertRunsOn("bob", transcript);
   }
 
   @ParameterizedTest

@@ -371,8 +371,12 @@ final class SimulatedProcess extends TranscriptEffects implements Heartbeat3Host
   }
 
   @Override
-  public Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
-    return machine.watchdog().feed(feed);
+  public void feedWatchdog(Action.FeedWatchdog feed) {
+    machine.watchdog().feed(feed, it -> schedule(Duration.ZERO, () -> onWatchdogReport(it)));
+  }
+
+  private void onWatchdogReport(Event.WatchdogReport report) {
+    engine().orElseThrow().onWatchdogReport(machine.moment(), report);
   }
 
   @Override

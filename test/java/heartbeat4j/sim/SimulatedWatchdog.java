@@ -8,12 +8,13 @@ import heartbeat4j.protocol.model.step.TakeoverWaits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * The watchdog device of one machine, as Linux implements it: opening it, writing to it and closing
  * it without the magic character all restart the timer. The timer stops while the machine is
- * suspended or frozen. A reset is a power cut. The settings of the machine that decide how the
- * device is used are kept here too.
+ * suspended or frozen. Like a BMC, it can delay or refuse a feed and lose its timer. A reset is a
+ * power cut. The settings of the machine that decide how the device is used are kept here too.
  */
 final class SimulatedWatchdog {
   private final World world;
@@ -31,6 +32,12 @@ final class SimulatedWatchdog {
   private long expiresAt;
   private long suspendedAt;
   private OptionalLong stoppedAt = OptionalLong.empty();
+  private int refusals;
+  private long nextFeedDelay;
+
+  /** The end of the feed in which the device blocks. */
+  private Optional<Runnable> blockedFeed = Optional.empty();
+
   private TakeoverWaits storedWait = TakeoverWaits.NONE;
 
   SimulatedWatchdog(World world, Machine machine) {
@@ -39,11 +46,14 @@ final class SimulatedWatchdog {
     this.timing = world.timing();
   }
 
-  /** "watchdog MACHINE on|off|broken|repaired|pipe|forget|timeout SECONDS|deadtime SECONDS". */
+  /** "watchdog MACHINE COMMAND [NUMBER]", as described in test/scenarios/README.md. */
   void command(String... words) {
     switch (words[2]) {
       case "on", "off" -> configure(words[2].equals("on"));
       case "broken", "repaired" -> setBroken(words[2].equals("broken"));
+      case "late" -> delayNextFeed(Integer.parseInt(words[3]) * Time.SECOND);
+      case "refuse" -> refuseFeeds(Integer.parseInt(words[3]));
+      case "lost" -> loseTimer();
       case "pipe" -> pipe = true;
       case "forget" -> storeWait(TakeoverWaits.NONE);
       case "timeout" -> fixTimeout(Integer.parseInt(words[3]));
@@ -97,7 +107,32 @@ final class SimulatedWatchdog {
     }
   }
 
-  /** When {@link #failWhileArmed} stopped the timer; empty after a power cut or a new feed. */
+  /** The timer stops until the next feed, as when a BMC restarts. */
+  void loseTimer() {
+    running = false;
+    if (stoppedAt.isEmpty()) {
+      stoppedAt = OptionalLong.of(world.now());
+    }
+  }
+
+  /** The next feed blocks for that long, and takes effect only then. */
+  void delayNextFeed(long nanos) {
+    nextFeedDelay = nanos;
+  }
+
+  void refuseFeeds(int count) {
+    refusals = count;
+  }
+
+  /** Ends every fault of the device. */
+  void repair() {
+    setBroken(false);
+    refusals = 0;
+    nextFeedDelay = 0;
+    blockedFeed.ifPresent(this::endBlockedFeed);
+  }
+
+  /** When the timer was lost; empty after a power cut or a prompt feed. */
   OptionalLong stoppedAt() {
     return stoppedAt;
   }
@@ -109,25 +144,63 @@ final class SimulatedWatchdog {
 
   /** Whether the device was broken at that time or later. */
   boolean wasBrokenSince(long time) {
-    return broken || repairedAt >= time;
+    return broken || blockedFeed.isPresent() || repairedAt >= time;
   }
 
   boolean isRunning() {
     return running;
   }
 
-  Optional<Event.WatchdogReport> feed(Action.FeedWatchdog feed) {
+  void feed(Action.FeedWatchdog feed, Consumer<Event.WatchdogReport> whenDone) {
     Verifier.require(
         !machine.moment().hasReached(feed.deadline()),
         "%s feeds its watchdog after the deadline",
         machine.name());
+    if (blockedFeed.isPresent()) {
+      Verifier.require(!open, "%s queues a feed behind a blocked one", machine.name());
+      whenDone.accept(new Event.WatchdogFailed("the former daemon still has the device open"));
+    } else if (nextFeedDelay > 0 && !broken) {
+      open = true;
+      Runnable end = () -> whenDone.accept(performLateFeed(feed));
+      blockedFeed = Optional.of(end);
+      machine.schedule(nextFeedDelay, () -> endBlockedFeed(end));
+      nextFeedDelay = 0;
+    } else {
+      whenDone.accept(performFeed(feed));
+    }
+  }
+
+  private void endBlockedFeed(Runnable end) {
+    if (blockedFeed.equals(Optional.of(end))) {
+      blockedFeed = Optional.empty();
+      repairedAt = world.now();
+      end.run();
+    }
+  }
+
+  /** The watchdog's thread closes the device after a missed deadline, even if the loop hangs. */
+  private Event.WatchdogReport performLateFeed(Action.FeedWatchdog feed) {
+    boolean staysOpen = open && !machine.moment().hasReached(feed.deadline());
+    OptionalLong lostAt = stoppedAt;
+    Event.WatchdogReport report = performFeed(feed);
+    open = staysOpen;
+    stoppedAt = lostAt;
+    return report;
+  }
+
+  private Event.WatchdogReport performFeed(Action.FeedWatchdog feed) {
     if (broken) {
-      return Optional.of(new Event.WatchdogFailed("the device is broken"));
+      return new Event.WatchdogFailed("the device is broken");
+    }
+    if (refusals > 0) {
+      refusals--;
+      repairedAt = world.now();
+      return new Event.WatchdogFailed("the device has refused the feed");
     }
     open = true;
     seconds = fixedSeconds > 0 ? fixedSeconds : feed.timeoutSeconds();
     restartTimer();
-    return Optional.of(new Event.WatchdogFed(feed.timeoutSeconds(), seconds, pipe));
+    return new Event.WatchdogFed(feed.timeoutSeconds(), seconds, pipe);
   }
 
   void onPacketSent() {
@@ -149,7 +222,8 @@ final class SimulatedWatchdog {
 
   /** The daemon is gone, in whatever way. */
   void close() {
-    if (open) {
+    // A blocked feed delays the close until it has ended.
+    if (open && blockedFeed.isEmpty()) {
       restartTimer();
     }
     open = false;
@@ -157,6 +231,7 @@ final class SimulatedWatchdog {
   }
 
   void stop() {
+    blockedFeed.ifPresent(this::endBlockedFeed);
     open = false;
     running = false;
     stoppedAt = OptionalLong.empty();

@@ -76,8 +76,9 @@ final class AuxiliaryServices {
   }
 
   private boolean tryReboot(String cause) {
+    Reboot chosen = watchdog.usesBmc() ? reboot.bypassingDrivers() : reboot;
     Outcome outcome =
-        reboot.rebootNow(cause, it -> context.log(Level.CRIT, "Retrying the reboot: " + it));
+        chosen.rebootNow(cause, it -> context.log(Level.CRIT, "Retrying the reboot: " + it));
     if (outcome instanceof Outcome.Failed(String reason)) {
       context.log(Level.CRIT, "Unable to force reboot: " + reason);
       return false;
@@ -132,7 +133,7 @@ final class AuxiliaryServices {
   /** Applies a reloaded configuration. */
   void applyConfiguration(Configuration old) {
     Configuration current = context.configuration();
-    watchdog.onConfigurationChanged();
+    watchdog.feed();
     systemd.limitWatchdogToDeadtime(context.configuration().timing().deadtime());
     if (joined) {
       if (!current.fencing().equals(old.fencing())) {

@@ -188,8 +188,7 @@ final class ControlDispatcher implements ControlHandler {
 
   private void requestRestart(int seconds, PendingRequest pending) {
     Optional<String> obstacle =
-        RestartPrecheck.hostRefusalReason(context)
-            .or(() -> RestartPrecheck.configRefusalReason(context));
+        hostRestartRefusal().or(() -> RestartPrecheck.configRefusalReason(context));
     if (obstacle.isPresent()) {
       pending.reply(new ControlAnswer.Refused(obstacle.get()));
       return;
@@ -219,11 +218,19 @@ final class ControlDispatcher implements ControlHandler {
 
   /** The files are examined here, so that a slow disk does not delay the event loop. */
   private void checkRestart(Consumer<ControlAnswer> reply) {
-    Optional<String> hostObstacle = RestartPrecheck.hostRefusalReason(context);
+    Optional<String> hostObstacle = hostRestartRefusal();
     Optional<String> configObstacle = RestartPrecheck.configRefusalReason(context);
     context
         .eventLoop()
         .post(engine -> reply.accept(restartCheckAnswer(engine, hostObstacle, configObstacle)));
+  }
+
+  /** A process cannot end during a blocked call, so the next daemon would start too late. */
+  private Optional<String> hostRestartRefusal() {
+    Optional<String> blocked = components.auxiliaryServices().watchdog().blockedReason();
+    return blocked
+        .map(reason -> "the watchdog " + reason + "; try again when it does")
+        .or(() -> RestartPrecheck.hostRefusalReason(context));
   }
 
   /** Changed or invalid files only require a failover first, if another node can take over. */

@@ -212,8 +212,8 @@ public final class Daemon {
               components.sampleGroupPlacements(engine);
               rehearsal.startIfDue(engine);
             });
-    components.auxiliaryServices().watchdog().closeDeviceOnExit();
     process.systemd().notifyStopping();
+    components.auxiliaryServices().watchdog().closeDeviceOnExit();
     process.log(INFO, configuration.self() + " Heartbeat shutdown complete.");
     return 0;
   }

@@ -185,8 +185,8 @@ final class RealEffects implements Effects {
   }
 
   @Override
-  public Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
-    return components.auxiliaryServices().watchdog().feedForSelfFence(feed);
+  public void feedWatchdog(Action.FeedWatchdog feed) {
+    components.auxiliaryServices().watchdog().feedForSelfFence(feed);
   }
 
   @Override
@@ -436,6 +436,7 @@ final class RealEffects implements Effects {
 
   @Override
   public void exitLeavingResourcesRunning(Moment until) {
+    components.auxiliaryServices().watchdog().onPlannedRestart(until);
     components.auxiliaryServices().beginShutdown();
     components.health().beginShutdown();
     components.director().keepRulesOnClose();

@@ -21,7 +21,7 @@ import java.util.function.IntFunction;
 
 /**
  * The kernel's watchdog device: once it is open, the host reboots unless it is fed in time. Used by
- * one thread.
+ * one thread, which any call may block: some drivers ignore O_NONBLOCK.
  *
  * <p>In tests a named pipe can replace the device. Its reader receives the same bytes, and each new
  * timeout as a line such as {@code T10}.
@@ -49,6 +49,7 @@ public final class Watchdog {
 
   private static final int S_IFMT = 0xF000;
   private static final int S_IFIFO = 0x1000;
+  private static final int S_IFCHR = 0x2000;
   private static final byte KEEPALIVE = '\0';
 
   /** The "magic close" character: written before closing, it disarms the device. */
@@ -73,12 +74,20 @@ public final class Watchdog {
 
   private final String device;
   private final int descriptor;
-  private final Optional<String> defect;
+  private final IntFunction<Driver> driverOfDescriptor;
+  private final Path sysfs;
+  private final int fileType;
+  private Driver driver;
+  private Optional<String> defect;
 
-  private Watchdog(String device, int descriptor, Optional<String> defect) {
+  private Watchdog(
+      String device, int descriptor, IntFunction<Driver> driverOfDescriptor, Path sysfs) {
     this.device = device;
     this.descriptor = descriptor;
-    this.defect = defect;
+    this.driverOfDescriptor = driverOfDescriptor;
+    this.sysfs = sysfs;
+    this.fileType = fileTypeOf(device);
+    examineDriver();
   }
 
   /** The result of opening the device. */
@@ -99,6 +108,9 @@ public final class Watchdog {
     /** The machine is reset when it was not fed for this long. */
     record Set(int seconds) implements Limit {}
 
+    /** The device has refused the request, and reports this timeout. */
+    record Kept(int seconds) implements Limit {}
+
     /** The device neither accepts a timeout nor reports its own. */
     record Unchanged(String reason) implements Limit {}
   }
@@ -117,12 +129,15 @@ public final class Watchdog {
       long descriptor =
           NativeCalls.callChecked(
               errno -> (int) OPEN.invokeExact(errno, path, O_WRONLY | O_NONBLOCK | O_CLOEXEC));
-      Driver driver = driverOfDescriptor.apply((int) descriptor);
-      return new Opened.Armed(
-          new Watchdog(device, (int) descriptor, findUnreliableReason(device, driver, sysfs)));
+      return new Opened.Armed(new Watchdog(device, (int) descriptor, driverOfDescriptor, sysfs));
     } catch (NativeCallException e) {
       return new Opened.Failed(describeOpenFailure(e));
     }
+  }
+
+  private void examineDriver() {
+    driver = driverOfDescriptor.apply(descriptor);
+    defect = findUnreliableReason(device, driver, sysfs);
   }
 
   /** This query does not restart the timer. */
@@ -184,6 +199,10 @@ public final class Watchdog {
 
   /** Why the device may not reset the host when the daemon fails. It must still be fed. */
   public Optional<String> unreliableReason() {
+    if (defect.isPresent()) {
+      // A failed query of the driver also looks like a defect.
+      examineDriver();
+    }
     return defect;
   }
 
@@ -230,14 +249,28 @@ public final class Watchdog {
           : new Limit.Set(seconds);
     }
     Limit set = timeoutIoctl(WDIOC_SETTIMEOUT, seconds);
-    return set instanceof Limit.Set ? set : timeoutIoctl(WDIOC_GETTIMEOUT, 0);
+    if (set instanceof Limit.Set) {
+      return set;
+    }
+    Limit current = timeoutIoctl(WDIOC_GETTIMEOUT, 0);
+    return current instanceof Limit.Set(int kept) ? new Limit.Kept(kept) : current;
+  }
+
+  /** Whether this is the timer of a BMC, which the kernel calls before it reboots. */
+  public boolean isBmc() {
+    return fileType == S_IFCHR && driver.identity().equals(IPMI);
   }
 
   public boolean isPipe() {
+    return fileType == S_IFIFO;
+  }
+
+  /** Returns 0 if the type is unknown. */
+  private static int fileTypeOf(String device) {
     try {
-      return ((int) Files.getAttribute(Path.of(device), "unix:mode") & S_IFMT) == S_IFIFO;
+      return (int) Files.getAttribute(Path.of(device), "unix:mode") & S_IFMT;
     } catch (IOException _) {
-      return false;
+      return 0;
     }
   }
 
@@ -278,14 +311,12 @@ public final class Watchdog {
         "cannot %s watchdog device %s: %s".formatted(operation, device, cause));
   }
 
-  /** Disarms and closes the device; a driver with nowayout stays armed. */
-  public Outcome disarm() {
-    Outcome magicClose = write(DISARM);
-    Outcome closed = close();
-    return magicClose instanceof Outcome.Failed ? magicClose : closed;
+  /** Makes a {@link #close} that follows disarm the device, unless the driver has nowayout. */
+  public Outcome disarmOnClose() {
+    return write(DISARM);
   }
 
-  /** Closes the device without disarming: it resets the host unless it is reopened in time. */
+  /** Closes the device. Unless disarmed, it resets the host if it is not reopened in time. */
   public Outcome close() {
     try {
       Libc.close(descriptor);

@@ -35,6 +35,14 @@ class RebootTest {
   }
 
   @Test
+  void onlyTheDefaultCommandIsPrecededByAnEmergencyReset() {
+    assertEquals(
+        "echo b >/proc/sysrq-trigger; /sbin/reboot -n -f -f",
+        new Reboot("").bypassingDrivers().command());
+    assertEquals("exit 2", new Reboot("exit 2").bypassingDrivers().command());
+  }
+
+  @Test
   void commandThatFailsOnAHealthyHostIsNotRepeated() {
     assertEquals(
         new Outcome.Failed("exit 2 exited with code 2"),

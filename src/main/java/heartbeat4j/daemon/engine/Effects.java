@@ -79,10 +79,8 @@ public interface Effects {
   /** Cancels that attempt; its result is still delivered. */
   void cancelFence(FenceId attempt);
 
-  /** Returns the state of the device, or empty when it was not fed in time. */
-  default Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
-    return Optional.of(new Event.WatchdogFailed("no watchdog device"));
-  }
+  /** Does not wait for the device; the result goes to {@link Engine#onWatchdogReport}. */
+  default void feedWatchdog(Action.FeedWatchdog feed) {}
 
   /** See {@link Action.EndSelfFence}. */
   default void endSelfFence() {}

@@ -71,11 +71,6 @@ public final class Engine implements EventLoop.Driven {
   private Message lastStamped;
   private boolean ended;
 
-  /** The last result of feeding the watchdog, and whether the core has yet to learn it. */
-  private Optional<Event.WatchdogReport> watchdogReport = Optional.empty();
-
-  private boolean watchdogChanged;
-
   /** Stored by {@link #prepareNodeListChange}, for the reload that follows it. */
   private Optional<Generation> preparedGeneration = Optional.empty();
 
@@ -308,6 +303,10 @@ public final class Engine implements EventLoop.Driven {
     step(now, new Event.FenceFinished(attempt, result));
   }
 
+  public void onWatchdogReport(Moment now, Event.WatchdogReport report) {
+    step(now, report);
+  }
+
   public void onOperatorCommand(Moment now, RequestId request, Event.OperatorCommand command) {
     step(now, new Event.CommandReceived(request, command));
   }
@@ -481,10 +480,6 @@ public final class Engine implements EventLoop.Driven {
     for (Action action : actions) {
       performAction(now, action);
     }
-    if (watchdogChanged) {
-      watchdogChanged = false;
-      watchdogReport.ifPresent(report -> step(now, report));
-    }
     if (!ended) {
       addresses.evaluate(now);
       performAddressActions(now);
@@ -530,9 +525,8 @@ public final class Engine implements EventLoop.Driven {
       case Action.DropAddresses _ -> addresses.removeLeasedAddresses();
       case Action.Fence attempt -> effects.fence(attempt);
       case Action.CancelFence(FenceId attempt) -> effects.cancelFence(attempt);
-      case Action.FeedWatchdog feed ->
-          effects.feedWatchdog(feed).ifPresent(this::recordWatchdogReport);
-      case Action.EndSelfFence _ -> endSelfFence();
+      case Action.FeedWatchdog feed -> effects.feedWatchdog(feed);
+      case Action.EndSelfFence _ -> effects.endSelfFence();
       case Action.StorePeerGenerations store -> effects.storePeerGenerations(store.all());
       case Action.StoreAdminState store -> effects.storeAdminState(store.state());
       case Action.StoreMembers store -> effects.storeMembers(store.state(), store.promised());
@@ -567,16 +561,6 @@ public final class Engine implements EventLoop.Driven {
   private void notifyLinkChange(List<Message.Text> texts) {
     runHandler("ifstat", texts);
     effects.notifyClients(() -> ClientNotifications.toFields(texts), true);
-  }
-
-  private void recordWatchdogReport(Event.WatchdogReport report) {
-    watchdogChanged |= watchdogReport.filter(report::equals).isEmpty();
-    watchdogReport = Optional.of(report);
-  }
-
-  private void endSelfFence() {
-    watchdogReport = Optional.empty();
-    effects.endSelfFence();
   }
 
   private void markEnded() {
@@ -723,7 +707,6 @@ public final class Engine implements EventLoop.Driven {
     Node previous = node;
     List<Group> active = node.status(now).possiblyActiveGroups();
     retransmitBuffer = new RetransmitBuffer();
-    watchdogReport = Optional.empty();
     PreviousGeneration former = node.asPreviousGeneration(joined);
     node =
         new Node(

@@ -15,6 +15,9 @@ public final class Reboot {
   /** With -f twice: every init system understands the first, and systemd needs both. */
   private static final String DEFAULT = "/sbin/reboot -n -f -f";
 
+  /** An immediate reset, which calls no driver. */
+  private static final String EMERGENCY_RESET = "echo b >/proc/sysrq-trigger";
+
   /** A command that takes longer is killed, and then repeated. */
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
@@ -32,6 +35,14 @@ public final class Reboot {
    */
   public Reboot(String command) {
     this.command = command.isEmpty() ? DEFAULT : command;
+  }
+
+  /**
+   * The reboot for a host whose watchdog is a BMC. In an ordinary reboot, ipmi_watchdog first waits
+   * for the BMC, and the resources keep running if that has failed. The operator's command stays.
+   */
+  public Reboot bypassingDrivers() {
+    return command.equals(DEFAULT) ? new Reboot(EMERGENCY_RESET + "; " + DEFAULT) : this;
   }
 
   public String command() {

@@ -331,7 +331,7 @@ public final class Node implements ClusterView {
       case Event.CheckFinished checkResult -> condition.checks().recordResult(now, checkResult);
       case Event.HostExamined result -> assessment.onHostExamined(result);
       case Event.FailbackWindow(boolean open) -> condition.failbackSchedule().setWindowOpen(open);
-      case Event.WatchdogReport report -> condition.selfFence().onWatchdogReport(report);
+      case Event.WatchdogReport report -> condition.selfFence().onWatchdogReport(now, report);
       case Event.ScriptEnds ends -> resources.onScriptsFinished(now, ends.all());
       case Event.AddressLost lost -> resources.onAddressLost(lost);
       case Event.StartUnblocked unblocked -> resources.onStartUnblocked(unblocked);
@@ -374,6 +374,7 @@ public final class Node implements ClusterView {
   /** Derives all decisions again from the current state. */
   private void evaluate(Moment now) {
     awaitedPeers.update(policy);
+    condition.selfFence().checkPendingFeed(now);
     resources.regroup(isolation.isolatedGroups(now, policy, ownership.usesLegacyProtocol()));
     ownership.setPingLimits(ipfail.updatePingLimits(now));
     // Before the ownership protocol, which may let a blocked group continue to run.

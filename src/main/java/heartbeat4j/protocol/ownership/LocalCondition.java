@@ -55,6 +55,7 @@ public record LocalCondition(
     return (event instanceof Event.CheckFinished result && checks.isConfirmedBy(result))
         || (event instanceof Event.AddressInterfaces(List<Check> interfaces)
             && interfaces.equals(checks.interfaceChecks()))
+        || (event instanceof Event.WatchdogReport report && selfFence.isConfirmedBy(report))
         || (event instanceof Event.FailbackWindow(boolean open)
             && open == failbackSchedule.isWindowOpen());
   }

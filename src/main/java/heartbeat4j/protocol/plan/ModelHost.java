@@ -40,7 +40,6 @@ final class ModelHost {
   private AdminState admin;
   private Node node;
   private List<Event.CheckFinished> checkResults = List.of();
-  private int watchdogSeconds;
   private boolean up = true;
 
   /**
@@ -67,7 +66,6 @@ final class ModelHost {
     NodeUuid uuid = new NodeUuid(1, policy.nodes().indexOf(name()) + 1);
     node = new Node(cluster.now(), policy, uuid, generation, groups, former);
     node.restorePersistentState(cluster.now(), new TreeMap<>(), admin, MemberState.NONE);
-    watchdogSeconds = 0;
     queue.addAll(checkResults);
   }
 
@@ -142,13 +140,8 @@ final class ModelHost {
         FenceResult result = new FenceResult(FenceResult.Verdict.OK, "");
         post(new Event.FenceFinished(fence.attempt(), result));
       }
-      case Action.FeedWatchdog(int seconds, _) -> {
-        if (seconds != watchdogSeconds) {
-          watchdogSeconds = seconds;
+      case Action.FeedWatchdog(int seconds, _) ->
           post(new Event.WatchdogFed(seconds, seconds, /* pipe= */ false));
-        }
-      }
-      case Action.EndSelfFence _ -> watchdogSeconds = 0;
       case Action.StoreAdminState(AdminState state) -> admin = state;
       case Action.Reply(_, boolean accepted, String text) -> {
         if (!accepted) {
@@ -169,6 +162,7 @@ final class ModelHost {
           Action.AwaitHandOver _,
           Action.DropAddresses _,
           Action.CancelFence _,
+          Action.EndSelfFence _,
           Action.StorePeerGenerations _,
           Action.StoreTakeoverWait _,
           Action.StoreMembers _,

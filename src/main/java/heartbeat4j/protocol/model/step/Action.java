@@ -97,8 +97,8 @@ public sealed interface Action {
   record StoreAdminState(AdminState state) implements Action {}
 
   /**
-   * Feed the watchdog device, after opening it and setting its timeout if necessary. A changed
-   * result comes back as an {@link Event.WatchdogReport}.
+   * Feed the watchdog device, after opening it and setting its timeout if necessary. The result
+   * comes back as an {@link Event.WatchdogReport}, and no other feed is requested before that.
    *
    * @param deadline from then on the device must not be touched
    */

@@ -3,6 +3,7 @@ package heartbeat4j.protocol.safety.fencing;
 import static heartbeat4j.protocol.model.Notice.Level.CRIT;
 import static heartbeat4j.protocol.model.Notice.Level.ERROR;
 import static heartbeat4j.protocol.model.Notice.Level.INFO;
+import static heartbeat4j.protocol.model.Notice.Level.WARN;
 
 import heartbeat4j.protocol.model.Durations;
 import heartbeat4j.protocol.model.Moment;
@@ -40,6 +41,9 @@ import java.util.Optional;
  *
  * Voters learn the whole wait from the heartbeats. A new term therefore applies only after a
  * majority has answered a heartbeat that advertised it.
+ *
+ * <p>A feed that the device delays restarts the timer too late, or finds it lost. The daemon
+ * therefore reboots the node itself one timeout after the feed window, whatever the device reports.
  */
 public final class SelfFence implements WatchdogGuard {
   private static final int FEEDS_PER_TIMEOUT = 8;
@@ -55,6 +59,7 @@ public final class SelfFence implements WatchdogGuard {
   private final Outbox outbox;
   private final HeldGroups heldGroups;
   private final PeerWatchdogs peerWatchdogs;
+  private final FeedProgress feeds = new FeedProgress();
   private Policy policy;
 
   /** Set by the directive; cleared once the voters know that it was removed. */
@@ -77,7 +82,10 @@ public final class SelfFence implements WatchdogGuard {
   private Optional<Duration> resetDelay = Optional.empty();
 
   private Optional<String> fault = Optional.empty();
+
+  /** When a feed was last due and permitted; it is skipped while another is pending. */
   private Moment fedAt = Moment.LONG_AGO;
+
   private Moment feedWithheldSince = Moment.NEVER;
 
   /** Set for good when this class requests a reboot, so that it does so only once. */
@@ -100,6 +108,7 @@ public final class SelfFence implements WatchdogGuard {
 
   /** The device's timer keeps running when this process begins a new generation. */
   public void continueFrom(SelfFence previous) {
+    feeds.continueFrom(previous.feeds);
     if (active) {
       resetDelay = previous.resetDelay;
       feedWithheldSince = previous.feedWithheldSince;
@@ -122,25 +131,68 @@ public final class SelfFence implements WatchdogGuard {
   // ---- the device ----
 
   /** Applies the result of a feed. */
-  public void onWatchdogReport(Event.WatchdogReport report) {
-    Optional<String> before = fault;
-    boolean wasArmed = isArmed();
-    arming = false;
-    switch (report) {
-      case Event.WatchdogFailed(String reason) -> fault = Optional.of(reason);
-      case Event.WatchdogFed(int requested, int actual, boolean pipe) -> {
-        // A device that cannot follow a reload keeps a timeout that the voters wait for.
-        boolean covered = actual <= requested || (wasArmed && actual <= deviceTimeoutSeconds);
-        fault = covered ? Optional.empty() : Optional.of(describeExcessTimeout(requested, actual));
-        deviceTimeoutSeconds = actual;
-        resetDelay = pipe ? Optional.empty() : Optional.of(Duration.ofSeconds(actual));
-      }
+  public void onWatchdogReport(Moment now, Event.WatchdogReport report) {
+    // After a late feed, the next one is due at once.
+    fedAt = Moment.earlier(fedAt, feeds.pendingSince());
+    boolean wasFailing = feeds.isFailing();
+    feeds.onFinished(now, report instanceof Event.WatchdogFed);
+    if (!active) {
+      return;
     }
-    if (fault.isPresent() && before.isEmpty()) {
-      outbox.logDecision(ERROR, "No armed watchdog: this node cannot own groups", fault.get());
-    } else if (isArmed() && !wasArmed) {
+    switch (report) {
+      case Event.WatchdogFailed(String reason) -> {
+        if (!isArmed() || feeds.hasFailedTooLong(now, feedTimeout())) {
+          recordFault(reason);
+        } else if (!wasFailing) {
+          outbox.logDecision(WARN, "A feed of the watchdog has failed and is repeated", reason);
+        }
+      }
+      case Event.WatchdogFed fed -> onFed(fed);
+    }
+  }
+
+  private void onFed(Event.WatchdogFed fed) {
+    boolean wasArmed = isArmed();
+    int actual = fed.actualSeconds();
+    // A device that cannot follow a reload keeps a timeout that the voters wait for.
+    boolean covered =
+        actual <= fed.requestedSeconds() || (wasArmed && actual <= deviceTimeoutSeconds);
+    deviceTimeoutSeconds = actual;
+    resetDelay = fed.pipe() ? Optional.empty() : Optional.of(Duration.ofSeconds(actual));
+    if (!covered) {
+      recordFault(describeExcessTimeout(fed.requestedSeconds(), actual));
+    } else if (!wasArmed) {
+      arming = false;
+      fault = Optional.empty();
       outbox.log(INFO, "The watchdog is armed for self-fencing.");
     }
+  }
+
+  private void recordFault(String reason) {
+    if (fault.isEmpty()) {
+      outbox.logDecision(ERROR, "No armed watchdog: this node cannot own groups", reason);
+    }
+    arming = false;
+    fault = Optional.of(reason);
+  }
+
+  /** Whether the report only confirms that the device is armed as before. */
+  public boolean isConfirmedBy(Event.WatchdogReport report) {
+    return isArmed()
+        && !feeds.isFailing()
+        && report instanceof Event.WatchdogFed fed
+        && fed.actualSeconds() == deviceTimeoutSeconds;
+  }
+
+  /** Notices a feed that does not end; called before the rules are evaluated. */
+  public void checkPendingFeed(Moment now) {
+    if (now.hasReached(feedOverdueAt())) {
+      recordFault("the device has not answered for %d s".formatted(feedTimeout().toSeconds()));
+    }
+  }
+
+  private Moment feedOverdueAt() {
+    return active && fault.isEmpty() ? feeds.overdueAt(feedTimeout()) : Moment.NEVER;
   }
 
   private static String describeExcessTimeout(int requested, int actual) {
@@ -184,7 +236,7 @@ public final class SelfFence implements WatchdogGuard {
 
   private void feedIfPermitted(Moment now) {
     Moment renewedAt = heldGroups.oldestRenewal();
-    if (wanted.filter(it -> permitsFeed(it, now, renewedAt)).isPresent()
+    if (wanted.filter(it -> permitsFeed(it, now, renewedAt) && mayApply(it)).isPresent()
         && !wanted.equals(applied)) {
       applied = wanted;
     } else if (!now.hasReached(nextFeedAt())) {
@@ -207,8 +259,16 @@ public final class SelfFence implements WatchdogGuard {
     }
     WatchdogTiming timing = applied.map(Advertised::timing).orElseGet(this::wantedTiming);
     fedAt = now;
-    outbox.addBeforeExitOrRejoin(
-        new Action.FeedWatchdog(timing.timeoutSeconds(), renewedAt.plus(timing.feedWindow())));
+    if (!feeds.isPending()) {
+      feeds.onRequested(now);
+      outbox.addBeforeExitOrRejoin(
+          new Action.FeedWatchdog(timing.timeoutSeconds(), renewedAt.plus(timing.feedWindow())));
+    }
+  }
+
+  /** A pending feed may still set the applied timeout, so voters must keep waiting for that. */
+  private boolean mayApply(Advertised next) {
+    return !feeds.isPending() || applied.isEmpty() || !next.enabled();
   }
 
   private static boolean permitsFeed(Advertised advertised, Moment now, Moment renewedAt) {
@@ -242,7 +302,7 @@ public final class SelfFence implements WatchdogGuard {
     if (rebooting) {
       return Moment.NEVER;
     }
-    return fault.isPresent()
+    return fault.isPresent() || feeds.isFailing()
         ? feedWithheldSince.plus(Duration.ofSeconds(appliedTimeoutSeconds()))
         : resetDelay.map(feedWithheldSince::plus).orElse(Moment.NEVER);
   }
@@ -266,22 +326,26 @@ public final class SelfFence implements WatchdogGuard {
   }
 
   private Moment nextFeedAt() {
-    if (isFeedWithheld()) {
-      return Moment.LONG_AGO;
-    }
+    return isFeedWithheld()
+        ? Moment.LONG_AGO
+        : fedAt.plus(Durations.divide(feedTimeout(), FEEDS_PER_TIMEOUT));
+  }
+
+  /** The time within which the device needs a feed, without the extension for a restart. */
+  private Duration feedTimeout() {
     int configuredSeconds = WatchdogTiming.of(policy.timing()).timeoutSeconds();
     int seconds =
         deviceTimeoutSeconds > 0
             ? Math.min(deviceTimeoutSeconds, configuredSeconds)
             : configuredSeconds;
-    return fedAt.plus(Durations.divide(Duration.ofSeconds(seconds), FEEDS_PER_TIMEOUT));
+    return Duration.ofSeconds(seconds);
   }
 
   public Moment wakeAt() {
     if (!active) {
       return Moment.NEVER;
     }
-    return isFeedWithheld() ? rebootAt() : nextFeedAt();
+    return Moment.earlier(isFeedWithheld() ? rebootAt() : nextFeedAt(), feedOverdueAt());
   }
 
   /** Groups may be running, so the device must stay armed if the daemon ends now. */
@@ -308,9 +372,12 @@ public final class SelfFence implements WatchdogGuard {
     }
     boolean accountedFor =
         claim.stance() == Stance.FOUND || electorate.incomingHandover(claim.name()).isPresent();
-    return accountedFor
-        ? Optional.empty()
-        : peerWatchdogs.acquisitionObstacle(now, electorate, claim);
+    Optional<String> peerObstacle =
+        accountedFor ? Optional.empty() : peerWatchdogs.acquisitionObstacle(now, electorate, claim);
+    // A feed that was requested while this node held no group has no deadline.
+    return peerObstacle.isEmpty() && feeds.isUnconfirmedSinceBefore(now)
+        ? Optional.of("waiting for a feed of the watchdog")
+        : peerObstacle;
   }
 
   /** Whether a majority reserves the group for this node until its watchdog would have reset it. */
@@ -354,6 +421,7 @@ public final class SelfFence implements WatchdogGuard {
   public boolean isTimeoutEnoughForRestart() {
     return !mustStayArmed()
         || (isArmed()
+            && feeds.isConfirmed()
             && !isFeedWithheld()
             && deviceTimeoutSeconds >= wantedTiming().timeoutSeconds());
   }
