@@ -48,6 +48,7 @@ class FenceCommandIT {
     assertTrue(status.contains("ha fence-confirm primary"), status);
     SvcLog.of(cluster.lab).assertNotStarted("secondary", "p");
     assertEquals("on", cluster.primary.power());
+    aReloadDoesNotReplaceAServiceMeanwhile(cluster.secondary);
 
     cluster.secondary.remove("ha.d/fence-fails");
     cluster.awaitAll(cluster.secondary);
@@ -55,6 +56,19 @@ class FenceCommandIT {
     assertEquals(List.of("primary"), power.fencedHosts());
     assertTrue(
         cluster.secondary.log("fence").contains("primary: it is dead and may still run something"));
+  }
+
+  private static void aReloadDoesNotReplaceAServiceMeanwhile(LabHost owner) {
+    owner.write("ha.d/haresources", "rw-r--r--", Cluster.RESOURCES.replace("Svc::s", "Svc::new"));
+
+    Shell.Output refused = owner.command("ha", "reload");
+
+    assertEquals(1, refused.exit(), refused::text);
+    assertTrue(refused.text().contains("primary has not been fenced"), refused::text);
+    assertTrue(owner.serves("s"));
+    String status = owner.command("ha", "status").text();
+    assertTrue(status.contains("the new haresources would stop Svc::s"), status);
+    owner.write("ha.d/haresources", "rw-r--r--", Cluster.RESOURCES);
   }
 
   @Test

@@ -36,8 +36,8 @@ public record InterruptingReload(
                     .map(
                         cause ->
                             ("the new haresources would stop %s, and nothing could start in its"
-                                    + " place, because %s; see ha status, and repeat the change"
-                                    + " when that is resolved")
+                                    + " place, because %s; resolve that and repeat the change, or"
+                                    + " revert haresources")
                                 .formatted(resource, cause)));
   }
 
