@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  *
  * <ul>
  *   <li>Addresses and stateless resources change in place.
- *   <li>A haresources that splits or reorders a line ends the dependency.
+ *   <li>A haresources that names both, but splits or reorders them, ends the dependency.
  *   <li>A resource that several lines name stops with the last of them.
  *   <li>An added resource is stopped alone if its start has failed.
  *   <li>A resource that an operator has started is unknown to the daemon until it is probed.
@@ -102,18 +102,8 @@ final class StopOrderCheck {
 
   /** The user was started on top of the resource, and no file has separated the two since. */
   private boolean stillDependsOn(Resource resource, Resource user, Start start) {
-    List<Resource> chain =
-        new ArrayList<>(
-            start.below().stream()
-                .dropWhile(it -> !it.isSameAs(resource))
-                .filter(it -> !changesInPlace(it))
-                .toList());
-    if (chain.isEmpty()) {
-      return false;
-    }
-    chain.set(0, user);
-    return filesSince(start).stream()
-        .noneMatch(file -> chain.stream().anyMatch(it -> separates(file, resource, it)));
+    return start.below().stream().anyMatch(resource::isSameAs)
+        && filesSince(start).stream().noneMatch(file -> separates(file, resource, user));
   }
 
   /** The file names both, and has a line in which the second does not follow the first. */

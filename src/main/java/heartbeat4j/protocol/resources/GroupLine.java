@@ -137,6 +137,13 @@ final class GroupLine {
     departing = resource;
   }
 
+  /** Whether the member is the departing one, or to its right. */
+  boolean isDeparting(Resource member) {
+    return departing
+        .filter(first -> toTheRightOf(first, current.resources()).test(member))
+        .isPresent();
+  }
+
   private void recordWanted(Group line) {
     if (!line.equals(wanted)) {
       stopNotBefore = Moment.LONG_AGO;

@@ -194,7 +194,9 @@ public final class GroupRunner {
       return;
     }
     String cause = "it was stopped with group " + other;
-    if (AddressArgument.of(resource).isPresent()) {
+    if (line.isDeparting(resource)) {
+      line.markUnstarted(shared);
+    } else if (AddressArgument.of(resource).isPresent()) {
       starts.scheduleRestore("Address", resource.key().what(), cause);
     } else {
       starts.scheduleRestore("Resource", resource.text(), cause);

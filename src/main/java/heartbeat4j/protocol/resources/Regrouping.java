@@ -13,6 +13,7 @@ import heartbeat4j.protocol.safety.resourcechange.ResourceExclusion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -229,9 +230,6 @@ final class Regrouping {
     moving.clear();
     receiving.clear();
     probePending = false;
-    runners.values().stream()
-        .filter(GroupRunner::mayHoldResources)
-        .forEach(it -> records.recordStartOrder(it.group()));
     for (GroupRunner from : List.copyOf(runners.values())) {
       probePending |= from.state() == GroupState.UNKNOWN && !isWhollyInLine(from);
       boolean blocked = from.state() == GroupState.BLOCKED;
@@ -256,18 +254,25 @@ final class Regrouping {
     List<Move> moves = planMoves(from);
     Set<GroupName> waiting = waitingTargets(from, moves);
     receiving.addAll(waiting);
-    List<Move> ready = moves.stream().filter(it -> !waiting.contains(it.target())).toList();
-    for (Move move : ready) {
+    Set<Resource> moved = new LinkedHashSet<>();
+    List<Resource> staying = new ArrayList<>();
+    for (Move move : moves) {
       GroupRunner to = runners.get(move.target());
+      if (to == from || waiting.contains(move.target())) {
+        staying.add(move.resource());
+        continue;
+      }
+      moved.add(move.resource());
       if (move.stops()) {
-        adopt(move.resource(), from, to, _ -> false);
+        adopt(move.resource(), from, to, GroupLine.toTheRightOf(move.resource(), members));
       } else {
         adoptWithSharedDependencies(
             members.subList(0, members.indexOf(move.resource()) + 1), from, to);
       }
     }
-    if (!ready.isEmpty()) {
-      from.removeMovedResources(ready.stream().map(Move::resource).toList());
+    staying.forEach(moved::remove);
+    if (!moved.isEmpty()) {
+      from.removeMovedResources(List.copyOf(moved));
     }
     return waiting.isEmpty();
   }
@@ -276,7 +281,9 @@ final class Regrouping {
    * The groups that cannot adopt their resources yet. A shared service or disk stays while any move
    * waits, because the group that adopts its user must become one of its holders at that moment.
    */
-  private Set<GroupName> waitingTargets(GroupRunner from, List<Move> moves) {
+  private Set<GroupName> waitingTargets(GroupRunner from, List<Move> planned) {
+    List<Move> moves =
+        planned.stream().filter(it -> !it.target().equals(from.group().name())).toList();
     Predicate<Move> busy = it -> !from.isIdle() || !runners.get(it.target()).isIdle();
     boolean anyBusy = moves.stream().anyMatch(busy);
     Set<GroupName> waiting = new TreeSet<>();
@@ -292,14 +299,16 @@ final class Regrouping {
   }
 
   /**
-   * The resources that leave the group, left to right. One that has to stop goes where its {@link
-   * #nearestDependency} goes, so that one group stops both.
+   * Where the members of the group belong, left to right. One that has to stop goes with every
+   * service and disk to its left that keeps running, so that each of their groups stops it first.
+   * The members of a group thus hold the whole stop order, and its marker passes that to the next
+   * daemon.
    */
   private List<Move> planMoves(GroupRunner from) {
     GroupName present = from.group().name();
     List<Resource> members = from.group().resources();
     int kept = keptLength(from);
-    List<Move> dependencies = new ArrayList<>();
+    Set<GroupName> groupsOfDependencies = new LinkedHashSet<>();
     List<Move> moves = new ArrayList<>();
     for (int i = 0; i < members.size(); i++) {
       Resource resource = members.get(i);
@@ -311,33 +320,19 @@ final class Regrouping {
               && from.line().isDependency(resource)
               && destination.filter(it -> holds(it, resource)).isPresent();
       boolean stops = i >= kept || destination.isEmpty() || released;
-      // The resources to the right of a stopping service or disk stay with it.
-      Resource first = members.get(Math.min(i, kept));
-      GroupName target =
-          stops
-              ? nearestDependency(first, dependencies).map(Move::target).orElse(present)
-              : destination.get();
-      Move move = new Move(resource, target, stops);
-      if (!stops && from.line().isDependency(resource)) {
-        dependencies.add(move);
-      }
-      if (!target.equals(present)) {
-        moves.add(move);
+      if (stops) {
+        for (GroupName target :
+            groupsOfDependencies.isEmpty() ? Set.of(present) : groupsOfDependencies) {
+          moves.add(new Move(resource, target, /* stops= */ true));
+        }
+      } else {
+        moves.add(new Move(resource, destination.get(), /* stops= */ false));
+        if (from.line().isDependency(resource)) {
+          groupsOfDependencies.add(destination.get());
+        }
       }
     }
     return moves;
-  }
-
-  /**
-   * The last of these services and disks on which the resource was started. Those that a reload has
-   * put to its left since then count only if there is no such one.
-   */
-  private Optional<Move> nearestDependency(Resource resource, List<Move> toItsLeft) {
-    List<Move> nearestFirst = toItsLeft.reversed();
-    return nearestFirst.stream()
-        .filter(it -> records.of(resource).wasStartedOn(it.resource()))
-        .findFirst()
-        .or(() -> nearestFirst.stream().findFirst());
   }
 
   /**

@@ -4,7 +4,6 @@ import static heartbeat4j.protocol.model.Invariants.check;
 
 import heartbeat4j.protocol.model.policy.ScriptLimits;
 import heartbeat4j.protocol.model.resource.GroupName;
-import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceStatus;
 import heartbeat4j.protocol.model.resource.ScriptResult;
 import heartbeat4j.protocol.model.resource.StatusText;
@@ -43,8 +42,8 @@ final class ResourceRecord {
   /** The last conclusive result of a check or a successful start; unknown again after a stop. */
   private ResourceStatus health = ResourceStatus.UNKNOWN;
 
-  /** The resources to its left before the first regrouping since it was started. */
-  private Optional<List<Resource>> startedOn = Optional.empty();
+  /** Set by a successful stop; cleared by anything that may mean that it runs again. */
+  private boolean stopped;
 
   private String lastRun = "";
   private boolean lastRunInconclusive;
@@ -81,18 +80,6 @@ final class ResourceRecord {
     return lines.isEmpty() && users.isEmpty() && rejections.isEmpty() && job.isEmpty();
   }
 
-  /** Has no effect if the resource is inactive, or if it was called since the last start. */
-  void recordResourcesToItsLeft(List<Resource> left) {
-    if (startedOn.isEmpty() && state != ResourceState.INACTIVE) {
-      startedOn = Optional.of(left);
-    }
-  }
-
-  /** Whether that resource was to the left of this one when it was started or found running. */
-  boolean wasStartedOn(Resource other) {
-    return startedOn.orElse(List.of()).stream().anyMatch(other::isSameAs);
-  }
-
   // ---- state ----
 
   boolean isStarted() {
@@ -119,6 +106,12 @@ final class ResourceRecord {
   private void addUser(GroupName group) {
     rejections.remove(group);
     users.add(group);
+    stopped = false;
+  }
+
+  /** Whether the group still counts as a user, although another one has stopped the resource. */
+  boolean wasStoppedForUser(GroupName group) {
+    return stopped && users.contains(group);
   }
 
   /** Its start no longer proves that the resource runs. */
@@ -144,7 +137,6 @@ final class ResourceRecord {
     rejections.remove(group);
     if (users.remove(group) && users.isEmpty()) {
       apply(Transition.RELEASE);
-      startedOn = Optional.empty();
     }
   }
 
@@ -161,7 +153,6 @@ final class ResourceRecord {
   // ---- script results ----
 
   void recordStart(GroupName group, ScriptResult result) {
-    startedOn = Optional.empty();
     if (result.succeeded()) {
       health = ResourceStatus.RUNNING;
       confirmRunning(group);
@@ -176,16 +167,17 @@ final class ResourceRecord {
   /** Returns whether the result shows that the resource has stopped. */
   boolean recordStop(GroupName group, ScriptResult result) {
     health = ResourceStatus.UNKNOWN;
-    boolean stopped =
+    stopped = result.succeeded();
+    boolean released =
         result.succeeded()
             || (result.isSetupError() && rejections.getOrDefault(group, 0) == result.exitCode());
-    if (stopped) {
+    if (released) {
       release(group);
     } else if (isUsedBy(group)) {
       assumeActive(group);
       apply(Transition.FAIL_STOP);
     }
-    return stopped;
+    return released;
   }
 
   void recordStatus(GroupName group, ResourceStatus status, ScriptResult result) {

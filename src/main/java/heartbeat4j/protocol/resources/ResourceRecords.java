@@ -66,14 +66,6 @@ final class ResourceRecords {
     }
   }
 
-  /** Records the order of the group's active resources before a reload changes it. */
-  void recordStartOrder(Group group) {
-    List<Resource> members = group.resources();
-    for (int i = 0; i < members.size(); i++) {
-      of(members.get(i)).recordResourcesToItsLeft(members.subList(0, i));
-    }
-  }
-
   /** Makes the group repeat an inconclusive status call, which a former group may have made. */
   void inheritUnknownStatus(GroupName group, Resource resource) {
     ResourceRecord record = of(resource);

@@ -21,7 +21,8 @@ import java.util.Optional;
 /**
  * Reference counting for resources that several groups on this node use. Calls for one resource run
  * one at a time, so only the first group starts it, and only the last group stops it. It never
- * stops while another group runs resources to its right.
+ * stops while another group runs resources to its right. If a reload has left it in several groups
+ * only to be stopped, the first of them stops it for all.
  */
 final class SharedResources {
   private final Map<GroupName, GroupRunner> runners;
@@ -76,6 +77,11 @@ final class SharedResources {
       skipped.add(call.job());
       return true;
     }
+    if (call.verb() == Verb.STOP && isStoppedAlready(call)) {
+      records.markStopped(call.group(), call.resource());
+      skipped.add(call.job());
+      return true;
+    }
     List<GroupName> heirs = call.verb() == Verb.STOP ? findHeirs(call) : List.of();
     if (heirs.isEmpty()) {
       return false;
@@ -89,6 +95,14 @@ final class SharedResources {
     record.release(call.group());
     skipped.add(call.job());
     return true;
+  }
+
+  /** A second stop could find the script's disk unmounted, or stop the resource's replacement. */
+  private boolean isStoppedAlready(Action.RunScript stop) {
+    ResourceRecord record = records.of(stop.resource());
+    return record.job().isEmpty()
+        && record.wasStoppedForUser(stop.group())
+        && runners.get(stop.group()).line().isDeparting(stop.resource());
   }
 
   /**
@@ -110,6 +124,7 @@ final class SharedResources {
     List<GroupName> others =
         record.users().stream()
             .filter(it -> !it.equals(stop.group()) && runners.get(it).runs(resource))
+            .filter(it -> !isReadyToGiveUp(runners.get(it), resource))
             .toList();
     if (others.stream().anyMatch(it -> record.isHealthy() || !runners.get(it).isWanted())) {
       return others;
@@ -125,6 +140,16 @@ final class SharedResources {
           .forEach(it -> restarts.request(it, resource));
     }
     return dependent;
+  }
+
+  /** Whether the group has to stop the resource after a reload, and runs nothing on top of it. */
+  private boolean isReadyToGiveUp(GroupRunner runner, Resource resource) {
+    return runner.line().isDeparting(resource)
+        && runner.group().resources().stream()
+            .dropWhile(it -> !it.isSameAs(resource))
+            .skip(1)
+            .filter(runner.inspect()::mayBeActive)
+            .allMatch(it -> records.of(it).wasStoppedForUser(runner.group().name()));
   }
 
   /**
