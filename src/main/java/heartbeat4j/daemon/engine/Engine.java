@@ -530,6 +530,7 @@ public final class Engine implements EventLoop.Driven {
       case Action.StorePeerGenerations store -> effects.storePeerGenerations(store.all());
       case Action.StoreAdminState store -> effects.storeAdminState(store.state());
       case Action.StoreMembers store -> effects.storeMembers(store.state(), store.promised());
+      case Action.StoreNewerChange store -> effects.storeNewerChange(store.change());
       case Action.StoreTakeoverWait store -> effects.storeTakeoverWait(store.waits());
       case Action.Reboot(String reason) -> effects.reboot(reason);
       case Action.RunHandler(String type, Message message) ->

@@ -166,6 +166,7 @@ final class ModelHost {
           Action.StorePeerGenerations _,
           Action.StoreTakeoverWait _,
           Action.StoreMembers _,
+          Action.StoreNewerChange _,
           Action.RunHandler _,
           Action.NotifyClients _,
           Action.NotifyLink _,

@@ -16,6 +16,7 @@ import heartbeat4j.protocol.model.resource.Group;
 import heartbeat4j.protocol.model.resource.GroupName;
 import heartbeat4j.protocol.model.resource.Resource;
 import heartbeat4j.protocol.model.resource.ResourceKey;
+import heartbeat4j.protocol.model.step.Action;
 import heartbeat4j.protocol.model.step.LoadedChange;
 import heartbeat4j.protocol.model.step.NewerChange;
 import heartbeat4j.protocol.model.step.Outbox;
@@ -214,6 +215,7 @@ public final class MissedChanges {
     }
     Optional<NewerChange> missedBefore = missedChange();
     newer = changed;
+    outbox.add(new Action.StoreNewerChange(changed));
     if (missedBefore.isEmpty() && missedChange().isPresent()) {
       boolean rollingOut = !outbox.now().hasReached(rolloutEnd);
       outbox.logDecision(

@@ -107,6 +107,9 @@ public sealed interface Action {
   /** Self-fencing was switched off: feed the device with each heartbeat again. */
   record EndSelfFence() implements Action {}
 
+  /** Store what this node has learnt about a change in which it took no part. */
+  record StoreNewerChange(Optional<NewerChange> change) implements Action {}
+
   /** Store durably how long the next daemon must wait for a node that sends no heartbeat. */
   record StoreTakeoverWait(TakeoverWaits waits) implements Action {}
 
