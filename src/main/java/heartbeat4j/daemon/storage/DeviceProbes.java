@@ -49,6 +49,16 @@ final class DeviceProbes {
     mounting.remove(device.number());
   }
 
+  /** The mounts of the device in the container that runs this daemon. */
+  List<String> findMountsInContainer(BlockDevice device) throws InterruptedException {
+    return searches
+        .call(
+            "container " + device.number(),
+            LIMIT,
+            () -> DeviceHolders.findMountsInContainer(device))
+        .orElse(List.of());
+  }
+
   /** The mounts that hold the device, or else the processes; empty if none is visible. */
   List<String> findHolders(BlockDevice device, String numberOfFiles) throws InterruptedException {
     List<String> mounts =

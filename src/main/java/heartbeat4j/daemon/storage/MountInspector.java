@@ -11,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Decides during one call of a resource which devices it has to release, and whether it has.
@@ -23,7 +25,8 @@ final class MountInspector {
   /** The host itself uses a device that is mounted at one of these directories. */
   private static final List<String> SYSTEM_DIRECTORIES = List.of("/", "/boot", "/usr", "/var");
 
-  private static final Duration LOOKUP_LIMIT = MountSettingsReader.PROGRAM_TIMEOUT.multipliedBy(2);
+  /** A lookup runs two programs at most. */
+  private static final Duration LOOKUP_LIMIT = Duration.ofSeconds(10);
 
   /** The search for holders reads all of /proc, so a wait repeats it only this often. */
   private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(3);
@@ -45,11 +48,10 @@ final class MountInspector {
   /**
    * The resource and its surroundings.
    *
-   * @param mounts all mounts in haresources that this node may run
    * @param mayScan whether the search for a tag may read all devices
    */
   record Subject(
-      Resource resource, List<Resource> mounts, MountSettingsReader reader, boolean mayScan) {}
+      Resource resource, ConfiguredMounts mounts, MountSettingsReader reader, boolean mayScan) {}
 
   private record Search(long atNanos, List<String> holders) {}
 
@@ -104,16 +106,26 @@ final class MountInspector {
     return targetOf(subject.resource).flatMap(Target::device);
   }
 
-  List<Entry> ownRecords() {
+  private List<Entry> ownRecords() {
     return records.matching(it -> it.resource().equals(key));
   }
 
-  /** The recorded devices that are still mounted at their directories. */
-  List<Entry> currentMounts() {
+  /** The recorded devices that the resource has mounted or bound, by mount point. */
+  Map<String, BlockDevice> currentMounts() throws InterruptedException {
+    Optional<String> bound =
+        lookUp(subject.resource)
+            .map(Target::settings)
+            .filter(MountSettings::isBind)
+            .map(MountSettings::directory);
     List<Mount> table = readTable();
-    return ownRecords().stream()
-        .filter(it -> isMountedAt(it.device(), it.directory(), table))
-        .toList();
+    Map<String, BlockDevice> mounts = new TreeMap<>();
+    for (Entry entry : bound.isPresent() ? records.matching(_ -> true) : ownRecords()) {
+      String directory = bound.orElse(entry.directory());
+      if (isMountedAt(entry.device(), directory, table)) {
+        mounts.put(directory, entry.device());
+      }
+    }
+    return mounts;
   }
 
   /** What keeps a resource in use that its script has reported as stopped. */
@@ -134,7 +146,7 @@ final class MountInspector {
         return hold;
       }
     }
-    return subject.mounts.contains(subject.resource)
+    return subject.mounts.local().contains(subject.resource)
         ? findHoldOnConfigured(starting)
         : Optional.empty();
   }
@@ -146,7 +158,9 @@ final class MountInspector {
     if (starting && isMountedAsConfigured(device, subject.resource, table)) {
       return Optional.empty();
     }
-    if (isMountedByAnotherResource(device, table)) {
+    // Of several resources on one device, the last one to stop waits for its release.
+    if (isMountedByAnotherResource(
+        device, table, starting ? List.of() : subject.mounts.separable())) {
       records.removeAll(List.of(entry));
       return Optional.empty();
     }
@@ -175,14 +189,15 @@ final class MountInspector {
         || table.stream()
             .anyMatch(it -> MountSettings.isClusterType(it.type()) && device.isSourceOf(it))
         || belongsToHost(device, target.get().settings(), table)
-        || isMountedByAnotherResource(device, table)) {
+        || isMountedByAnotherResource(device, table, List.of())) {
       return Optional.empty();
     }
-    List<String> holders = findHolders(device, device.number());
-    // Nodes in containers share a kernel, so a holder that this one cannot see may be its peer.
-    return holders.isEmpty() && !starting && !DeviceHolders.areAllProcessesVisible()
-        ? Optional.empty()
-        : Optional.of(Hold.by(device, holders));
+    if (starting || !DeviceHolders.isContainer()) {
+      return Optional.of(Hold.by(device, findHolders(device, device.number())));
+    }
+    // Any other holder may be the owner, in another container on this kernel.
+    List<String> mounts = shared.probes.findMountsInContainer(device);
+    return mounts.isEmpty() ? Optional.empty() : Optional.of(Hold.by(device, mounts));
   }
 
   private static boolean isOpen(BlockDevice device, List<Mount> table) {
@@ -204,26 +219,29 @@ final class MountInspector {
       if (SYSTEM_DIRECTORIES.contains(mount.directory())
           || (settings.isSubvolume()
               && !recorded
-              && !isMountedByAnotherResource(device, List.of(mount)))) {
+              && !isMountedByAnotherResource(device, List.of(mount), List.of()))) {
         return true;
       }
     }
     return false;
   }
 
-  /** Of several resources on one device, the last one to stop waits for its release. */
-  private boolean isMountedByAnotherResource(BlockDevice device, List<Mount> table)
-      throws InterruptedException {
+  private boolean isMountedByAnotherResource(
+      BlockDevice device, List<Mount> table, List<Resource> ignored) throws InterruptedException {
     if (table.stream().noneMatch(device::isSourceOf)) {
       return false;
     }
-    for (Entry other : records.matching(it -> !it.resource().equals(key))) {
+    List<String> excluded =
+        Stream.concat(Stream.of(subject.resource), ignored.stream())
+            .map(it -> it.key().what())
+            .toList();
+    for (Entry other : records.matching(it -> !excluded.contains(it.resource()))) {
       if (isMountedAt(device, other.directory(), table)) {
         return true;
       }
     }
-    for (Resource other : subject.mounts) {
-      if (!other.isSameAs(subject.resource) && isMountedAsConfigured(device, other, table)) {
+    for (Resource other : subject.mounts.local()) {
+      if (!excluded.contains(other.key().what()) && isMountedAsConfigured(device, other, table)) {
         return true;
       }
     }
@@ -254,6 +272,10 @@ final class MountInspector {
 
   /** Empty if the resource needs no device to itself, or if its settings cannot be read in time. */
   private Optional<Target> targetOf(Resource resource) throws InterruptedException {
+    return lookUp(resource).filter(it -> !it.settings().isBind());
+  }
+
+  private Optional<Target> lookUp(Resource resource) throws InterruptedException {
     if (!targets.containsKey(resource)) {
       boolean mayScan = subject.mayScan && resource.equals(subject.resource);
       MountSettingsReader reader = subject.reader;

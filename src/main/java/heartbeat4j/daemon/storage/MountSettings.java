@@ -44,8 +44,8 @@ record MountSettings(String source, String directory, String type, String option
   }
 
   /** A bind mount only borrows a file system that something else has mounted. */
-  boolean needsExclusiveDevice() {
-    return !hasOption("r?bind") && !isClusterType(type);
+  boolean isBind() {
+    return hasOption("r?bind");
   }
 
   boolean isSubvolume() {

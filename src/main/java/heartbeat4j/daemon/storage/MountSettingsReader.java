@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * that they name. Its methods may block on a stalled disk.
  */
 final class MountSettingsReader {
-  static final Duration PROGRAM_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration PROGRAM_TIMEOUT = Duration.ofSeconds(5);
 
   private static final String FILESYSTEM = "Filesystem";
   private static final Pattern UNIT = Pattern.compile("(.+)\\.(auto)?mount");
@@ -59,11 +59,11 @@ final class MountSettingsReader {
 
   /**
    * The settings, with the directory spelled as in the mount table. Empty if they cannot be read,
-   * or if the resource needs no device to itself.
+   * and for network, cluster and memory file systems.
    */
   Optional<MountSettings> read(Resource resource) {
     return readAsWritten(resource)
-        .filter(it -> it.needsExclusiveDevice() && mayNameDevice(it))
+        .filter(it -> it.isBind() || (!MountSettings.isClusterType(it.type()) && mayNameDevice(it)))
         .map(
             it -> new MountSettings(it.source(), resolve(it.directory()), it.type(), it.options()));
   }

@@ -82,17 +82,10 @@ public final class StorageGuard implements AutoCloseable {
       Map<String, String> environment,
       Script script,
       Consumer<ScriptResult> whenDone) {
-    // On a node that never runs a group, its device name may belong to another disk.
-    List<Resource> mounts =
-        policy.groups().stream()
-            .filter(it -> policy.allowedOwners(it).contains(policy.self()))
-            .flatMap(it -> it.resources().stream())
-            .filter(StorageGuard::guards)
-            .toList();
     var subject =
         new MountInspector.Subject(
             job.resource(),
-            mounts,
+            ConfiguredMounts.around(job.resource(), policy),
             new MountSettingsReader(environment),
             /* mayScan= */ job.purpose() == Purpose.TRANSITION);
     Call call = new Call(job, new MountInspector(shared, subject), script, whenDone);
@@ -224,9 +217,9 @@ public final class StorageGuard implements AutoCloseable {
     }
 
     private Optional<Hold> findFreeze() throws InterruptedException {
-      for (MountRecords.Entry mount : inspector.currentMounts()) {
-        if (freezes.blocksWrites(mount.directory(), FREEZE_WAIT)) {
-          return Optional.of(Hold.frozen(mount.device(), mount.directory()));
+      for (Map.Entry<String, BlockDevice> mount : inspector.currentMounts().entrySet()) {
+        if (freezes.blocksWrites(mount.getKey(), FREEZE_WAIT)) {
+          return Optional.of(Hold.frozen(mount.getValue(), mount.getKey()));
         }
       }
       return Optional.empty();
@@ -259,7 +252,7 @@ public final class StorageGuard implements AutoCloseable {
       if (job.purpose() != Purpose.MONITOR) {
         inspector.recordMount();
       }
-      if (inspector.ownRecords().stream().noneMatch(it -> freezes.isStillBlocked(it.directory()))) {
+      if (!freezes.isAnyBlocked()) {
         reports.clear(job.resource());
       }
     }

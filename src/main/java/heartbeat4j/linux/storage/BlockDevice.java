@@ -64,7 +64,7 @@ public record BlockDevice(String number, String sequence, String node) {
     }
   }
 
-  static Optional<String> numberAt(Path path) throws IOException {
+  private static Optional<String> numberAt(Path path) throws IOException {
     Map<String, Object> file = Files.readAttributes(path, "unix:mode,rdev");
     return ((int) file.get("mode") & S_IFMT) == S_IFBLK
         ? Optional.of(formatNumber((long) file.get("rdev")))

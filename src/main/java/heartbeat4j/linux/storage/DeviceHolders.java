@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Searches /proc for what keeps a block device in use. Each result is a clause for a message. */
@@ -20,21 +21,39 @@ public final class DeviceHolders {
   private static final Path PROC = Path.of("/proc");
   private static final Path SELF = PROC.resolve("self");
 
-  /** The kernel gives its first PID namespace this fixed number. */
-  private static final String HOST_PID_NAMESPACE = "pid:[4026531836]";
+  private static final String UTS_NAMESPACE = "ns/uts";
+
+  /** The kernel gives its first UTS namespace this fixed number. */
+  private static final String HOST_UTS_NAMESPACE = "uts:[4026531838]";
 
   private DeviceHolders() {}
 
-  /** False in a container, whose kernel also serves processes that it cannot see. */
-  public static boolean areAllProcessesVisible() {
-    return readLink(SELF.resolve("ns/pid")).orElse(HOST_PID_NAMESPACE).equals(HOST_PID_NAMESPACE);
+  /** Whether this process has a host name of its own, and so shares the kernel with other hosts. */
+  public static boolean isContainer() {
+    return readLink(SELF.resolve(UTS_NAMESPACE))
+        .filter(it -> !it.equals(HOST_UTS_NAMESPACE))
+        .isPresent();
+  }
+
+  /** As {@link #findMounts(BlockDevice)}, among the processes of this container. */
+  public static List<String> findMountsInContainer(BlockDevice device) {
+    Optional<String> own = readLink(SELF.resolve(UTS_NAMESPACE));
+    return findMounts(
+        device,
+        processes().stream()
+            .filter(it -> readLink(it.resolve(UTS_NAMESPACE)).equals(own))
+            .toList());
   }
 
   /** Its mounts in all namespaces that have a process, and the devices that are built on it. */
   public static List<String> findMounts(BlockDevice device) {
+    return findMounts(device, processes());
+  }
+
+  private static List<String> findMounts(BlockDevice device, List<Path> processes) {
     List<String> found = new ArrayList<>();
     Set<String> namespaces = new HashSet<>();
-    for (Path process : Stream.concat(Stream.of(SELF), processes().stream()).toList()) {
+    for (Path process : Stream.concat(Stream.of(SELF), processes.stream()).toList()) {
       if (readLink(process.resolve("ns/mnt")).filter(namespaces::add).isPresent()) {
         String place = process.equals(SELF) ? "" : " in the mount namespace of " + name(process);
         mountOf(device, process)
@@ -58,42 +77,46 @@ public final class DeviceHolders {
    * device on btrfs.
    */
   public static Optional<String> numberOfFilesIn(String directory) {
+    return numberOfFileSystem(ByteText.toPath(directory));
+  }
+
+  private static Optional<String> numberOfFileSystem(Path file) {
     try {
-      return Optional.of(numberOfFileSystem(ByteText.toPath(directory)));
+      return Optional.of(BlockDevice.formatNumber((long) Files.getAttribute(file, "unix:dev")));
     } catch (IOException _) {
       return Optional.empty();
     }
   }
 
-  private static String numberOfFileSystem(Path file) throws IOException {
-    return BlockDevice.formatNumber((long) Files.getAttribute(file, "unix:dev"));
-  }
-
   /**
-   * The processes that have the device open, or a file of its file system, as after a lazy unmount.
-   * This blocks while any process has a file open on a network file system that does not answer.
+   * The processes that use the device's file system, as after a lazy unmount. If it has none open,
+   * those that have opened the device itself. This blocks while any process has a file open on a
+   * network file system that does not answer.
    *
    * @param numberOfFiles see {@link #numberOfFilesIn}
    */
   public static List<String> findProcesses(BlockDevice device, String numberOfFiles) {
+    List<String> users =
+        findProcessesWith(
+            it -> numberOfFileSystem(it).equals(Optional.of(numberOfFiles)),
+            " has a file or directory on it open");
+    return !users.isEmpty() || device.hasOpenFileSystem()
+        ? users
+        : findProcessesWith(
+            it -> BlockDevice.numberAt(it.toString()).equals(Optional.of(device.number())),
+            " has opened it");
+  }
+
+  private static List<String> findProcessesWith(Predicate<Path> openFile, String finding) {
     List<String> found = new ArrayList<>();
     for (Path process : processes()) {
       List<Path> links = new ArrayList<>(list(process.resolve("fd")));
       Stream.of("cwd", "root", "exe").map(process::resolve).forEach(links::add);
-      if (links.stream().anyMatch(it -> leadsTo(it, device, numberOfFiles))) {
-        found.add(name(process) + " has the device, or a file or directory on it, open");
+      if (links.stream().anyMatch(openFile)) {
+        found.add(name(process) + finding);
       }
     }
     return found;
-  }
-
-  private static boolean leadsTo(Path link, BlockDevice device, String numberOfFiles) {
-    try {
-      return numberOfFileSystem(link).equals(numberOfFiles)
-          || BlockDevice.numberAt(link).equals(Optional.of(device.number()));
-    } catch (IOException _) {
-      return false;
-    }
   }
 
   private static List<Path> processes() {

@@ -37,8 +37,8 @@ public final class FreezeProbes {
     return probes.get(directory);
   }
 
-  /** Whether an earlier probe of the mount point is still blocked. */
-  public synchronized boolean isStillBlocked(String directory) {
-    return probes.containsKey(directory) && probes.get(directory).isAlive();
+  /** Whether an earlier probe is still blocked. */
+  public synchronized boolean isAnyBlocked() {
+    return probes.values().stream().anyMatch(Process::isAlive);
   }
 }
