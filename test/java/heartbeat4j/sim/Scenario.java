@@ -297,6 +297,7 @@ final class Scenario {
       case "unplug" -> world().pings().unplug(machine(words[1]), NodeName.of(words[2]));
       case "plug" -> world().pings().plug(machine(words[1]), NodeName.of(words[2]));
       case "lose" -> lose(words[1], Integer.parseInt(words[2]));
+      case "lag" -> lag(words[1], Integer.parseInt(words[2]));
       case "replay" -> world().network().replayAll(machine(words[1]).index());
       case "fail", "hang", "refuse" -> breakScript(words);
       case "slow" -> delayScript(words);
@@ -467,6 +468,15 @@ final class Scenario {
   private void lose(String path, int packets) {
     String[] names = path.split(">");
     world().network().lose(machine(names[0]).index(), machine(names[1]).index(), packets);
+  }
+
+  private void lag(String path, int seconds) {
+    String[] names = path.split(">");
+    int from = machine(names[0]).index();
+    int to = machine(names[1]).index();
+    for (int link = 0; link < world().linkCount(); link++) {
+      world().network().lag(from, to, link, seconds * Time.SECOND, Long.MAX_VALUE);
+    }
   }
 
   private void run(String seconds) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /**
  * The network between the machines. On each link and in each direction, packets are lost, delayed
  * by an exponentially distributed time (and so reordered), duplicated, corrupted and replayed.
- * Paths can be cut in one or both directions.
+ * Paths can be cut in one or both directions, and can hold their packets for any length of time.
  */
 final class SimulatedNetwork {
   /** Packets kept for replaying; at the bound a random one is replaced. */
@@ -38,6 +38,9 @@ final class SimulatedNetwork {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record StoredPacket(int from, byte[] packet, long heartbeat) {}
 
+  /** Packets that are sent before {@code until} take {@code nanos} longer. */
+  private record Lag(long nanos, long until) {}
+
   private final World world;
   private final Random random;
   private final Forger forger;
@@ -46,10 +49,12 @@ final class SimulatedNetwork {
   private final ForgedResourceLists resourceLists;
   private final ForgedAcknowledgements acknowledgements;
   private final TreeMap<Path, Long> cutUntil = new TreeMap<>();
+  private final TreeMap<Path, Lag> lags = new TreeMap<>();
   private final TreeMap<Path, Integer> toLose = new TreeMap<>();
   private final List<StoredPacket> storedPackets = new ArrayList<>();
   private Faults faults;
   private boolean unicast;
+  private long healings;
   private int mtu = Integer.MAX_VALUE;
 
   SimulatedNetwork(World world, Faults faults, Random random) {
@@ -63,10 +68,12 @@ final class SimulatedNetwork {
     this.acknowledgements = new ForgedAcknowledgements(world, forger);
   }
 
-  /** Ends all cuts and random packet faults. */
+  /** Ends all cuts, lags and random packet faults. Packets that a lag still holds are lost. */
   void heal() {
     faults = Faults.NONE;
     cutUntil.clear();
+    lags.clear();
+    healings++;
   }
 
   /** Larger datagrams are dropped from now on, also after {@link #heal}. */
@@ -96,6 +103,11 @@ final class SimulatedNetwork {
 
   void cut(int from, int to, int link, long until) {
     cutUntil.merge(new Path(from, to, link), until, Math::max);
+  }
+
+  /** Delays the packets that are sent before that time; later ones overtake them. */
+  void lag(int from, int to, int link, long nanos, long until) {
+    lags.put(new Path(from, to, link), new Lag(nanos, until));
   }
 
   /** The next packets on this path are lost, on all links. */
@@ -209,6 +221,24 @@ final class SimulatedNetwork {
   }
 
   private void deliver(Path path, byte[] packet, long heartbeat) {
+    Lag lag = lags.get(path);
+    if (lag == null || world.now() >= lag.until()) {
+      transmit(path, packet, heartbeat);
+      return;
+    }
+    long healingsBefore = healings;
+    world
+        .scheduler()
+        .schedule(
+            lag.nanos(),
+            () -> {
+              if (healings == healingsBefore) {
+                transmit(path, packet, heartbeat);
+              }
+            });
+  }
+
+  private void transmit(Path path, byte[] packet, long heartbeat) {
     double drawn = -Math.log(1 - random.nextDouble());
     // Heartbeat 3's audit trusts reordered reports, so fast links to it keep the order.
     double exponential =

@@ -30,6 +30,7 @@ class ConnectivityFieldsTest {
         new Connectivity(
             true,
             true,
+            true,
             List.of(ALICE, BOB),
             List.of(new Connectivity.Holder(BOB, "*")),
             List.of(

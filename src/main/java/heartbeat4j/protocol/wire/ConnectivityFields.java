@@ -23,6 +23,7 @@ import java.util.Optional;
  * <pre>
  * h4j_renew    0 or 1; its presence shows that the sender supports these fields
  * h4j_rejoined 1, or omitted
+ * h4j_yielding 1, or omitted
  * h4j_dead     NODE ...
  * h4j_holders  NODE CHECKSUM ...
  * h4j_relay    NODE GENERATION BEAT CHECKSUM COUNT, then COUNT times GROUP STANCE, ...
@@ -31,6 +32,7 @@ import java.util.Optional;
 final class ConnectivityFields {
   private static final String RENEW = "h4j_renew";
   private static final String REJOINED = "h4j_rejoined";
+  private static final String YIELDING = "h4j_yielding";
   private static final String DEAD = "h4j_dead";
   private static final String HOLDERS = "h4j_holders";
   private static final String RELAY = "h4j_relay";
@@ -42,6 +44,9 @@ final class ConnectivityFields {
     fields.add(Field.text(RENEW, connectivity.renewing() ? "1" : "0"));
     if (connectivity.rejoined()) {
       fields.add(Field.text(REJOINED, "1"));
+    }
+    if (connectivity.yielding()) {
+      fields.add(Field.text(YIELDING, "1"));
     }
     StringBuilder dead = new StringBuilder();
     connectivity.declaredDead().forEach(node -> append(dead, node.text()));
@@ -91,6 +96,7 @@ final class ConnectivityFields {
         new Connectivity(
             map.optionalFlag(RENEW).orElse(false),
             map.optionalFlag(REJOINED).orElse(false),
+            map.optionalFlag(YIELDING).orElse(false),
             dead.stream().map(NodeName::of).toList(),
             holders.get(),
             reports.get()));

@@ -12,6 +12,8 @@ import java.util.List;
  *     next heartbeat
  * @param rejoined the sender's daemon began this generation after it had released its groups, as
  *     after a stall; 4.2.0 does not report that
+ * @param yielding the sender abstains, and will not rely on an abstention of a node whose name
+ *     sorts first until that node has acknowledged a later heartbeat; 4.3.0 makes no such promise
  * @param declaredDead peers that the sender declared dead and may have taken groups from; a peer is
  *     listed until it is back and no group has both as its owner
  * @param holders peers of the sender that may run resources; listed only while haresources differs
@@ -21,6 +23,7 @@ import java.util.List;
 public record Connectivity(
     boolean renewing,
     boolean rejoined,
+    boolean yielding,
     List<NodeName> declaredDead,
     List<Holder> holders,
     List<Report> relayed) {
@@ -73,6 +76,7 @@ public record Connectivity(
             : relayed.stream()
                 .map(it -> new Report(it.node(), it.generation(), 0, it.haresources(), it.claims()))
                 .toList();
-    return new Connectivity(/* renewing= */ false, rejoined, List.of(), holders, reports);
+    return new Connectivity(
+        /* renewing= */ false, rejoined, /* yielding= */ false, List.of(), holders, reports);
   }
 }

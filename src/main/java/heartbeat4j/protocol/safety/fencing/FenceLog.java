@@ -27,6 +27,9 @@ public final class FenceLog {
   /** The reason passed to the fence device for a node that requests it. Scripts may match it. */
   public static final String REASON_REQUESTED = "it asks for it: something of it does not stop";
 
+  /** The reason passed to the fence device for a node that can neither vote nor fence. */
+  static final String REASON_ISOLATED = "it receives no heartbeats and reaches no tie-breaker";
+
   private FenceLog() {}
 
   /**

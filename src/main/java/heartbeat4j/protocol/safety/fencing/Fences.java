@@ -69,6 +69,9 @@ public final class Fences {
   private Moment stallFreeSince = Moment.NEVER;
   private long attempts;
 
+  /** Set by {@link #evaluate}: this node may be the isolated one, so it starts no attempt. */
+  private boolean mayBeIsolated;
+
   /** Set for the rest of this generation by {@link #stopReporting}. */
   private boolean reportingStopped;
 
@@ -166,9 +169,10 @@ public final class Fences {
   /**
    * Recomputes which peers must be fenced, and starts the attempts that are due.
    *
-   * @param mayBeIsolated this node may be the isolated one, so it starts no attempt
+   * @param isolated this node may be the isolated one, so it starts no attempt
    */
-  public void evaluate(Moment now, boolean mayBeIsolated) {
+  public void evaluate(Moment now, boolean isolated) {
+    mayBeIsolated = isolated;
     for (PeerOwnershipState member : electorate.peers()) {
       applyPeerFenceReports(member);
       if (pairDelay.isPresent() && member.peer().isAlive()) {
@@ -192,7 +196,7 @@ public final class Fences {
               && (mustFenceLocally(member)
                   ? mayFence(now, policy.self())
                   : designatedFencer(now, member).equals(thisNode()));
-      advanceFence(now, member, responsible, mayBeIsolated);
+      advanceFence(now, member, responsible);
       if (pairDelay.isEmpty() && (fenceable || member.peer().fencingState().hasDevice())) {
         persistPeerGeneration(member);
       }
@@ -288,13 +292,14 @@ public final class Fences {
 
   /**
    * Whether this node must fence the peer itself instead of trusting a report, because no majority
-   * is required and this generation has never received the peer. Otherwise two nodes that have
-   * restarted during a partition could each trust a report that the other is off. A witness neither
-   * fences nor starts anything, so it accepts the report and votes.
+   * is required and this generation has received no heartbeat from the peer, or only ones that may
+   * be older than itself. Otherwise two nodes that have restarted during a partition could each
+   * trust a report that the other is off. A witness neither fences nor starts anything, so it
+   * accepts the report and votes.
    */
   private boolean mustFenceLocally(PeerOwnershipState member) {
     return electorate.reliesOnFencing()
-        && !member.peer().hasBeenSeen()
+        && !(member.peer().hasBeenSeen() && member.postdatesThisGeneration())
         && !policy.quorum().isWitness(policy.self());
   }
 
@@ -348,7 +353,7 @@ public final class Fences {
 
   /** Whether a peer that is not known to be off must be fenced before any takeover. */
   private boolean needsFence(PeerOwnershipState member) {
-    if (member.requestsFencing()) {
+    if (member.requestsFencing() || blocksTakeoverWhileAlive(member)) {
       return true;
     }
     boolean unreachable = member.peer().isDead() && !electorate.isReachableElsewhere(member);
@@ -365,6 +370,10 @@ public final class Fences {
             || member.asOnlyPeer().mayHoldResources()
             || isUnaccounted(member)
             || isFenceAwaitedByPeer(member));
+  }
+
+  private boolean blocksTakeoverWhileAlive(PeerOwnershipState member) {
+    return member.blocksElections() && !ownsAll;
   }
 
   private boolean hasFenceDelay() {
@@ -395,8 +404,7 @@ public final class Fences {
         .anyMatch(entry -> !entry.off());
   }
 
-  private void advanceFence(
-      Moment now, PeerOwnershipState member, boolean responsible, boolean mayBeIsolated) {
+  private void advanceFence(Moment now, PeerOwnershipState member, boolean responsible) {
     Fence fence = fences.get(member.name());
     boolean pending = fence != null && fence.isPending();
     // A node that returns and asks to be fenced is fenced for that reason, without a delay.
@@ -430,6 +438,11 @@ public final class Fences {
 
   private void scheduleFence(Moment now, PeerOwnershipState member, Fence fence) {
     FenceDevice device = policy.fenceDevice().orElseThrow();
+    if (!member.peer().isDead() && !member.requestsFencing()) {
+      FenceLog.logFencing(outbox, device, member.name(), "", FenceLog.REASON_ISOLATED);
+      fence.requestByVictim(now, FenceLog.REASON_ISOLATED);
+      return;
+    }
     if (!member.peer().isDead()) {
       FenceLog.logFencing(
           outbox,
@@ -556,6 +569,9 @@ public final class Fences {
           .map(other -> "no: %s is responsible for fencing it".formatted(other))
           .orElse("no: no node with a fence device is ready");
     }
+    if (blocksTakeoverWhileAlive(member)) {
+      return "yes: " + FenceLog.REASON_ISOLATED;
+    }
     return member.requestsFencing()
         ? "yes: it has requested fencing"
         : FenceLog.explainDecision(
@@ -572,6 +588,10 @@ public final class Fences {
   }
 
   public Moment wakeAt() {
+    if (mayBeIsolated) {
+      // An attempt may be overdue, but it waits for a reply of the tie-breaker.
+      return Moment.NEVER;
+    }
     Moment wake = Moment.NEVER;
     for (Fence fence : fences.values()) {
       wake = Moment.earlier(wake, fence.wakeAt());

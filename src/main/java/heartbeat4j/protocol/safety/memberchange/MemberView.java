@@ -45,6 +45,9 @@ final class MemberView {
   /** The live nodes that have other settings or report a difference; usually none. */
   private final SortedSet<NodeName> unsettled = new TreeSet<>();
 
+  /** The nodes that have acknowledged this generation, so that their later messages are newer. */
+  private final SortedSet<NodeName> everAcknowledging = new TreeSet<>();
+
   private final UnlistedOwners unlisted = new UnlistedOwners();
   private Policy policy;
   private Moment listeningSince;
@@ -96,6 +99,9 @@ final class MemberView {
   private void applyHeartbeat(MemberHeartbeat heartbeat) {
     newest.put(heartbeat.sender(), heartbeat);
     live.put(heartbeat.sender(), heartbeat);
+    if (heartbeat.acknowledgement().isPresent()) {
+      everAcknowledging.add(heartbeat.sender());
+    }
     updateMismatchedNodes(heartbeat);
     recordWhetherListedByPeer(heartbeat);
     recordActivity(heartbeat);
@@ -238,9 +244,13 @@ final class MemberView {
       // The membership table does not pass such a message to the ownership rules.
       return false;
     }
-    return heartbeat.canAcknowledge()
-        ? !isHeartbeatCurrent(heartbeat)
-        : isGenerationSuperseded(heartbeat.sender(), heartbeat.generation());
+    if (!heartbeat.canAcknowledge()) {
+      return isGenerationSuperseded(heartbeat.sender(), heartbeat.generation());
+    }
+    // Without quorum, the sender's next daemon can fence this host and take over unrecorded.
+    boolean needsAcknowledgement = policy.fenceDevice().isPresent() && !policy.requiresMajority();
+    return !isHeartbeatCurrent(heartbeat)
+        || (needsAcknowledgement && !everAcknowledging.contains(heartbeat.sender()));
   }
 
   private void recordStoppedIfRemoved(NodeName node, Generation generation) {

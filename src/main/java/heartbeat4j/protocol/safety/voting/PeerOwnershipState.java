@@ -8,6 +8,7 @@ import heartbeat4j.protocol.model.Moment;
 import heartbeat4j.protocol.model.NodeName;
 import heartbeat4j.protocol.model.message.Acknowledgement;
 import heartbeat4j.protocol.model.message.AdminReport;
+import heartbeat4j.protocol.model.message.Connectivity;
 import heartbeat4j.protocol.model.message.Connectivity.Report;
 import heartbeat4j.protocol.model.message.FencingState;
 import heartbeat4j.protocol.model.message.HealthReport;
@@ -59,6 +60,7 @@ public final class PeerOwnershipState implements OnlyPeer {
   private final Peer peer;
   private final PeerReport report;
   private final PeerVotes votes = new PeerVotes();
+  private final Abstentions abstentions;
   private PeerState state = new Unverified();
   private Fencing fencing = Fencing.UNAVAILABLE;
   private Optional<OnlyPeer> legacyPeer = Optional.empty();
@@ -79,12 +81,16 @@ public final class PeerOwnershipState implements OnlyPeer {
   /** Derived by {@link #updateAbstention}: a group can be taken without its vote. */
   private boolean abstains;
 
+  /** Derived by {@link #updateAbstention}; see {@link #blocksElections()}. */
+  private boolean blocksElections;
+
   /** See {@link #mustBeProbedOrFenced()}. */
   private boolean mustBeProbedOrFenced;
 
   PeerOwnershipState(Peer peer, Policy policy, Duration voteTimeout) {
     this.peer = peer;
     this.report = new PeerReport(peer);
+    this.abstentions = new Abstentions(policy.self(), peer.name());
     this.policy = policy;
     this.voteTimeout = voteTimeout;
   }
@@ -210,30 +216,73 @@ public final class PeerOwnershipState implements OnlyPeer {
    * reports that it cannot take anything itself. That report expires after the peer's deadtime,
    * even if degraded local health keeps the peer alive for longer.
    *
-   * <p>After a silence, this node may have sent the same report. It must have expired first, or
-   * each node would take the group without the other's vote.
+   * <p>After a silence, this node may have sent the same report, and each node would take the group
+   * without the other's vote. With a fence device, {@link Abstentions} rules that out. Without one,
+   * this node takes over from a silent peer after a timeout anyway, so it only waits until its own
+   * report has expired.
    *
    * @param tiebreakerReached whether this node reaches the tie-breaker, or none is configured
    */
   void updateAbstention(Moment now, Generation ownGeneration, boolean tiebreakerReached) {
-    abstains =
+    Optional<Generation> toFence = generationAwaitingFence();
+    if (toFence.equals(Optional.of(ownGeneration))) {
+      abstentions.onGenerationNamed();
+    }
+    boolean reported =
         tiebreakerReached
             && !usesLegacyProtocol()
             && isLiveMember()
             && !peer.isSilentFor(now, peer.deadtime())
             && hasOneWayLink(now)
-            && peer.hasBeenReceivedFor(policy.timing().deadtime())
-            && (report.received().filter(it -> !it.quorate()).isPresent()
-                || mustFenceUs(now, ownGeneration));
+            && (lacksTiebreaker() || toFence.isPresent());
+    abstains = reported && mayRelyOnAbstention();
+    blocksElections =
+        reported
+            && !abstains
+            && policy.fenceDevice().isPresent()
+            && lacksTiebreaker()
+            && peer.hasOneWayLinkFor(now, peer.deadtime());
   }
 
-  private boolean mustFenceUs(Moment now, Generation ownGeneration) {
-    // An attempt that has already reset this machine may still be confirmed, until its timeout.
-    boolean timedOut =
-        policy.fenceDevice().filter(it -> peer.hasOneWayLinkFor(now, it.limit())).isPresent();
-    return peer.fencingState().silent().stream()
-        .filter(it -> it.node().equals(policy.self()) && !it.off())
-        .anyMatch(it -> timedOut || it.generation().equals(ownGeneration));
+  /** The generation of this node that the peer must fence before it takes anything. */
+  private Optional<Generation> generationAwaitingFence() {
+    for (FencingState.Silent entry : peer.fencingState().silent()) {
+      if (entry.node().equals(policy.self()) && !entry.off()) {
+        return Optional.of(entry.generation());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean lacksTiebreaker() {
+    return report.received().filter(it -> !it.quorate()).isPresent();
+  }
+
+  private boolean mayRelyOnAbstention() {
+    if (policy.fenceDevice().isPresent()) {
+      return abstentions.mayRelyOnPeer(
+          report.connectivity().filter(Connectivity::yielding).isPresent());
+    }
+    return (lacksTiebreaker() || abstentions.peerPostdatesStart())
+        && peer.hasBeenReceivedFor(policy.timing().deadtime());
+  }
+
+  /** See {@link Abstentions#onOwnAbstention}. */
+  void recordOwnAbstention(long sequence) {
+    abstentions.onOwnAbstention(sequence);
+  }
+
+  /**
+   * Whether only fencing the peer lets this node take a group. The peer receives nothing and starts
+   * no fencing of its own, because it reaches no tie-breaker, and its abstention may be outdated.
+   */
+  public boolean blocksElections() {
+    return blocksElections;
+  }
+
+  /** See {@link Abstentions#peerPostdatesStart()}. */
+  public boolean postdatesThisGeneration() {
+    return abstentions.peerPostdatesStart();
   }
 
   // ---- reports ----
@@ -254,6 +303,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     boolean acknowledgesUs = acknowledgement.asPeer().isPresent();
     state = state.afterReport(acknowledgesUs, recordAndVerifyReport(peer.lastHeartbeatAt()));
     peer.setReceivesOurHeartbeats(peer.lastHeartbeatAt(), acknowledgesUs);
+    acknowledgement.asPeer().ifPresent(abstentions::onAcknowledged);
     acknowledgement
         .asPeer()
         .ifPresentOrElse(
@@ -343,6 +393,9 @@ public final class PeerOwnershipState implements OnlyPeer {
   public void confirmOff(Generation generation, OffEvidence evidence) {
     discardReport(state.afterConfirmedOff(generation, evidence));
     peer.stopAwaiting();
+    if (evidence == OffEvidence.FENCED || evidence == OffEvidence.OPERATOR) {
+      abstentions.onPeerPoweredOff();
+    }
     if (awaitsFence()) {
       fencing = Fencing.AVAILABLE;
     }
@@ -352,6 +405,7 @@ public final class PeerOwnershipState implements OnlyPeer {
     state = next;
     report.discard();
     abstains = false;
+    blocksElections = false;
     restartReportingPeriod();
   }
 

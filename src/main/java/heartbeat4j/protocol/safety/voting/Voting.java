@@ -62,6 +62,12 @@ public final class Voting {
   /** Updates the state that depends on connectivity; called before the groups are evaluated. */
   public void updateConnectivityState(
       Moment now, Tiebreak tiebreak, Collection<ClaimState> claims) {
+    for (PeerOwnershipState member : electorate.peers()) {
+      // This still is the state that the heartbeats since the last evaluation have reported.
+      if (abstainsTowards(member)) {
+        member.recordOwnAbstention(transmitter.lastSentSequence());
+      }
+    }
     tiebreakLost = tiebreak.mayThisNodeBeIsolated(now);
     StartupWait.shortenForMissingPeers(electorate.policy(), electorate, watchdog);
     dualOwnership.updateDeclaredDead(now, claims);
@@ -75,6 +81,10 @@ public final class Voting {
       member.updateAbstention(
           now, transmitter.generation(), tiebreak.reachesEnoughTiebreakers(now));
     }
+  }
+
+  private boolean abstainsTowards(PeerOwnershipState member) {
+    return tiebreakLost || member.awaitsFence();
   }
 
   /** Builds this node's ownership report from these group entries. */
@@ -96,6 +106,7 @@ public final class Voting {
             new Connectivity(
                 renewal.isInRetryWindow(now),
                 transmitter.hasRejoined(),
+                electorate.reliesOnFencing() && electorate.anyPeerMatches(this::abstainsTowards),
                 dualOwnership.peersDeclaredDead(),
                 relay.holdersWithOtherConfig(now),
                 relay.reportsToRelay()));
